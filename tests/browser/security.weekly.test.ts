@@ -50,13 +50,13 @@ afterAll(async () => {
 });
 
 it.each([
-  ['a wrong key', 'server', 'stranger', /has logged: the key of a peer is not in the peers file: .*aeron-key list/],
-  ['a sender without security', 'server', undefined, /has logged: a peer sends without security. Give it keys/],
+  ['a wrong key', 'server', 'stranger', /logged: a peer's key is not in the peers file: .*aeron-key list/],
+  ['a sender without security', 'server', undefined, /logged: a peer is sending unencrypted datagrams. Configure keys/],
   [
     'a receiver without security',
     undefined,
     'stranger',
-    /has logged: a peer sends with security, .* Set aeron.security.key/,
+    /logged: a peer is sending encrypted datagrams .* Set aeron.security.key/,
   ],
 ])('explains %s', async (name, receiverKey, senderKey, explanation) => {
   const [receiver, sender] = [await start(receiverKey), await start(senderKey)];

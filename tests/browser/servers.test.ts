@@ -96,7 +96,7 @@ it('shows members, sessions, and an election on the timeline @weekly', async () 
   await viewer.sees(/leads term \d+ Member/);
   await nodes.stop(follower);
   await viewer.sees(new RegExp(`but 1 member is missing.* Member ${follower} down`));
-  await viewer.sees(new RegExp(`has not heard member ${follower}`));
+  await viewer.sees(new RegExp(`has had no contact with member ${follower}`));
   await viewer.screenshot('member-gone');
 });
 

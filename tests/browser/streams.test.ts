@@ -89,7 +89,7 @@ describe.each(drivers)('with the driver %s', (kind) => {
     const aeron = await traffic.client('feed');
     await expect(aeron.addPublication('aeron:udp?endpoint=127.0.0.1', 1)).rejects.toThrow();
     await viewer.press(/^Drivers/);
-    await viewer.sees(/Correct the channel in the program that added it\. driver 1 /, table('Error log'));
+    await viewer.sees(/Fix the channel in the application that added it\. driver 1 /, table('Error log'));
     await viewer.sees(/conductor [\d.]+ m?s \d+ sender .* receiver/, table('Duty cycles'));
     await viewer.screenshot(`${kind}-driver`);
     await viewer.press(/^Streams/);
@@ -136,7 +136,7 @@ describe.each(drivers)('with the driver %s', (kind) => {
       expect(saved).not.toMatch(new RegExp(`127\\.0\\.0\\.1|london|gateway|${driver.directory}`));
 
       await viewer.open(`${driver.directory}-missing`);
-      await viewer.sees(/Can't read .*-missing/);
+      await viewer.sees(/Cannot read .*-missing/);
       await openFile(saved.replace('"streamId":10,', '"streamId":{"type":"script"},'));
       await viewer.sees(/Can't open a\.json: .*streamId/);
       await openFile(saved);
@@ -147,7 +147,7 @@ describe.each(drivers)('with the driver %s', (kind) => {
 
       await viewer.stopPrograms();
       await viewer.press('Go live');
-      await viewer.sees(/aeron-view does not answer/);
+      await viewer.sees(/aeron-view is not responding/);
     });
   }
 });

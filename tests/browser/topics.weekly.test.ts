@@ -60,7 +60,7 @@ it('shows why consumers wait, for each cluster, and leads with the one that is s
   const { page } = viewer;
   const findings = page.getByRole('region', { name: 'Findings' });
   await viewer.sees(
-    /^\d+ problems? (\d+ notices? )?critical The consumer journal .* stuck: no instance runs/,
+    /^\d+ problems? (\d+ notices? )?critical The consumer journal .* stuck: no instance is running/,
     findings,
   );
   await viewer.press(/^Show: The consumer journal/);

@@ -93,7 +93,7 @@ it('runs each part in a process of its own, and reports the end of a service in 
 
 it.each([
   [['--parts', 'modul'], /unknown parts of a node/],
-  [['./missing.mjs'], /module can't be loaded.*missing\.mjs/],
+  [['./missing.mjs'], /failed to load module.*missing\.mjs/],
 ])('refuses %j', async (args, error) => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   const { code, stderr } = await nodes.spawn(0, {}, args).ended;

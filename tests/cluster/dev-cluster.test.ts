@@ -142,7 +142,7 @@ export const step = ${step} * globalThis.loads;`;
   await project.start(['--watch', '-Daeron.cluster.bootstrap.delay=5s', './service.ts']);
   const listenedMsOf = (output: string): number => {
     const timeOf = (text: string): number => Date.parse(RegExp(`(\\S+Z) .*${text}`).exec(output)?.[1] ?? '');
-    return timeOf('member 0 leads') - timeOf('member 0 has started');
+    return timeOf('member 0 leads') - timeOf('member 0 started');
   };
   expect(listenedMsOf(await project.outputUntil(/member 0 leads/))).toBeGreaterThan(4900);
   await using client = await project.connect();
@@ -150,7 +150,7 @@ export const step = ${step} * globalThis.loads;`;
 
   project.save('tsconfig.json', tsconfigFor('new'));
   const reload = await project.outputUntil(/member 0 leads/);
-  expect(reload).not.toMatch(/node 0 has|driver has|archive has|ERROR/);
+  expect(reload).not.toMatch(/node 0 has|(driver|archive) (has|started|stopped)|ERROR/);
   expect(listenedMsOf(reload)).toBeLessThan(4900);
   expect(await client.add('a')).toBe(20);
 
@@ -171,7 +171,7 @@ export const createAuthorisationService = () => ({ isAuthorised: () => true });`
   await project.start(['--watch', '-Daeron.cluster.authorisation.service.supplier=./access.mjs', './service.mjs']);
   await project.outputUntil(/member 0 leads/);
   project.save('access.mjs', accessText(2));
-  expect(await project.outputUntil(/member 0 has started/)).toContain('access has version 2');
+  expect(await project.outputUntil(/member 0 started/)).toContain('access has version 2');
 });
 
 itUnless(NOT_POSIX)(

@@ -80,7 +80,7 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
   driver.signal('SIGTERM');
   expect(await driver.ended).toMatchObject({
     signal: null,
-    stdout: expect.stringContaining('the media driver has stopped'),
+    stdout: expect.stringContaining('the media driver stopped'),
   });
 });
 

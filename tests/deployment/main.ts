@@ -34,7 +34,7 @@ const CALLERS = 4;
 const OUTCOMES = {
   complete: /^everything works$/,
   slowChecksums: /^the native checksums are missing$/,
-  noThreads: /a bundle lacks the modules of its threads: .*serverExternalPackages/,
+  noThreads: /its thread modules are missing from the bundle: .*serverExternalPackages/,
 };
 
 type Outcome = keyof typeof OUTCOMES;

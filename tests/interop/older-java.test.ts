@@ -10,7 +10,7 @@ import { rejectionOf } from './support/refusal.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;
-const TOO_STALE = 'needs a driver of version 1.47.0 or later: driver=';
+const TOO_STALE = 'requires driver version 1.47.0 or later: driver=';
 const MALFORMED_COMMAND = 7;
 
 describe.each(JAVA_AERON_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all:%s', (version) => {

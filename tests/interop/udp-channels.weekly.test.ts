@@ -301,7 +301,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         const view = DriverView.open(strict.directory);
         const errorLog = view.errorLog();
         view.close();
-        expect(errorLog).toContain(`limit=134217728 identity=address:127.0.0.1: use less, or raise ${TERM_LIMIT}`);
+        expect(errorLog).toContain(`limit=134217728 identity=address:127.0.0.1: reduce usage, or raise ${TERM_LIMIT}`);
         await publisher.closePublication('p');
       });
     }

@@ -67,7 +67,10 @@ describe('packed packages', () => {
     const contents = `import { defineService, serve } from '@aeron/typed';
       serve(defineService({ version: 1, state: {} }), { self: 'localhost:9900', directory: 'member' });`;
     const { status, stderr } = together.attempt(`member.${extension}`, bundle(contents, format));
-    expect([status, stderr]).toEqual([1, expect.stringMatching(/Error: a bundle lacks .*mark @aeron\/\* as external/)]);
+    expect([status, stderr]).toEqual([
+      1,
+      expect.stringMatching(/Error: its thread modules are missing .*mark @aeron\/\* as external/),
+    ]);
   });
 
   function bundle(contents: string, format: 'esm' | 'cjs'): string {

@@ -29,7 +29,7 @@ const ATTACKS: readonly Attack[] = [
 
 /** What drivers may log because of the attacker, and because peers are down. */
 export const ATTACK_REPORTS =
-  /a peer sends without security|sent to another address|does not answer handshakes|handshakes of a peer are older|a peer may not use the channel|are all for other keys/;
+  /a peer is sending unencrypted datagrams|sent to a different address|is not responding to handshakes|handshakes of a peer are older|a peer is not allowed to use the channel|are all for other keys/;
 
 export class Attacker {
   attackCount = 0;

@@ -93,7 +93,7 @@ describe('aeron-archive', () => {
       expect(await textsOf(client, recordingId)).toEqual(['before the crash']);
       await client.close();
       second.signal('SIGTERM');
-      expect(await second.ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/the archive has stopped/) });
+      expect(await second.ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/the archive stopped/) });
     }));
 
   it('works with a media driver that is already running', () =>
@@ -153,6 +153,6 @@ it('archive-tool refuses --dry-run for a command that would ignore it', () =>
     const ended = await stage.start(tool, [stage.createDirectory(), 'compact', '--dry-run', '--yes']).ended;
     expect(ended).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('compact has no such option: option=--dry-run'),
+      stderr: expect.stringContaining('compact has unknown option: option=--dry-run'),
     });
   }));

@@ -35,7 +35,7 @@ describe('aeronmd', () => {
       });
       await until(() => aeron.isClosed, 'the end of the client');
       await expect(Aeron.connect({ aeronDirectoryName: directory, driverTimeoutMs: 100 })).rejects.toMatchObject({
-        message: expect.stringContaining('the driver has been shut down'),
+        message: expect.stringContaining('the driver was shut down'),
       });
       const { stdout } = await runTool('error-stat', directory);
       expect(stdout).toMatch(/\n1 observations from [^\n]*\nError: crashed on purpose\n/);
@@ -58,9 +58,9 @@ describe('aeronmd', () => {
       holder.close();
       expect([code, stderr]).toEqual([
         1,
-        expect.stringMatching(/TERMINATED: can't open the socket of the name resolver.*EADDRINUSE/),
+        expect.stringMatching(/TERMINATED: failed to open the name resolver socket.*EADDRINUSE/),
       ]);
-      expect((await runTool('error-stat', directory)).stdout).toContain("can't open the socket of the name resolver");
+      expect((await runTool('error-stat', directory)).stdout).toContain('failed to open the name resolver socket');
     });
   });
 });

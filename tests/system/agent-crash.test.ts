@@ -53,7 +53,7 @@ describe('an embedded driver', () => {
         errorHandler: (error) => errors.push(error),
         logger: testLogger((text) => notices.push(text)),
       });
-      const reason = way === 'throws' ? /crashed on purpose/ : /ended unexpectedly.*exitCode=7/;
+      const reason = way === 'throws' ? /crashed on purpose/ : /exited unexpectedly.*exitCode=7/;
       const failure = driver.closed.catch((error: unknown) => error);
       const clientErrors: Error[] = [];
       const aeron = await Aeron.connect({
@@ -99,7 +99,7 @@ describe('an embedded driver', () => {
       await aeron.addSubscription(channel, STREAM);
       provoke(aeron, 'conductor', channel);
       await until(() => existsSync(`${path}.hangs`), 'the conductor to hang');
-      await expect(driver.close()).rejects.toThrow('server thread did not end in time');
+      await expect(driver.close()).rejects.toThrow('server thread did not exit in time');
       await until(() => aeron.isClosed, 'the end of the client');
       expect(existsSync(aeronDirectoryName)).toBe(false);
       expect(await isPortFree(port)).toBe(true);
@@ -124,7 +124,7 @@ describe('a driver that the application invokes', () => {
     holder.close();
     expect(await failure).toMatchObject({
       code: 'TERMINATED',
-      message: expect.stringContaining("can't open the socket of the name resolver"),
+      message: expect.stringContaining('failed to open the name resolver socket'),
     });
     expect(errors).toContainEqual(await failure);
     expect(existsSync(driver.aeronDirectoryName)).toBe(false);

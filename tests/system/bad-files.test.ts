@@ -92,7 +92,7 @@ describe('a client', () => {
     const directory = stage.newDirectory();
     expect(await connectError(directory)).toMatchObject({
       code: 'DRIVER_TIMEOUT',
-      message: expect.stringContaining(`no CnC file: path=${directory}/cnc.dat`),
+      message: expect.stringContaining(`CnC file not found: path=${directory}/cnc.dat`),
     });
   });
 

@@ -38,7 +38,7 @@ describeOnLinux('a directory that is removed', () => {
       first.signal('SIGCONT');
       expect(await first.ended).toMatchObject({
         code: 1,
-        stderr: expect.stringContaining(`removed, so no client can reach it: aeron.dir=${directory}`),
+        stderr: expect.stringContaining(`removed, so no client can connect: aeron.dir=${directory}`),
       });
       expect(servingPid(directory)).toBe(second.pid);
       rmSync(directory, { recursive: true });

@@ -222,7 +222,7 @@ describe('the log of a driver', () => {
       const unknown = agent(directory, 'on', 'RESEND,NOPE');
       expect([unknown.status, unknown.stderr]).toEqual([
         2,
-        'aeron-agent: INVALID_ARGUMENT: unknown event code: NOPE\n--help shows what is expected.\n',
+        'aeron-agent: INVALID_ARGUMENT: unknown event code: NOPE\nRun with --help for usage.\n',
       ]);
       await stopDriver(driver);
       const gone = agent(directory, 'status');
@@ -329,7 +329,7 @@ describe('a program with an embedded driver', () => {
       const { code, stderr } = await bad.ended;
       expect(code).toBe(0); // the driver runs without its log
       expect(stderr).toMatch(
-        /^event logging: event reader failed: module can't be loaded: aeron\.event\.log\.reader\.classname=.*no-reader\.mjs/,
+        /^event logging: event reader failed: failed to load module: aeron\.event\.log\.reader\.classname=.*no-reader\.mjs/,
       );
     });
   });

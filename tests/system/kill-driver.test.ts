@@ -60,7 +60,7 @@ describe('a killed driver', () => {
       for (const client of [publisher, subscriber]) {
         const { errors } = await untilEnded(client);
         expect(errors).toEqual([{ code: 'DRIVER_TIMEOUT', message: expect.stringContaining(directory) }]);
-        expect(errors[0]?.message).toContain(`process has ended: pid=${driver.pid}`);
+        expect(errors[0]?.message).toContain(`process exited: pid=${driver.pid}`);
       }
       expect(await publisher.call('offer', { handle })).toBe('CLOSED');
       expect(await publisher.call('describe', { handle: counter })).toMatchObject({ isClosed: true });
@@ -120,7 +120,7 @@ describe('a stopped driver', () => {
       expect(errors).toEqual([{ code: 'DRIVER_TIMEOUT', message: `MediaDriver (${directory}) has been shutdown` }]);
       await expect(stage.startClient(directory, { driverTimeoutMs: 200 })).rejects.toMatchObject({
         code: 'DRIVER_TIMEOUT',
-        message: expect.stringContaining('the driver has been shut down'),
+        message: expect.stringContaining('the driver was shut down'),
       });
       const successor = await stage.startDriver(directory);
       await expectServes(stage, directory);

@@ -131,7 +131,7 @@ describe('a loss report that is full', () => {
     expect(stdout.split('\n').slice(-2)).toEqual([`${before.length} loss entries`, '']);
     // The forged gaps are never repaired. If the test lasts some seconds, the driver rightly warns about them.
     const errors = view.errorLog().match(/(?<=observations from .* for:\n).*/g) ?? [];
-    const unexpected = errors.filter((text) => !new RegExp(`never repaired.* streamId=${STREAM} `).test(text));
+    const unexpected = errors.filter((text) => !new RegExp(`never recovered.* streamId=${STREAM} `).test(text));
     expect([unexpected, view.system('INVALID_PACKETS')]).toEqual([[], 0]);
   });
 });

@@ -119,7 +119,7 @@ console.log('serving');`;
       const server = start(save('serve.mjs', program));
       await server.untilPrinted(/serving/);
       await server.kill('SIGKILL');
-      expect([run, server.output]).toEqual([run, expect.not.stringContaining('waiting to see whether')]);
+      expect([run, server.output]).toEqual([run, expect.not.stringContaining('waiting to check whether')]);
     }
   });
 

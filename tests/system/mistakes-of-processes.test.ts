@@ -55,7 +55,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
       );
       const { stdout } = await stage.start(script, [], UNPRIVILEGED).ended;
       expect(stdout).toMatch(
-        /^DRIVER_TIMEOUT no media driver: .*EACCES.*its driver runs as another user.*Use the same user/,
+        /^DRIVER_TIMEOUT no media driver: .*EACCES.*the driver runs as another user.*Use the same user/,
       );
       chmodSync(join(directory, 'cnc.dat'), 0o600);
       await stopDriver(driver);
@@ -68,7 +68,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
       const driver = await stage.startDriver(directory);
       await driver.kill();
       await expect(Aeron.connect({ aeronDirectoryName: directory, driverTimeoutMs: SHORT_MS })).rejects.toThrow(
-        /(the driver's process has ended: pid=|no driver heartbeat detected: ageMs=)\d+.*: start a driver \(npx --no-install aeronmd\)/,
+        /(the driver process exited: pid=|no driver heartbeat detected: ageMs=)\d+.*: start a driver \(npx --no-install aeronmd\)/,
       );
       const { stdout } = await runTool('driver-tool', directory, 'pid');
       expect(stdout.trim()).toBe(String(driver.pid)); // its process has ended
@@ -89,7 +89,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
         await expect(aeron.addPublication('aeron:ipc?sparse=false', 1)).rejects.toMatchObject({
           errorCode: 'STORAGE_SPACE',
           message: expect.stringMatching(
-            /length=\d+, because the file system is full: size=24m directory=\S+: .*increase the file system/,
+            /length=\d+, because the file system is full: size=24m directory=\S+: .*enlarge the file system/,
           ),
         });
         await aeron.close();
@@ -97,7 +97,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
         expect([tight.code, tight.stderr]).toEqual([
           1,
           expect.stringMatching(
-            /STORAGE_SPACE: .*ENOSPC .*length=\d+: increase the file system, or use another one for aeron.dir/,
+            /STORAGE_SPACE: .*ENOSPC .*length=\d+: enlarge the file system, or use another one for aeron.dir/,
           ),
         ]);
         await stopDriver(driver);

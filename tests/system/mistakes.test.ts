@@ -68,7 +68,7 @@ describe('finding the driver', () => {
     expect(said).toMatch(
       /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop it \(send SIGTERM to that process\)/,
     );
-    expect(said).toContain('another directory for this one (aeron.dir)');
+    expect(said).toContain('a different directory for this driver (aeron.dir)');
   });
 
   mistake('a mistyped setting', async () => {
@@ -77,7 +77,7 @@ describe('finding the driver', () => {
     expect(said).toMatch(/^CONFIGURATION /);
     expect(said).toContain('threadingMode=FAST: expected one of DEDICATED, SHARED_NETWORK, SHARED, INVOKER');
     expect(said).toContain('ipcTermBufferLength=100: less than 64k');
-    expect(said).toContain('no such option: termLenght=');
+    expect(said).toContain('unknown option: termLenght=');
   });
 });
 
@@ -167,7 +167,9 @@ describe('publishing', () => {
     const publication = await aeron.addPublication('aeron:udp?endpoint=127.0.0.1:20306', 101);
     const said = await rejection(publication.offerAsync('into the dark', { timeoutMs: SHORT_MS }));
     expect(said).toMatch(/^TIMEOUT offer timed out: lastResult=NOT_CONNECTED channel=\S+:20306 streamId=101: /);
-    expect(said).toMatch(/that its driver runs, and that no firewall is in between.*20306 is a loopback address/);
+    expect(said).toMatch(
+      /that its driver is running, and that no firewall blocks the traffic.*20306 is a loopback address/,
+    );
     // The channel is open and nothing was sent, because no receiver has sent a status message.
     const { stdout } = await runTool('aeron-stat', directory, 'watch=false');
     expect(stdout).toMatch(/ 1 - snd-channel: aeron:udp\?endpoint=127\.0\.0\.1:20306/);
@@ -231,7 +233,7 @@ describe('publishing', () => {
     await own.close();
     expect(errorString(publication.offer('too late'))).toBe('CLOSED');
     expect(await rejection(publication.offerAsync('too late'))).toMatch(
-      /^CLOSED the publication is closed: .*streamId=106/,
+      /^CLOSED publication is closed: .*streamId=106/,
     );
     expect(await rejection(own.addPublication('aeron:ipc', 106))).toBe('CLOSED Aeron client is closed');
   });

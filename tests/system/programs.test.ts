@@ -126,7 +126,7 @@ function start(name: string, line: string): Child {
 }
 
 async function expectUsageError(name: string, line: string, word: string): Promise<void> {
-  const stderr = expect.stringMatching(new RegExp(`^${name}: .*${word}.*\n--help shows what is expected.\n$`));
+  const stderr = expect.stringMatching(new RegExp(`^${name}: .*${word}.*\nRun with --help for usage.\n$`));
   expect(await start(name, line).ended).toMatchObject({ code: 2, stdout: '', stderr });
 }
 
@@ -244,7 +244,7 @@ it('a command refuses the options of other commands, and its help leaves them ou
   await expectUsageError(
     'cluster-tool',
     'DAMAGED restore NEW NEW --follow',
-    'restore has no such option: option=--follow',
+    'unknown option for command restore: option=--follow',
   );
   const { stdout } = await start('cluster-tool', 'restore --help').ended;
   expect(['--to', '--follow'].map((flag) => stdout.includes(`\n  ${flag} `))).toEqual([true, false]);

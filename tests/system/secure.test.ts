@@ -101,7 +101,7 @@ it.each(pairs)('drivers deliver all messages while a key is rotated: %j and %j',
   const handshakeCount = securityCounter(b, 'Security: handshakes');
   renameSync(path('next.key'), path('a.key'));
   await there('new sessions', () => securityCounter(b, 'Security: handshakes') >= handshakeCount + 2);
-  await expect(aeronKey('new', 'next.key', ...MEMBER)).rejects.toThrow('another key has this name: name=next');
+  await expect(aeronKey('new', 'next.key', ...MEMBER)).rejects.toThrow('duplicate key name: name=next');
   await aeronKey('revoke', 'a');
   await back('the revocation', trust(2));
   await there('last messages', () => notices.length >= 3);
@@ -118,7 +118,7 @@ it('a private key is safe from other users, from being overwritten, and from bei
   const printed = [await aeronKey('list'), await aeronKey('show', 'a.key', ...MEMBER)];
   expect(printed[0]).toMatch(/^member [0-9a-f]{12} a\nmember [0-9a-f]{12} b\n$/);
   expect(readFileSync(path('peers.txt'), 'utf8')).toContain(printed[1]);
-  await expect(aeronKey('new', 'a.key', ...MEMBER)).rejects.toThrow(/never overwritten/);
+  await expect(aeronKey('new', 'a.key', ...MEMBER)).rejects.toThrow(/refusing to overwrite/);
   expect(statSync(path('a.key')).mode & 0o777).toBe(0o600);
   const { driver } = await loopback.node({
     ...keysOf('a'),
@@ -143,7 +143,7 @@ it('aeron-key keeps the keys of two clusters apart, and makes a token file priva
   for (const cluster of ['production', 'staging']) {
     await aeronKey('new', `${cluster}.key`, '--name', 'shop', '--role', 'client', '--cluster', cluster);
   }
-  await expect(aeronKey('new', 'c.key', ...MEMBER)).rejects.toThrow('--cluster is missing');
+  await expect(aeronKey('new', 'c.key', ...MEMBER)).rejects.toThrow('missing option --cluster');
   await expect(aeronKey('revoke', 'shop')).rejects.toThrow('clusters=production,staging');
   expect(await aeronKey('revoke', 'shop', '--cluster', 'staging')).toMatch(
     /^revoked client \w+ shop cluster=staging\n$/,
@@ -155,8 +155,8 @@ it('aeron-key keeps the keys of two clusters apart, and makes a token file priva
 
 it('aeron-key makes no key without a role', async () => {
   const before = readFileSync(path('peers.txt'), 'utf8');
-  await expect(aeronKey('new', 'stock.key')).rejects.toThrow('the option --role is missing');
-  await expect(aeronKey('show', 'a.key')).rejects.toThrow('the option --role is missing');
+  await expect(aeronKey('new', 'stock.key')).rejects.toThrow('missing option --role');
+  await expect(aeronKey('show', 'a.key')).rejects.toThrow('missing option --role');
   expect([existsSync(path('stock.key')), readFileSync(path('peers.txt'), 'utf8')]).toEqual([false, before]);
   expect(await aeronKey('new', 'backup.key', '--role', 'replica')).toMatch(/^added replica \w+ backup/);
 });
@@ -190,7 +190,7 @@ itWithMounts('a revocation reaches a peers file that is mounted alone, or the dr
     await printed(/key revoked: member \w+ b \[KEYS_CHANGED\]/);
     writeFileSync(path('edited.txt'), '');
     renameSync(path('edited.txt'), path('peers.txt'));
-    await printed(/peers.txt: the mounted file was replaced outside/);
+    await printed(/peers.txt: the mounted file was replaced on the host/);
   }),
 );
 

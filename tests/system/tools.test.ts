@@ -95,7 +95,7 @@ describe('a tool', () => {
   it.each(TOOLS)('%s prints its help @weekly', async (tool) => {
     const [help, rejected] = await Promise.all([output(tool, '--help'), run(tool, '--nonsense')]);
     expect(help).toMatch(new RegExp(`^Usage: ${tool} [\\s\\S]*--json`));
-    const stderr = `${tool}: unknown option '--nonsense'\n--help shows what is expected.\n`;
+    const stderr = `${tool}: unknown option '--nonsense'\nRun with --help for usage.\n`;
     expect(rejected).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
@@ -109,7 +109,7 @@ describe('a tool', () => {
       'CONFIGURATION: invalid setting: --update=soon: expected a duration such as 500ms or 7d (ns, us, ms, s, m, h, d), or a number of ms',
     ],
   ])('reports the error in %j @weekly', async ([tool = '', ...args], problem) => {
-    const stderr = `${tool}: ${problem}\n--help shows what is expected.\n`;
+    const stderr = `${tool}: ${problem}\nRun with --help for usage.\n`;
     expect(await run(tool, ...args)).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
@@ -131,7 +131,7 @@ describe('a tool', () => {
   it('says what to do if there is no driver @weekly', async () => {
     const { code, stdout, stderr } = await run('stream-stat', '-t', '0', '-d', join(parent, 'aeron-none'));
     expect([code, stdout]).toEqual([1, '']);
-    expect(stderr).toMatch(/^stream-stat: CNC_NOT_READY: no CnC file: path=.*aeron-none\/cnc\.dat\n/);
+    expect(stderr).toMatch(/^stream-stat: CNC_NOT_READY: CnC file not found: path=.*aeron-none\/cnc\.dat\n/);
     expect(stderr).toContain(`aeronmd -Daeron.dir=${join(parent, 'aeron-none')}`);
     expect(stderr).toContain(`Other directories with driver files: ${directory}\n`);
   });
@@ -162,7 +162,9 @@ describe('a tool', () => {
     chmodSync(cncFilePath(closed), 0o000);
     expect(await new Child(join(BIN, 'stream-stat.js'), ['-d', closed], UNPRIVILEGED).ended).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/FILE_ACCESS: can't map file: EACCES[\s\S]*This user has no access to the file/),
+      stderr: expect.stringMatching(
+        /FILE_ACCESS: failed to map file: EACCES[\s\S]*This user has no permission to read the file/,
+      ),
     });
   });
 

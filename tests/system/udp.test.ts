@@ -192,7 +192,7 @@ describe('a driver with several threads', () => {
       const { driver, aeron, errors } = await loopback.node({ threadingMode, suppliersModule });
       const failure = driver.closed.catch((error: unknown) => error);
       aeron.addPublication('aeron:udp?endpoint=127.0.0.1:40123', STREAM).catch(() => undefined);
-      expect(await failure).toMatchObject({ message: expect.stringMatching(/ended unexpectedly.*exitCode=7/) });
+      expect(await failure).toMatchObject({ message: expect.stringMatching(/exited unexpectedly.*exitCode=7/) });
       expect(errors.map(({ message }) => message)).toContainEqual(expect.stringContaining('exitCode=7'));
       expect(existsSync(driver.aeronDirectoryName)).toBe(false);
       await yieldUntil('end of the client', () => aeron.isClosed);

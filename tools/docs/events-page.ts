@@ -27,7 +27,7 @@ const KINDS: Readonly<Record<Exclude<FieldKind, 'i64'>, string>> = {
 };
 
 /** The introduction says this once. */
-const REQUEST = /^request of a client: /;
+const REQUEST = /^client request: /;
 
 export function eventsPage(): string {
   return [INTRODUCTION, ...EVENT_TABLES.map(tableText)].join('\n\n').concat('\n');

@@ -82,7 +82,7 @@ describe('an earlier version', () => {
 
   it.each([
     ['Late', 0, 'from 1 to 2; before version 1, the message did not exist'],
-    ['Moved', 1, 'before version 2, a newer field has moved the field b'],
+    ['Moved', 1, 'before version 2, a newer field moved the field b'],
     ['Wider', 1, 'before version 2, the composite of the field grown had fewer members'],
   ])('is refused if its layout is unknown: %s', (name, version, text) => {
     expect(() => generated[`${name}Flyweight`].encode({}, { version })).toThrow(text);

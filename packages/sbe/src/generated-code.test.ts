@@ -121,5 +121,5 @@ it.each(['bigint', 'number'] as const)('gives exact JSON, also without generated
     1,
   );
   expect(messages.next().value).toEqual({ offset: 1, message: 'Order', version: 1, fields });
-  expect(() => messages.next()).toThrow("can't read the message at offset=86");
+  expect(() => messages.next()).toThrow('failed to decode the message at offset=86');
 });

@@ -42,7 +42,7 @@ const ALL: Conditions = {
     !claim.text.includes('unreachableIds=')
       ? claim.hasAnyFault
       : claim.namesOnly('unreachableIds=', (host) => isSilent(claim, host)),
-  LARGE_DATAGRAMS_DROPPED: (claim) => claim.has(['network']) && claim.text.includes('Heavy loss'),
+  LARGE_DATAGRAMS_DROPPED: (claim) => claim.has(['network']) && claim.text.includes('Heavy packet loss'),
   // The possible causes that the text lists must include a true one.
   SECURITY_NO_RESPONSE: (claim) =>
     (claim.has(['down']) && /not running|be down/.test(claim.text)) ||

@@ -231,7 +231,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       const client = await cluster.connect();
       cluster.nodes.map(({ disk }) => disk.slowSyncs(Number.POSITIVE_INFINITY));
       await client.offerAsync('1');
-      return { reporters: [leader], says: /archive.* (to write and sync|its disk hangs)/ };
+      return { reporters: [leader], says: /archive.* (to write and sync|its disk is hung)/ };
     },
   },
   'the log of a member is corrupt, and the other archives are unreachable': {

@@ -16,7 +16,7 @@ export function checkStateTransitions(trace: readonly string[]): string[] {
   const hosts = new Map<string, Map<string, string>>();
   for (const line of trace) {
     const [, event = '', host = ''] = /^ *[\d.]+ ((\w+).*)/s.exec(line) ?? [];
-    const open = (/^\w+: member \d+ has started/.test(event) ? undefined : hosts.get(host)) ?? new Map();
+    const open = (/^\w+: member \d+ started/.test(event) ? undefined : hosts.get(host)) ?? new Map();
     hosts.set(host, open);
     for (const [kind, [begin, end]] of Object.entries(STATES)) {
       const [begun, ended] = [begin, end].map((pattern) => pattern.exec(event));

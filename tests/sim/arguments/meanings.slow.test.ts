@@ -126,7 +126,7 @@ it('the negative result of an offer is not taken for a position that has been re
 it('a mistake in a rule or a principal lets nobody in', () => {
   const encodedPrincipal = Buffer.from('admin');
   const withRule = (rule: object) => () => new SimpleAuthorisationService([{ protocolId: 101, ...rule } as never]);
-  expect(withRule({ isAllowed: true, principal: encodedPrincipal })).toThrow('there is no such option: principal=');
+  expect(withRule({ isAllowed: true, principal: encodedPrincipal })).toThrow('unknown option: principal=');
   expect(withRule({ isAllowed: 'false' })).toThrow('isAllowed="false"');
   const principal = { encodedPrincipal, encodedCredentials: 'secret' as never };
   expect(() => new SimpleAuthenticator([principal])).toThrow(/encodedCredentials=a string$/);

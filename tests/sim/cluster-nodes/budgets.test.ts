@@ -92,7 +92,7 @@ it('a publisher is told why its stream is refused, and a place is free again whe
       await member.addSubscription(CHANNEL, 1);
       const long = await remote.addExclusivePublication(`${CHANNEL}|term-length=256m`, 1);
       await cluster.until(() => errorFrames.length > 0);
-      expect(errorFrames[0]).toMatch(/bytes of a term .* limit=134217728 .* aeron.driver.peer.max.term.length/);
+      expect(errorFrames[0]).toMatch(/bytes per term .* limit=134217728 .* aeron.driver.peer.max.term.length/);
       long.close();
 
       // The session has two streams.
@@ -203,7 +203,7 @@ it('ingress has places for the images of each peer, of which a long term takes s
     const short = await add('64k');
     await cluster.until(() => long.isConnected && short.isConnected);
     const waiting = await add('64k');
-    await cluster.until(() => errorFrames.some((text) => /images of one subscription .* limit=4 /.test(text)));
+    await cluster.until(() => errorFrames.some((text) => /images per subscription .* limit=4 /.test(text)));
     expect([waiting.isConnected, rejections(member, 'INGRESS_IMAGES')]).toEqual([false, 1]);
     expect((await attack(cluster, false, 'calls', 1000)).client.openedCount).toBeGreaterThan(0);
     short.close();
@@ -272,7 +272,7 @@ it('long messages beyond the limit for assembly all arrive, one after the other'
 it('a message without an end is dropped when it is longer than its term allows', () =>
   onMember({}, async ({ cluster }) => {
     const { client } = await attack(cluster, false, 'endless', 2000);
-    expect([...client.rejections].join()).toContain('a message is longer than its term length allows');
+    expect([...client.rejections].join()).toContain('message exceeds the maximum for its term length');
   }));
 
 it.each([1, 2])('an honest client of a typed service is served beside the hostile one: seed=%i', async (seed) => {

@@ -153,7 +153,7 @@ describe('members with different versions that disagree', () => {
     expect(trace.join()).toContain('pauseMs=2000');
     expect(trace.filter((line) => line.includes('REPAIR_NEEDED'))).toEqual([]);
     expect(trace.join()).toContain('not ready, because versions 1.0.1 and 1.0.0 of the service disagree');
-    expect(trace.join()).toMatch(/service 0 has started: .*appVersion=1\.0\.1 /);
+    expect(trace.join()).toMatch(/service 0 started: .*appVersion=1\.0\.1 /);
   });
 
   it('keep the data of the last member with the earlier version, too', async () => {

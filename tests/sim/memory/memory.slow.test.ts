@@ -115,7 +115,7 @@ it.each([{ limitMiB: 64 }, { fileSystemMiB: 26 }])(
     const [unread, other] = [add(16, LONG_IPC), driver.add(LONG_IPC)];
     repeat(3500, () => unread.map((stream) => stream.send(2 * MIB)));
     expect(driver.usedBytes()).toBeLessThan(allowedBytesOf(sizes));
-    expect(String(driver.errors)).toMatch(/a publisher waits .*(memoryLimit=64m|size=26m)/);
+    expect(String(driver.errors)).toMatch(/a publisher is waiting .*(memoryLimit=64m|size=26m)/);
     driver.transfer([other], MIB);
     driver.transfer(unread, 1);
     for (const stream of unread.slice(-2)) {

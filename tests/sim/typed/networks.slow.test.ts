@@ -40,7 +40,7 @@ function run(
 ) {
   const complaints: string[] = [];
   const log = (line: string): void => {
-    if (/clients: (?!key accepted|the media driver has started)/.test(line)) {
+    if (/clients: (?!key accepted|the media driver started)/.test(line)) {
       complaints.push(line);
     }
   };

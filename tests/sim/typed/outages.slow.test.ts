@@ -58,7 +58,7 @@ it('a client refuses a message that the log cannot take, and keeps its session',
     const { session } = client.cluster;
     const topic = await client.topic('jobs');
     await expect(topic.publish(new Uint8Array(200 * 1024))).rejects.toThrow(
-      /too long for this cluster: length=\d+ maxLength=\d+.*code=INVALID_INPUT outcome=not-applied/,
+      /too large for this cluster: length=\d+ maxLength=\d+.*code=INVALID_INPUT outcome=not-applied/,
     );
     expect([(await topic.publish('short')).offset, client.cluster.session]).toEqual([0, session]);
   }));

@@ -74,7 +74,10 @@ it('a query is sent to the next leader only if the last one has ended soon after
     const response = client.total().catch((error) => error);
     await cluster.advance(10_000);
     blocked.kill();
-    expect(await response).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining('not sent to the next') });
+    expect(await response).toMatchObject({
+      code: 'TIMEOUT',
+      message: expect.stringContaining('not retried on the next leader'),
+    });
   }));
 
 it('a query that a client puts into the log runs only on the leader', () => {

@@ -194,7 +194,7 @@ describe('flow control', () => {
       return loose.imageCount === 0;
     });
     const count = consumer.count;
-    world.until('stream goes on', () => {
+    world.until('stream recovers', () => {
       producer.offer(3);
       consumer.poll();
       return consumer.count > count + 200;

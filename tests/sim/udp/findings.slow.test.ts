@@ -90,7 +90,7 @@ it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))('tells the 
     if (reader !== 'quick' && publisher === 'floods') {
       const isSeen = view !== 'publisher' || receiving === sending;
       expect(`${scene} ${findings[0]?.text} ${findings[0]?.advice}`).toMatch(
-        isSeen ? /The subscriber of stream 1001 / : /receiving driver was not seen/,
+        isSeen ? /The subscriber of stream 1001 / : /receiving driver was not observed/,
       );
     }
   }

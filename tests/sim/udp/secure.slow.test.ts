@@ -64,13 +64,13 @@ it('keys are added, rotated and revoked by their files, and no message is lost',
   setKeys('b', 'b');
   send(1100);
   expect(send(1100)).toBe(0);
-  expect(b.errors).toEqual([expect.stringContaining('its key is revoked: key=a2 ')]);
+  expect(b.errors).toEqual([expect.stringContaining("the peer's key is revoked: key=a2 ")]);
   expect(b.valuesOf(SECURITY_COUNTER_TYPE_ID)[0]).toBe(1);
 });
 
 it.each([
-  [KEY_OPTIONS, {}, 'a peer sends with security'],
-  [{}, KEY_OPTIONS, 'a peer sends without security'],
+  [KEY_OPTIONS, {}, 'a peer is sending encrypted datagrams'],
+  [{}, KEY_OPTIONS, 'a peer is sending unencrypted datagrams'],
 ])(
   'security on one side delivers nothing and is explained, until the channel opts out: %#',
   async (aOptions, bOptions, text) => {
@@ -100,10 +100,10 @@ it('a driver refuses what it cannot secure, and never shares a socket between ki
   expect(plain?.channelStatusId).not.toBe(secure?.channelStatusId);
   expect(() => world.addPublication(a, `${TO_B}|security=of`)).toThrow(/security/);
   expect(() => world.addPublication(b, `${TO_B}|security=members`)).toThrow(
-    /needs a driver with aeron.security.key.file/,
+    /requires a driver with aeron.security.key.file/,
   );
   await expect(world.node('c', { securityPeersFile: '/keys/peers.txt' })).rejects.toThrow(/both be set/);
-  await expect(world.node('c', KEY_OPTIONS)).rejects.toThrow(/no such file/);
+  await expect(world.node('c', KEY_OPTIONS)).rejects.toThrow(/file not found/);
 });
 
 it('drivers exchange their names with security', async () => {

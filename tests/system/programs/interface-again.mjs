@@ -43,7 +43,7 @@ execSync(`ip link delete near && ${create}`);
 await transfer('after a short absence');
 warnings.length = 0;
 execSync('ip link delete near');
-await reported('the multicast interface has gone');
+await reported('the multicast interface is unavailable');
 execSync(create);
 await transfer('after a long absence');
 await reported('the multicast interface is back');

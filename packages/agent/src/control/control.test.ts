@@ -92,7 +92,7 @@ describe('control of event logging', () => {
       ),
     ).rejects.toThrow('no process with event logging found: aeron.dir=/dev/shm/none; start the driver with');
     scene.driver.crash();
-    await expect(call(scene, {}).catch((error) => Promise.reject(error))).rejects.toThrow('process has ended: pid=');
+    await expect(call(scene, {}).catch((error) => Promise.reject(error))).rejects.toThrow('process exited: pid=');
   });
 
   it('times out when the process does not reply', async () => {
@@ -111,7 +111,9 @@ describe('control of event logging', () => {
       world.step(10_000_000);
       await new Promise(setImmediate);
     }
-    await expect(response).rejects.toThrow('no reply in time: aeron.dir=/dev/shm/aeron-test timeoutMs=100');
+    await expect(response).rejects.toThrow(
+      'event control request timed out: aeron.dir=/dev/shm/aeron-test timeoutMs=100',
+    );
   });
 
   it('survives half-written requests and garbage', async () => {
@@ -128,7 +130,9 @@ describe('control of event logging', () => {
       expect(JSON.parse(file.respond()).problem).toMatch(/./);
     }
     expect(driverNames(await call(scene, {}))).toEqual(['RESEND']);
-    expect(() => file.putRequest('x'.repeat(20_000))).toThrow('too long for the control file: length=20000 max=16384');
+    expect(() => file.putRequest('x'.repeat(20_000))).toThrow(
+      'message too large for the control file: length=20000 max=16384',
+    );
   });
 
   it('rejects an invalid control file', async () => {

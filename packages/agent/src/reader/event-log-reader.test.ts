@@ -136,8 +136,10 @@ describe('an event source', () => {
     const { memory } = newLog();
     const again = new EventMemory(memory.shared);
     expect(again.enabled(0)).toEqual(ALL);
-    expect(() => new EventMemory(new SharedArrayBuffer(1 << 17))).toThrow('another version: version=0 expected=1');
-    expect(() => new EventMemory(new SharedArrayBuffer(8))).toThrow('another version');
+    expect(() => new EventMemory(new SharedArrayBuffer(1 << 17))).toThrow(
+      "incompatible version of this process's event memory: version=0 expected=1",
+    );
+    expect(() => new EventMemory(new SharedArrayBuffer(8))).toThrow('incompatible version');
   });
 
   it('rejects too many components or directories', () => {

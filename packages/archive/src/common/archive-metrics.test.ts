@@ -102,7 +102,7 @@ describe('the probes of an archive', () => {
 
   it('only warn of a full disk, because clients must be able to purge', async () => {
     const { reader } = await open({ lowStorageSpaceThreshold: Number.MAX_SAFE_INTEGER });
-    expect(reader.read().warning).toContain('starts no recording');
+    expect(reader.read().warning).toContain('cannot start recordings');
     expect(await reader.metrics()).toContain('aeron_archive_storage_low{archive_id="7"} 1');
   });
 });

@@ -38,7 +38,7 @@ class Window implements WritablePublication {
   async offerAsync(message: Uint8Array, options: { signal?: AbortSignal; timeoutMs?: number } = {}): Promise<number> {
     this.waits.push(options);
     if (this.isClosed) {
-      throw new AeronError('CLOSED', 'the publication is closed');
+      throw new AeronError('CLOSED', 'publication is closed');
     }
     await new Promise<void>((resolve, reject) => {
       this.#wake = resolve;

@@ -322,7 +322,7 @@ describe('liveness', () => {
       ({ driver }: ClientHarness) => {
         driver.cnc.pidNamespace = driver.platform.host.pidNamespace; // where no process has the driver's id
       },
-      'process has ended: pid=1',
+      'process exited: pid=1',
     ],
   ])('closes the client and reports it when the driver %s', async (_, end, message) => {
     const { harness, publication, subscription, stream } = await openWithImage({ driverTimeoutMs: 1000 });

@@ -70,7 +70,7 @@ describe('connecting', () => {
     [
       'no driver was ever there',
       () => new SimulatedWorld(1),
-      /no media driver: aeronDirectory=\S+ driverTimeoutMs=1000: no CnC/,
+      /no media driver: aeronDirectory=\S+ driverTimeoutMs=1000: CnC file not found/,
     ],
     ['a driver never finished its start', () => new FakeDriver().world, /created but not initialised/],
     [
@@ -98,7 +98,7 @@ describe('connecting', () => {
         driver.ring.putConsumerHeartbeatTimeMs(-1);
         return driver.world;
       },
-      /has been shut down/,
+      /was shut down/,
     ],
   ])('fails when %s', async (_, make, message) => {
     const world = make();

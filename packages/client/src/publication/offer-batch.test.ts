@@ -68,7 +68,7 @@ describe.each(['concurrent', 'exclusive'] as const)('offerBatch of a %s publicat
     ];
     expect(publication.offerBatch(messages)).toBe(1);
     expect(() => publication.offerBatch(messages, -1)).toThrow('from=-1');
-    expect(() => publication.offerBatch(messages, 1)).toThrow('message outside of its buffer');
+    expect(() => publication.offerBatch(messages, 1)).toThrow("message exceeds its buffer's bounds");
     expect(fixture.read().map(({ text }) => text)).toEqual(['fine']);
   });
 
@@ -97,7 +97,7 @@ describe.each(['concurrent', 'exclusive'] as const)('offerBatch of a %s publicat
   it('publishes no packed message if one is outside of the buffer, or after close', () => {
     const [fixture, publication] = make();
     const buffer = AtomicBuffer.allocate(64);
-    expect(() => publication.offerPacked(buffer, 8, 32, 2)).toThrow('message outside of its buffer');
+    expect(() => publication.offerPacked(buffer, 8, 32, 2)).toThrow("message exceeds its buffer's bounds");
     expect(() => publication.offerPacked(buffer, 0, 0.5, 2)).toThrow('must be an integer');
     expect(() => publication.offerPacked(buffer, 0, -8, -2)).toThrow('must be an integer');
     expect(fixture.read()).toEqual([]);

@@ -333,7 +333,7 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
       const claim = new BufferClaim();
       publication.tryClaim(4, claim);
       expect(() => claim.putBytes(AtomicBuffer.allocate(8), 0, 5)).toThrow('length=5 claimed=4');
-      expect(() => claim.putBytes(Buffer.alloc(2), 0, 3)).toThrow('outside of its buffer');
+      expect(() => claim.putBytes(Buffer.alloc(2), 0, 3)).toThrow("message exceeds its buffer's bounds");
       claim.commit();
       expect(() => claim.commit()).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
       expect(() => claim.abort()).toThrow('no active claim');

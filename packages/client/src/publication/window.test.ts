@@ -81,7 +81,7 @@ describe.each(['concurrent', 'exclusive'] as const)('the fast path of a %s publi
       [Number.NaN, 8],
       [2 ** 32, 8],
     ] as const) {
-      expect(() => publication.offer(message, offset, length)).toThrow('message outside of its buffer');
+      expect(() => publication.offer(message, offset, length)).toThrow("message exceeds its buffer's bounds");
     }
     expect(publication.position).toBe(FRAME_LENGTH);
   });

@@ -109,7 +109,7 @@ describe('SimpleAuthorisationService', () => {
 
   it('refuses a rule about a type of every action', () => {
     expect(() => new SimpleAuthorisationService([{ protocolId: ARCHIVE, type: 1, isAllowed: true }])).toThrow(
-      'a rule about a type needs an actionId: protocolId=101 type=1',
+      'a rule for a type requires an actionId: protocolId=101 type=1',
     );
   });
 });

@@ -32,7 +32,7 @@ describe.each([
     const message = await receive();
     expect([message.length, message.data.length, message.getInt32(length - 4)]).toEqual([length, length, 0]);
     for (const offset of [-1, length - 3, Number.NaN]) {
-      expect(() => message.getInt32(offset)).toThrow('access outside of the message');
+      expect(() => message.getInt32(offset)).toThrow('message access out of bounds');
     }
   });
 });

@@ -108,7 +108,9 @@ it('explains keys: a member that trusts this node, one that does not, and what t
     const findings = await checkConfig(sources, platform).finally(() => clearInterval(timer));
     return findings.filter(({ check }) => check === 'security').map(formatFinding);
   };
-  const logged = expect.stringMatching(/^warning .* has logged: a peer sends without security.*address=10.0.0.9/);
+  const logged = expect.stringMatching(
+    /^warning .* has logged: a peer is sending unencrypted datagrams.*address=10.0.0.9/,
+  );
   expect(await examine({ ...KEY_PROPERTIES, 'aeron.cluster.log.channel': 'aeron:udp?security=off' })).toEqual([
     expect.stringMatching(/^ok .* It trusts members=3 replicas=0 clients=0/),
     expect.stringMatching(/^warning .* logChannel has security=off/),
@@ -118,6 +120,6 @@ it('explains keys: a member that trusts this node, one that does not, and what t
   ]);
   expect(await examine({})).toEqual([expect.stringMatching(/^ok .* no keys/), logged]);
   expect(await examine({ ...KEY_PROPERTIES, 'aeron.security.key.file': '/keys/peers.txt' })).toEqual([
-    expect.stringMatching(/^error .* this is no private key/),
+    expect.stringMatching(/^error .* not a private key/),
   ]);
 });

@@ -52,13 +52,13 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     await cluster.until(() => leader.role === undefined);
     expect(read()).toMatchObject({ isHealthy: true, isReady: false });
     leader.kill();
-    expect(read()).toEqual({ isHealthy: false, isReady: false, problem: 'the media driver does not run' });
+    expect(read()).toEqual({ isHealthy: false, isReady: false, problem: 'the media driver is not running' });
     expect(mapperUses).toBe(0);
     await cluster.recover();
     expect(read()).toMatchObject({ isHealthy: true, isReady: true });
     leader.losePower();
     expect(new HealthReader(cluster.world.platform(leader.host.name), ...target).read().problem).toContain(
-      'no CnC file',
+      'CnC file not found',
     );
   }));
 
@@ -83,7 +83,7 @@ it.each([
     await cluster.advance(5100);
     expect(reader.read()).toMatchObject({
       isReady: false,
-      problem: expect.stringContaining(`${name} makes no progress`),
+      problem: expect.stringContaining(`${name} is making no progress`),
     });
     expect((await reader.metrics()).match(/^aeron_cluster_ready.*/gm)).toEqual([
       'aeron_cluster_ready{cluster_id="0"} 0',

@@ -69,7 +69,7 @@ describe('createIdleStrategy', () => {
     };
     expect(createIdleStrategy('controllable', { controllableStatus }).idle(0)).toBe(1000);
     expect(status).toBe(4);
-    expect(() => createIdleStrategy('controllable')).toThrow('needs a status counter');
+    expect(() => createIdleStrategy('controllable')).toThrow('requires a status counter');
   });
 
   it('accepts the init arguments of the C implementation', () => {

@@ -154,8 +154,8 @@ describe('ManyToOneRingBuffer', () => {
     const { ring } = newRing();
     const claim = ring.tryClaim(1, 4);
     ring.commit(claim);
-    expect(() => ring.commit(claim)).toThrow('no such claim');
-    expect(() => ring.abort(claim)).toThrow('no such claim');
+    expect(() => ring.commit(claim)).toThrow('claim not found');
+    expect(() => ring.abort(claim)).toThrow('claim not found');
     for (const offset of [0, -8, CAPACITY + 8, Number.NaN]) {
       expect(() => ring.commit(offset)).toThrow(`offset=${offset}`);
     }
@@ -240,7 +240,7 @@ describe('ManyToOneRingBuffer', () => {
       expect(readAll(ring)).toEqual([]);
       expect(ring.unblock()).toBe(true);
       expect(readAll(ring)).toEqual(['2:b']);
-      expect(() => ring.commit(claim)).toThrow('no such claim');
+      expect(() => ring.commit(claim)).toThrow('claim not found');
     });
 
     it('pads an unmarked claim up to the next record', () => {

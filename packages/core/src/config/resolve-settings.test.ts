@@ -147,7 +147,7 @@ describe('resolving settings', () => {
 
   it('rejects unknown options', () => {
     expect(failure({ options: { timerInterval: 5 } as object })).toBe(
-      'invalid setting: there is no such option: timerInterval=5. Did you mean timerIntervalNs?',
+      'invalid setting: unknown option: timerInterval=5. Did you mean timerIntervalNs?',
     );
   });
 
@@ -176,7 +176,7 @@ describe('a settings table', () => {
     const lease: number = config.lease;
     expect([lease, config.maxResend]).toEqual([5, 16]);
     expect(joined.groups.map((group) => group.title)).toEqual(['Settings', 'Other']);
-    expect(() => joinSettings(table, table)).toThrow('duplicate key of a setting');
+    expect(() => joinSettings(table, table)).toThrow('duplicate setting key');
   });
 
   it('accepts fractions where the row allows them', () => {

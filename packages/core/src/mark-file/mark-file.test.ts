@@ -183,7 +183,9 @@ describe('a mark file on a simulated host', () => {
       const { seconds } = await timed(start());
       expect(seconds).toBeGreaterThan(5);
       expect(seconds).toBeLessThan(7);
-      expect(notices).toContainEqual(expect.stringContaining('waiting to see whether the last owner is alive'));
+      expect(notices).toContainEqual(
+        expect.stringContaining("waiting to check whether the mark file's previous owner is still running"),
+      );
     });
 
     it('can be claimed after 10 s without a sign of life if its clock was ahead', async () => {
@@ -229,7 +231,7 @@ describe('a mark file on a simulated host', () => {
       const { platform, markFile } = await start();
       expect(errorsIn(markFile.errorLog)).toEqual([]);
       expect(savedErrors(platform, DIRECTORY)).toMatch(/disk is slow[\s\S]*client is gone/);
-      expect(notices).toContainEqual(expect.stringContaining('errors of the last run saved to'));
+      expect(notices).toContainEqual(expect.stringContaining('errors from the previous run saved to'));
     });
 
     it('raises no alarm for old warnings, unless an error is among them', async () => {
@@ -238,7 +240,7 @@ describe('a mark file on a simulated host', () => {
       await recordAndCrash(warning, 'the peer has said: WARN - late');
       expect(notices.join()).not.toMatch(/warning/i);
       const { platform } = await start();
-      expect(notices).toContainEqual(expect.stringContaining('errors of the last run'));
+      expect(notices).toContainEqual(expect.stringContaining('errors from the previous run'));
       expect(savedErrors(platform, DIRECTORY)).toMatch(/election started[\s\S]*election started/);
     });
 
@@ -248,7 +250,7 @@ describe('a mark file on a simulated host', () => {
       const { capacity } = volume;
       volume.capacity = volume.used;
       await recordAndCrash('new');
-      expect(notices).toContainEqual(expect.stringMatching(/could not save the errors.*ENOSPC/));
+      expect(notices).toContainEqual(expect.stringMatching(/failed to save the previous run's errors.*ENOSPC/));
       volume.capacity = capacity;
       const { platform } = await start();
       expect(savedErrors(platform, DIRECTORY)).toMatch(/Error: old[\s\S]*Error: new/);

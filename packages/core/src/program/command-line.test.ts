@@ -78,7 +78,7 @@ describe('parseCommandLine', () => {
     const message =
       '3 invalid settings:\n' +
       '  aeron.test.dir=toolong: longer than 5 characters\n' +
-      '  --timeout=soon: expected a whole number\n' +
+      '  --timeout=soon: expected an integer\n' +
       '  --format=xml: expected one of hex, ascii';
     expect(() => parse('list', '-t', 'soon', '--format', 'xml', '-Daeron.test.dir=toolong')).toThrow(message);
   });
@@ -119,7 +119,7 @@ describe('parseCommandLine', () => {
     expect(printed(...args)).toEqual({
       status: 2,
       out: '',
-      err: `tester: ${problem}\n--help shows what is expected.\n`,
+      err: `tester: ${problem}\nRun with --help for usage.\n`,
     });
   });
 });

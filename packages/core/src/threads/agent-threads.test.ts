@@ -135,7 +135,7 @@ describe('AgentThreads', () => {
     end(replayer);
     await turn();
     end(cleaner);
-    expect(await closed).toMatchObject({ message: 'agent thread did not end in time: name=recorder' });
+    expect(await closed).toMatchObject({ message: 'agent thread did not exit in time: name=recorder' });
   });
 
   it.each([false, true])('sets whether the threads keep the process alive: %s', async (isHeld) => {

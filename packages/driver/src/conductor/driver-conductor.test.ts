@@ -290,7 +290,7 @@ describe('removing a publication', () => {
     const driver = new ConductorHarness();
     expect(rejection(driver.run('REMOVE_PUBLICATION', { clientId: CLIENT, registrationId: 99 }))).toEqual({
       errorCode: ErrorCode.UNKNOWN_PUBLICATION,
-      message: expect.stringMatching(/^unknown publication: 99: .*needs no action/),
+      message: expect.stringMatching(/^unknown publication: 99: .*No action is needed/),
     });
   });
 

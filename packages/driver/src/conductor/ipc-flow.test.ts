@@ -173,7 +173,9 @@ describe('IpcFlow', () => {
       log.publishToPosition(5120);
       return true;
     };
-    expect(() => flow.discardAhead({ discard, path: '/log' }, 4096, 8192)).toThrow('while its pages were given back');
+    expect(() => flow.discardAhead({ discard, path: '/log' }, 4096, 8192)).toThrow(
+      'while its pages were being released',
+    );
   });
 
   it('lets the publisher go on behind complete messages while all subscribers rest', () => {

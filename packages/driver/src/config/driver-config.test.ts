@@ -206,7 +206,7 @@ describe('the settings of the driver', () => {
     ['resolverInterface', 'localhost:8050', 'aeron.driver.resolver.name is required'],
     ['resolverInterface', 'localhost', 'must have the format host:port'],
     ['resolverInterface', '[::1]:70000', 'must have the format host:port'],
-    ['nameResolverSupplier', 'driver', 'aeron.driver.resolver.interface is required for driver'],
+    ['nameResolverSupplier', 'driver', 'aeron.driver.resolver.interface is required for the driver name resolver'],
     ['nameResolverSupplier', 'csv_table', 'aeron.name.resolver.init.args is required for csv_table'],
     [
       'resolverBootstrapNeighbor',

@@ -341,9 +341,9 @@ describe('a driver in INVOKER mode', () => {
   it.each([
     [{ timerIntervalNs: 'soon' }, /CONFIGURATION invalid setting: timerIntervalNs=soon/],
     [{ threadingMode: 'SINGLE' }, /threadingMode=SINGLE: expected one of DEDICATED, SHARED_NETWORK, SHARED, INVOKER/],
-    [{ threadingMode: 'DEDICATED', callingThread: 'cooperative' }, /platform can't be handed to the threads/],
-    [{ threadingMode: 'SHARED' }, /platform can't be handed to the threads/],
-    [{ nonsense: 1 }, /no such option: nonsense=1/],
+    [{ threadingMode: 'DEDICATED', callingThread: 'cooperative' }, /platform cannot be passed to the threads/],
+    [{ threadingMode: 'SHARED' }, /platform cannot be passed to the threads/],
+    [{ nonsense: 1 }, /unknown option: nonsense=1/],
   ])('refuses %j', async (options, message) => {
     const { platform } = newWorld();
     expect(await failureOf(launch(platform, options as MediaDriverOptions))).toMatch(message);

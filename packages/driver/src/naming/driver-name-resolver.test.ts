@@ -245,7 +245,7 @@ describe('the socket of a name resolver', () => {
     const gossip = newGossip();
     gossip.start('ann', [], { resolverInterface });
     expect(() => gossip.run(S)).toThrow(
-      `can't open the socket of the name resolver: aeron.driver.resolver.interface=${resolverInterface}`,
+      `failed to open the name resolver socket: aeron.driver.resolver.interface=${resolverInterface}`,
     );
   });
 });

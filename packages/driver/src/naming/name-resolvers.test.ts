@@ -338,6 +338,9 @@ describe('the socket of the name resolver', () => {
       throw new Error('ENETUNREACH');
     });
     socket.send(40, target);
-    expect(seen).toEqual({ shortSends: 0, errors: ["can't send names: target=10.0.0.9:7 ENETUNREACH"] });
+    expect(seen).toEqual({
+      shortSends: 0,
+      errors: ['failed to send name resolution frames: target=10.0.0.9:7 ENETUNREACH'],
+    });
   });
 });

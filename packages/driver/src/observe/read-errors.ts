@@ -17,7 +17,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   ],
   [/name server is slow/, 'Check the name servers in /etc/resolv.conf, or use an IP address in the channel.'],
   [/multicast interface is back/, 'No action is needed. Subscribers may have missed messages sent during the outage.'],
-  [/multicast interface has gone/, 'Bring the interface up again, with the same address.'],
+  [/multicast interface is unavailable/, 'Bring the interface up again, with the same address.'],
   [
     /EADDRINUSE|already in use/i,
     'Another socket is bound to this port. Choose another port, or stop the other process.',

@@ -48,7 +48,7 @@ it.each([
 itUnless(NOT_POSIX).each([
   ['securityKeyFile', 0o660, /mode=660: other users have access/],
   ['securityKeyFile', 0o604, /mode=604: other users have access/],
-  ['securityPeersFile', 0o666, /mode=666: all users can add keys/],
+  ['securityPeersFile', 0o666, /mode=666: the file is world-writable, so any user can add keys/],
 ] as const)('refuses %s with the mode %i', (name, mode, message) => {
   fs.chmodSync(paths[name], mode);
   expect(() => readKeys(files, paths)).toThrow(message);
@@ -59,9 +59,9 @@ it.each([
   [`member ${formatPrivateKey(own.privateKey)}`, /line 1: the second word/],
   [`member ${own.key} 10.0.0.1`, /line 1: the third word/],
   [`member ${own.key} own node0:9000`, /line 1: the words after the name/],
-  [`member ${own.key} own cluster=`, /line 1: the name of a cluster/],
+  [`member ${own.key} own cluster=`, /line 1: the cluster name/],
   [formatPeer({ ...other, cluster: 'staging' }), /clusterOfKey=test clustersInFile=staging/],
-  [`${formatPeer(own)}\nclient ${own.key} again`, /line 2: an earlier line has the same key/],
+  [`${formatPeer(own)}\nclient ${own.key} again`, /line 2: duplicate of a key on an earlier line/],
 ])('names a wrong line, and does not repeat it: %#', (text, message) => {
   write(paths.securityPeersFile, text, 0o644);
   expect(() => readKeys(files, paths)).toThrow(message);
@@ -120,7 +120,7 @@ it('revokes a key although the key file and another line are broken', () => {
   const keys = watch.check();
   expect([keys?.privateKey, keys?.peers.map(({ name }) => name)]).toEqual([encodeKey(own.privateKey), ['own']]);
   expect(watch.check()).toBeUndefined();
-  expect(problems).toEqual([expect.stringContaining('no such file'), expect.stringContaining('line 2')]);
+  expect(problems).toEqual([expect.stringContaining('file not found'), expect.stringContaining('line 2')]);
 });
 
 it('keeps its key if the new one is for another cluster', () => {

@@ -235,7 +235,7 @@ describe('bad datagrams', () => {
     expect(b.counts).toEqual({ ...before, replayed: 2, forged: 4, sessionless: 1, plain: 1 });
     expect([b.received, b.sessionCount, tap.seen.length]).toEqual([[], 1, seenCount]);
     expect(b.errors).toEqual([
-      expect.stringMatching(/^a peer sends without security.*address=10.0.0.1 localPort=4000/),
+      expect.stringMatching(/^a peer is sending unencrypted datagrams.*address=10.0.0.1 localPort=4000/),
       expect.stringContaining('format=aeron-security version=2 supportedVersion=1'),
     ]);
   });
@@ -280,7 +280,7 @@ describe('bad datagrams', () => {
     };
     scene.elapse(500, () => a.send('x', b.address), 10);
     expect([c.received, c.sessionCount]).toEqual([[], 0]);
-    expect(c.errors[0]).toMatch(/sent to another address.*sentTo=10.0.0.2 port=4000/);
+    expect(c.errors[0]).toMatch(/sent to a different address.*sentTo=10.0.0.2 port=4000/);
   });
 
   it('in a flood take bounded work, and neither stop a session nor a further socket of the peer', () => {
@@ -432,7 +432,7 @@ describe('keys', () => {
       scene.world.network.setDefaultLink({ delayNs: scene.world.random.nextInt(400) * 1e6 });
       scene.elapse(490, () => a.send('x', b.address), 70);
     }
-    expect([b.errors, a.errors]).toEqual([[], [expect.stringContaining('the network may drop')]]);
+    expect([b.errors, a.errors]).toEqual([[], [expect.stringContaining('the network may be dropping')]]);
   });
 
   it('that one side lacks are explained on both sides', () => {
@@ -443,10 +443,10 @@ describe('keys', () => {
     tryFor(11_000);
     expect(b.errors).toEqual([expect.stringMatching(/not in the peers file: key=[0-9a-f]{12} address=10.0.0.1$/)]);
     tryFor(50_000);
-    expect(a.errors).toEqual([expect.stringMatching(/does not answer handshakes.*address=10.0.0.2 port=4000/)]);
+    expect(a.errors).toEqual([expect.stringMatching(/is not responding to handshakes.*address=10.0.0.2 port=4000/)]);
     b.setKeys(scene.key('unexpected'), keys.a);
     tryFor(13_000);
-    expect(b.errors.at(-1)).toMatch(/lacks the key of this driver/);
+    expect(b.errors.at(-1)).toMatch(/this driver's key is missing/);
     expect([b.received, sentBy(scene, b.address)]).toEqual([[], []]);
   });
 
@@ -472,7 +472,7 @@ describe('keys', () => {
     tryFor(limitMs - 1000);
     expect(a.errors).toEqual([]);
     tryFor(2000);
-    expect(a.errors).toEqual([expect.stringContaining('does not answer handshakes')]);
+    expect(a.errors).toEqual([expect.stringContaining('is not responding to handshakes')]);
     b.setKeys(keys.b, keys.a);
     tryFor(5000);
     expect(a.notices.filter((text) => text.includes('port=4000 (problem=SECURITY_NO_RESPONSE'))).toHaveLength(1);
@@ -483,7 +483,7 @@ describe('keys', () => {
     a.setKeys(keys.a, { ...keys.b, role: 'client' });
     scene.elapse(1000, () => [a.send('x', b.address), b.send('x', a.address)], 10);
     expect([a.received, b.received, a.sessionCount]).toEqual([[], [], 0]);
-    expect(a.errors[0]).toMatch(/it is a client, and the channel is for members.*key=b /);
+    expect(a.errors[0]).toMatch(/the peer is a client, and the channel is for members.*key=b /);
   });
 
   it.each([
@@ -562,7 +562,9 @@ describe('keys', () => {
     };
     b.setKeys(keys.b);
     expect(arrives()).toBe(false);
-    expect(b.errors).toEqual([expect.stringMatching(/its key is revoked: key=a \([0-9a-f]{12}\) address=10.0.0.1 /)]);
+    expect(b.errors).toEqual([
+      expect.stringMatching(/the peer's key is revoked: key=a \([0-9a-f]{12}\) address=10.0.0.1 /),
+    ]);
     b.setKeys(keys.b, keys.a);
     expect(arrives()).toBe(true);
     expect([...a.notices, ...b.notices].map((text) => text.replace(/ \(\w+\)/, ''))).toEqual([
@@ -592,7 +594,9 @@ describe('keys', () => {
     scene.elapse(1200, () => a.send('x', b.address), 10);
     const responses = tap.seen.filter(({ target }) => target.port === elsewhere.port);
     expect([other.counts.handshakes, responses.length]).toEqual([1, 0]);
-    expect(other.errors).toEqual([expect.stringMatching(/does not list its key for this address.*address=10.0.0.3/)]);
+    expect(other.errors).toEqual([
+      expect.stringMatching(/does not list the peer's key for this address.*address=10.0.0.3/),
+    ]);
   });
 
   it.each([

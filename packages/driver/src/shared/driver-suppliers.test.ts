@@ -26,7 +26,9 @@ describe('suppliers from a module', () => {
 
   it('are refused if the module does not export them or is missing', async () => {
     const empty = moduleOf('empty', 'exports.other = 1;');
-    await expect(loadSuppliers({ suppliersModule: empty })).rejects.toThrow('exports no record of suppliers');
-    await expect(loadSuppliers({ suppliersModule: join(directory, 'none.cjs') })).rejects.toThrow("can't be loaded");
+    await expect(loadSuppliers({ suppliersModule: empty })).rejects.toThrow('does not export a suppliers object');
+    await expect(loadSuppliers({ suppliersModule: join(directory, 'none.cjs') })).rejects.toThrow(
+      'failed to load module',
+    );
   });
 });

@@ -86,7 +86,9 @@ describe('preparing the directory', () => {
     const { cnc } = await startDriver(platform);
     cnc.pidNamespace = 1;
     platform.crash();
-    expect(await failureOf(prepare(world.platform('host')))).toMatch(/no such process here.*try again in 10s/);
+    expect(await failureOf(prepare(world.platform('host')))).toMatch(
+      /the process is not running on this host.*retry in 10s/,
+    );
     world.step((HEARTBEAT_LIMIT_MS + 1) * 1e6);
     const next = world.platform('host');
     await prepare(next);
@@ -274,7 +276,7 @@ describe('creating the CnC file', () => {
     world.host('host').disk.volumeOf(DIRECTORY).capacity = 1024 * 1024;
     const config = configOf(platform);
     expect(await failureOf(Promise.resolve().then(() => createCncFile(platform, config)))).toMatch(
-      /^STORAGE_SPACE .*path=\/dev\/shm\/aeron-sim\/cnc.dat length=\d{7,}: increase the file system/,
+      /^STORAGE_SPACE .*path=\/dev\/shm\/aeron-sim\/cnc.dat length=\d{7,}: enlarge the file system/,
     );
   });
 });

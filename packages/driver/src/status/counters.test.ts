@@ -57,7 +57,7 @@ describe('the system counters', () => {
   it('must be the first', () => {
     const manager = newManager();
     manager.allocate('another');
-    expect(() => new SystemCounters(manager, CONFIG)).toThrow('system counters must be the first');
+    expect(() => new SystemCounters(manager, CONFIG)).toThrow('system counters must be allocated first');
   });
 });
 

@@ -97,7 +97,7 @@ describe('a frame of the screen', () => {
       expect.stringMatching(/heartbeat age 10001ms$/),
       `== the driver is not running ${'='.repeat(41)}`,
     ]);
-    expect(texts(lines(snapshot([], { heartbeatMs: -1 })))[1]).toMatch(/^== the driver has been closed =+$/);
+    expect(texts(lines(snapshot([], { heartbeatMs: -1 })))[1]).toMatch(/^== the driver was closed =+$/);
   });
 
   it('shows the change of each counter per second if there is room', () => {

@@ -18,7 +18,7 @@ describe('advice for a failed tool', () => {
   it('explains how to start a driver, and lists directories with driver files', async () => {
     const harness = new ToolHarness();
     expect(await failureOf(harness)).toMatch(
-      /^CNC_NOT_READY: no CnC file: path=\/dev\/shm\/aeron-tools\/cnc\.dat\n.*\n {2}aeronmd -Daeron\.dir=\/dev\/shm\/aeron-tools\n/,
+      /^CNC_NOT_READY: CnC file not found: path=\/dev\/shm\/aeron-tools\/cnc\.dat\n.*\n {2}aeronmd -Daeron\.dir=\/dev\/shm\/aeron-tools\n/,
     );
     expect(await failureOf(harness)).not.toContain('Drivers have left files');
     harness.startDriver();
@@ -33,7 +33,7 @@ describe('advice for a failed tool', () => {
     harness.startDriver();
     for (const path of [TOOL_DIRECTORY, `${TOOL_DIRECTORY}/cnc.dat`]) {
       harness.host.disk.faults.permit(path, 'none');
-      expect(await failureOf(harness)).toMatch(/EACCES.*\nThis user has no access to the file/);
+      expect(await failureOf(harness)).toMatch(/EACCES.*\nThis user has no permission to read the file/);
       harness.host.disk.faults.permit(path, 'read-write');
     }
   });
@@ -46,7 +46,7 @@ describe('advice for a failed tool', () => {
     new DataView(content.buffer, content.byteOffset).setInt32(0, 0x010000, true);
     files.write(cnc.path, content);
     expect(await failureOf(harness)).toMatch(
-      /^CNC_VERSION: .*file=1\.0\.0.*\nThe driver of this directory has another version/,
+      /^CNC_VERSION: .*file=1\.0\.0.*\nThe driver in this directory runs a different version/,
     );
   });
 

@@ -67,7 +67,7 @@ describe('a schema that is wrong', () => {
       '',
       '<field name="a" type="int8"/><field name="a" type="int8"/>',
       MESSAGE_LINE,
-      'is there twice',
+      'is defined twice',
     ],
     [
       'a field behind a group',
@@ -156,11 +156,11 @@ describe('a schema that is wrong', () => {
 
   it.each([
     ['<messageSchema', `${PATH}:1: the file is not well-formed XML`],
-    ['<schema/>', `${PATH}:1: <schema> is no SBE schema`],
+    ['<schema/>', `${PATH}:1: <schema> is not an SBE schema`],
     ['<messageSchema id="1"/>', `${PATH}:1: <messageSchema> needs the composite "messageHeader"`],
     [
       schema('', '').replace('</message>', '</message><message name="Other" id="1"/>'),
-      'has the name or id of the message Test',
+      'has the same name or id as the message Test',
     ],
   ])('is refused as a whole: %#', (text, problem) => {
     expect(errorOf(text)).toContain(problem);

@@ -339,5 +339,5 @@ it('a command that has registered first reports the timeout that its caller gave
   await fixture.pass(300);
   fixture.listener?.onFrame(encodeFrame(RESPONSE_FRAME, encode([0, null, 1])));
   await fixture.pass(2000);
-  expect(await result).toContain('a: timed out waiting for the answer of the cluster: timeoutMs=1000');
+  expect(await result).toContain('a: timed out waiting for a response from the cluster: timeoutMs=1000');
 });

@@ -41,6 +41,6 @@ it('a simulation finds a nonce that two processes use with one key', () => {
   const encrypt = (host: string) =>
     world.platform(host).cryptography.aead(key, true).encrypt(7, key, 0, 32, new Uint8Array(48), 0);
   encrypt('a');
-  expect(() => encrypt('b')).toThrow('a nonce is used twice');
+  expect(() => encrypt('b')).toThrow('nonce reused');
   expect(world.nonces.reusedCount).toBe(1);
 });

@@ -36,8 +36,8 @@ describe('a simulated process that crashes', () => {
     one.crash();
     expect(new Uint8Array(other.memory)[5]).toBe(5);
     expect(two.files.read('/var/file')[5]).toBe(5);
-    expect(() => one.files.read('/var/file')).toThrow('simulated process has ended');
-    expect(() => one.mapper.map('/var/file', { access: 'read-only' })).toThrow('simulated process has ended');
+    expect(() => one.files.read('/var/file')).toThrow('simulated process exited');
+    expect(() => one.mapper.map('/var/file', { access: 'read-only' })).toThrow('simulated process exited');
     expect(two.host.isProcessAlive(one.host.pid)).toBe(false);
     expect(two.host.isProcessAlive(two.host.pid)).toBe(true);
   });

@@ -16,5 +16,5 @@ function agentWith(syncCount: number, isClosed = false) {
 it('a duty cycle may wait for two syncs, and for more only if its agent closes', () => {
   const agent = agentWith(2);
   expect([agent, agent, agentWith(3, true)].map(invokeWithSyncLimit)).toEqual([1, 1, 1]);
-  expect(() => invokeWithSyncLimit(agentWith(3))).toThrow('more than 2 syncs, of these paths: /,/,/');
+  expect(() => invokeWithSyncLimit(agentWith(3))).toThrow('more than 2 syncs, for these paths: /,/,/');
 });
