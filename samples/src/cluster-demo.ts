@@ -66,8 +66,8 @@ await runProgram('cluster-demo', async (interruption) => {
   console.log(`Flipping one bit in the log of member ${leader}, and starting it again.`);
   const corruptMs = performance.now();
   await cluster.corruptAndRestart(leader);
-  console.log(`It does not vote, because ${await cluster.awaitOutput(/the log is damaged: .*/, stopping)}`);
-  await cluster.awaitOutput(/the repair is complete/, stopping);
+  console.log(`It does not vote, because ${await cluster.awaitOutput(/the log is corrupt: .*/, stopping)}`);
+  await cluster.awaitOutput(/repair complete/, stopping);
   console.log(`It has repaired its log from the others after ${seconds(performance.now() - corruptMs)}.`);
   while (view.isWatched && !stopping.aborted) {
     await setTimeout(200);

@@ -59,7 +59,7 @@ it('npm start -- cluster loses nothing when it kills the leader, and leaves noth
   expect(isAlive(killed)).toBe(false);
   expect(stdout).toMatch(/^The outage lasted \d+\.\d s\./m);
   expect(stdout).toMatch(/^Nothing was lost, and nothing came twice: 1000 of 1000 numbers are counted\.$/m);
-  expect(stdout).toMatch(/^It does not vote, because the log is damaged: .*\nIt has repaired its log/m);
+  expect(stdout).toMatch(/^It does not vote, because the log is corrupt: .*\nIt has repaired its log/m);
   expect(stdout.split('\n').length).toBeLessThan(SCREEN_LINES);
   expect(readdirSync(directory)).toEqual([]);
 });

@@ -27,10 +27,7 @@ it('goes on committing while its service blocks, and serves on after errors of i
   await nodes.until(() => Date.now() - blockedAtMs > PAUSE_THRESHOLD_MS, 'the block counts as a pause');
   rmSync(gate);
   await response;
-  await nodes.until(
-    () => /service 0 has paused for \d+ ms: /.test(nodes.node(0).output),
-    'the service reports its pause',
-  );
+  await nodes.until(() => /service 0 paused for \d+ ms: /.test(nodes.node(0).output), 'the service reports its pause');
 
   await client.offerAsync('throw=out of stock');
   await ask(client, 'reject=too late', 'survived');
@@ -48,7 +45,7 @@ it('runs several services, gives the archive its own thread on request, and ends
   await ask(client, 'describe', 'serviceId=1');
   expect(await nodes.stop(0)).toMatchObject({
     code: 0,
-    stderr: expect.not.stringContaining('the service has ended'),
+    stderr: expect.not.stringContaining('the service stopped'),
   });
 });
 
@@ -92,7 +89,7 @@ it('runs each part in a process of its own, and reports the end of a service in 
 });
 
 it.each([
-  [['--parts', 'modul'], /unknown parts of a node/],
+  [['--parts', 'modul'], /unknown node parts/],
   [['./missing.mjs'], /failed to load module.*missing\.mjs/],
 ])('refuses %j', async (args, error) => {
   await using nodes = await ClusterNodes.plan(OPTIONS);

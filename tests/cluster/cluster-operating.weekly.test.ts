@@ -75,7 +75,7 @@ it('transfers leadership, purges, and takes back a member with an empty disk', a
   const id = await stopLeader(nodes);
   nodes.wipe(id);
   await nodes.startNode(id);
-  await nodes.until(() => output(id).includes('has copied the snapshots'), 'the member copies the snapshots');
+  await nodes.until(() => output(id).includes('copied the snapshots'), 'the member copies the snapshots');
   await ledger.untilResponse();
   await ledger.checkMembers();
 }, 240_000);

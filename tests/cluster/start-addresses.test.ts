@@ -19,7 +19,7 @@ const membersAt = (...hosts: string[]): string =>
   hosts.map((host, id) => [id, ...[2, 3, 4, 5, 1].map((port) => `${host}:900${port}`)].join()).join('|');
 const node = (...hosts: string[]) => ['aeron-cluster', 'node', ECHO, `-Daeron.cluster.members=${membersAt(...hosts)}`];
 const PEERS = '--members=localhost:9000,10.78.0.8:9000,10.78.0.9:9000';
-const ON_LOOPBACK = /localhost is loopback, but other members are elsewhere/;
+const ON_LOOPBACK = /localhost is loopback, but other members are on other machines/;
 
 /** The receiver listens on all addresses, and the answers to 127.0.1.1 come from 127.0.0.1. */
 const SENDS = `

@@ -32,7 +32,7 @@ it('a member names the entry, and skips it, but not one that it has applied', as
   const wait = { timeoutMs: LIMIT_MS };
   expect(await client.add(undefined, wait)).toBe(1);
   const hanging = client.hang(undefined, wait).catch((error) => error);
-  const report = /hangs on an entry of the log: serviceId=0 logPosition=(\d+)/;
+  const report = /is stuck on a log entry: serviceId=0 logPosition=(\d+)/;
   await until(
     () => report.test(first.stderr),
     () => first.stderr,
@@ -44,7 +44,7 @@ it('a member names the entry, and skips it, but not one that it has applied', as
   const earlier = Array.from({ length: position / 32 - 1 }, (_, index) => 32 * (index + 1));
   expect(await start(earlier.join()).ended).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("can't be skipped, because this member has applied it"),
+    stderr: expect.stringContaining('cannot skip an entry that this member already applied'),
   });
 
   start(String(position));

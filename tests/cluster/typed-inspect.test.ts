@@ -209,5 +209,8 @@ it('compare works with one module and with permissions, and a damaged backup is 
       writeFileSync(path, bytes.fill('y', index, index + 1));
     }
   }
-  expect(await tool(corrupt, 'inspect', deployed, 'calls')).toEqual([1, expect.stringContaining('checksum is wrong')]);
+  expect(await tool(corrupt, 'inspect', deployed, 'calls')).toEqual([
+    1,
+    expect.stringContaining('checksum does not match'),
+  ]);
 });

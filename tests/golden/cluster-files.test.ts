@@ -160,7 +160,7 @@ describe('cluster-mark.dat', () => {
     const service = clusterMarkFileOptions({ ...info, component: 'CONTAINER', serviceId: 0 });
     const path = `${DIRECTORY}/cluster-mark.dat`;
     markFile.close();
-    await expect(claimMarkFile(platform, { ...service, path })).rejects.toThrow('another part of a cluster');
+    await expect(claimMarkFile(platform, { ...service, path })).rejects.toThrow('another cluster component');
   });
 
   /** Times and process id, and the mark of our file lock, which lies in unused bytes. */

@@ -180,7 +180,7 @@ async function run(directory: string): Promise<void> {
   await settle(3);
   const rollout = kubelet.lines.slice(start).join('\n');
   assert.match(rollout, /transfers leadership/);
-  assert.doesNotMatch(rollout, /the leader was silent/);
+  assert.doesNotMatch(rollout, /leader heartbeat timeout/);
 
   step('evicts pod 0, and loses its volume');
   const evict = (name: string) =>

@@ -34,7 +34,7 @@ it.each([undefined, '100', '5,106', '107'])(
   async (ids) => {
     const properties = { 'aeron.archive.retention.max.count': '1', 'aeron.archive.retention.stream.ids': ids };
     await expect(simulate({ service: createTally, nodes: 1, properties }, () => Promise.resolve())).rejects.toThrow(
-      'aeron.archive.retention.max.count=1 would delete the log or the snapshots',
+      "aeron.archive.retention.max.count=1 would delete the cluster's log or snapshots",
     );
   },
 );

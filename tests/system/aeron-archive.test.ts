@@ -87,7 +87,7 @@ describe('aeron-archive', () => {
         () => `the archive is ready again: ${second.stderr}`,
       );
       expect(second.stdout).toMatch(
-        /archive: repaired a recording: recordingId=0 .*it ends with its last whole frame \[RECOVERED\]$/m,
+        /archive: recording repaired: recordingId=0 .*it ends at its last complete frame \[RECOVERED\]$/m,
       );
       expect(await textsOf(client, await after)).toEqual(['after the crash']);
       expect(await textsOf(client, recordingId)).toEqual(['before the crash']);
@@ -134,7 +134,7 @@ describe('aeron-archive', () => {
     [['--help-all'], 0, /--existing-driver[\s\S]*aeron\.archive\.segment\.file\.length=128m/],
     [['-Daeron.archive.dri=/x', '-Daeron.archive.threading.mode=FAST'], 2, /aeron\.archive\.dir\?[\s\S]*mode=FAST/],
     [['-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon'], 2, /aeron\.threading\.mode\?[\s\S]*length=soon/],
-    [['-Daeron.archive.threading.mode=INVOKER'], 2, /needs an application that calls the invoker/],
+    [['-Daeron.archive.threading.mode=INVOKER'], 2, /requires an application that calls the invoker/],
     [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER needs an application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
   ] as const)('answers %j @weekly', (args, code, response) =>

@@ -115,7 +115,7 @@ whereMountable('the disk of an archive', () => {
       await publish(MESSAGE_COUNT / 2);
       publication.close();
       await client.awaitRecorded(recording.recordingId, 1);
-      await until(async () => (await client.getStopPosition(recording.recordingId)) > 0, 'the recording has stopped');
+      await until(async () => (await client.getStopPosition(recording.recordingId)) > 0, 'the recording stopped');
       expect(await textsOf(client, recording.recordingId)).toBe(MESSAGE_COUNT);
       await client.close();
       await archive.close();

@@ -153,7 +153,7 @@ describeUnless(NOT_POSIX)('a recording', () => {
     stage.settle();
     expect(stage.recorderReplies.at(-1)).toMatchObject({
       position: 0,
-      error: { code: 'GENERIC', message: expect.stringContaining('exists already and has data') },
+      error: { code: 'GENERIC', message: expect.stringContaining('already exists and is not empty') },
     });
   });
 });

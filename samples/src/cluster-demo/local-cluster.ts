@@ -108,8 +108,8 @@ export class LocalCluster implements AsyncDisposable {
 
   #onLine(line: string): void {
     this.#output.push(line);
-    const [, started, pid] = /: node (\d+) has started: pid=(\d+)/.exec(line) ?? [];
-    const [, ended] = /: node (\d+) has ended/.exec(line) ?? [];
+    const [, started, pid] = /: node (\d+) started: pid=(\d+)/.exec(line) ?? [];
+    const [, ended] = /: node (\d+) exited/.exec(line) ?? [];
     if (started !== undefined) {
       this.#pids.set(Number(started), Number(pid));
     } else if (ended !== undefined && !this.#killed.has(Number(ended))) {

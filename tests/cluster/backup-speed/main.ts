@@ -63,7 +63,9 @@ async function timed(label: string, act: () => Promise<{ readonly stdout: string
   const ms = performance.now() - startMs;
   copyMs ??= ms;
   const figures = `${(ms / 1000).toFixed(1).padStart(7)} s ${(ms / copyMs).toFixed(2).padStart(6)} x cp`;
-  console.log(`${label.padEnd(32)}${figures}  ${stdout.match(/addedBytes=\d+|tries again.*/g)?.join(' ') ?? ''}`);
+  console.log(
+    `${label.padEnd(32)}${figures}  ${stdout.match(/addedBytes=\d+|retrying the backup.*/g)?.join(' ') ?? ''}`,
+  );
 }
 
 try {

@@ -30,6 +30,6 @@ it.each([
   [10, true],
   [400, false],
 ])('the verdict on %i pauses in an hour', (count, areRare) => {
-  const lines = Array(count).fill({ name: 'a', minute: 30, text: 'member 0 has paused for 104 ms' });
+  const lines = Array(count).fill({ name: 'a', minute: 30, text: 'member 0 paused for 104 ms' });
   expect(pausesOf(lines, 60)).toEqual({ count, areRare });
 });

@@ -42,7 +42,7 @@ export interface Restart {
 /** For so long, a kill is worth warnings. A planned restart is not. */
 const RESTART_MINUTES = 0.75;
 const STACK = / {4}at /;
-const PAUSE = /(member|service) \d has paused for /;
+const PAUSE = /(member|service) \d paused for /;
 /** Eight processes share the machine, so a rare pause is real. Frequent ones are a fault, or a false alarm. */
 const MAX_PAUSES_PER_MINUTE = 1;
 /** Each other line counts as a warning, also one that is no log record. */

@@ -89,7 +89,7 @@ it(
     await follow(stage, directory, async () => String(await stage.peer.call('backup-status')));
     await stage.peer.call('stop-backup');
     expect(await clusterTool([directory, 'restore', `${directory}-a`, `${directory}-b`])).toContain(
-      'does not know its members',
+      'has no member list',
     );
     await restore(stage, directory, 'ours', stage.nodes.addresses);
 
@@ -100,7 +100,7 @@ it(
     };
     const fails = "onSessionMessage() { throw new Error('cannot apply'); }";
     const loads = 'async onStart(cluster, snapshot) { for await (const message of snapshot); }';
-    expect(await verify(fails)).toMatch(/^1 .*not verified.*has not read the whole snapshot/s);
+    expect(await verify(fails)).toMatch(/^1 .*not verified.*did not read the whole snapshot/s);
     expect(await verify(`${loads}, ${fails}`)).toMatch(/^1 .*not verified.*cannot apply/s);
   },
   LIMIT_MS,

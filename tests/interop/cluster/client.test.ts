@@ -98,7 +98,7 @@ describe('a ClusterClient of a Java cluster', () => {
     const connecting = ClusterClient.connect({ aeronDirectoryName: nodes.directory(0, 'driver'), ...options });
     await expect(connecting).rejects.toMatchObject({
       code: 'TIMEOUT',
-      message: expect.stringContaining('no member accepts messages'),
+      message: expect.stringContaining('no member accepts ingress'),
     });
   });
 });

@@ -33,7 +33,7 @@ const SEVERE: Conditions = {
 const ALL: Conditions = {
   ...SEVERE,
   WAITING_FOR_MEMBERS: (claim) => claim.namesOnly('memberIds=', (host) => isSilent(claim, host)),
-  WAITING_FOR_RESTORE: (claim) => claim.namesOnly('(?:silent|member)Ids=', (host) => isSilent(claim, host)),
+  WAITING_FOR_RESTORE: (claim) => claim.namesOnly('(?:unreachable|member)Ids=', (host) => isSilent(claim, host)),
   // Followers talk only to their leader, so one broken link can make all of them silent.
   QUORUM_UNREACHABLE: (claim) =>
     claim.namesOnly('unreachableIds=', (host) => isSilent(claim, host)) ||
@@ -50,13 +50,13 @@ const ALL: Conditions = {
     (claim.has(['network']) && /network/.test(claim.text)) ||
     (claim.has(['keys']) && /peers file/.test(claim.text)),
   SECURITY_REJECTED: isKeyMissing,
-  ARCHIVE: (claim) => (claim.text.includes('damaged') ? claim.has(['corruption'], claim.host) : claim.hasAnyFault),
+  ARCHIVE: (claim) => (claim.text.includes('corrupt') ? claim.has(['corruption'], claim.host) : claim.hasAnyFault),
   REPAIR_NEEDED: (claim) => claim.has(['corruption'], claim.host),
   DATA_DISCARDED: (claim) => claim.has(['corruption', 'space'], claim.host),
   CLUSTER_CLOCK: (claim) =>
     claim.namesOnly(
       'of member ',
-      (host) => claim.has(['clock'], host) || (claim.text.includes('arrive late') && isSilent(claim, host)),
+      (host) => claim.has(['clock'], host) || (claim.text.includes('merely delayed') && isSilent(claim, host)),
     ),
   STORAGE_SPACE: (claim) => claim.has(['space']),
   SERVICE_STALLED: (claim) => claim.has(['slow'], claim.host),

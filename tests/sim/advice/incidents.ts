@@ -303,7 +303,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
         node.service?.writes.push(node.id);
       }
       await cluster.snapshot();
-      return { reporters: cluster.nodes, says: /has diverged between members.*CLUSTER_DIVERGED/, isServing: true };
+      return { reporters: cluster.nodes, says: /diverged between members.*CLUSTER_DIVERGED/, isServing: true };
     },
   },
   'a member diverges again after its restart, and the other archives are unreachable': {

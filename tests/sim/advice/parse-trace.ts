@@ -8,8 +8,9 @@ const FAULT_TAIL_MS = 12_000;
 /** The lines with which the test kit or a script notes the beginning of each kind of fault. */
 const BEGINNINGS = {
   down: /^\w+ (is killed|is stopped|loses power|loses its disk|moves to|ends$|fails:)/,
-  slow: /^\w+ (is paused|has a slow CPU|is far away|has slow syncs)/,
-  network: /^(the network is (cut|partitioned|disturbed)|the log path is broken|long datagrams are lost)/,
+  slow: /^\w+ (is paused|has a slow CPU|has high latency|has slow syncs)/,
+  network:
+    /^(the network (link is down|is partitioned|is unreliable)|the log path is broken|large datagrams are dropped)/,
   corruption: /^\w+ (loses its disk|has a flipped bit)/,
   clock: /^\w+ steps its clock/,
   space: /^\w+ has a full disk/,

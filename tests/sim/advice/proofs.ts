@@ -110,12 +110,12 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
   'Deploy code that still has this version': by(UPGRADES, 'has dropped the rules of entries in its log'),
   'Restore the earlier definitions, and make the change in a new version': by(UPGRADES, 'but no new command'),
   'Restore these tables in the definition': by(UPGRADES, 'stops a member whose code has renamed it'),
-  'Undo the last deployment': by('tests/sim/cluster-nodes/divergence.test.ts', 'when the deployment is undone'),
+  'Roll back the last deployment': by('tests/sim/cluster-nodes/divergence.test.ts', 'when the deployment is undone'),
   'set aeron.cluster.accept.snapshot.version': by(
     'tests/sim/cluster-nodes/upgrades.test.ts',
     'unless the operator accepts it',
   ),
-  'To roll back, then turn the feature flag off': by('tests/cluster/rollback.test.ts', 'all members at once'),
+  'To roll back, then disable the feature flag': by('tests/cluster/rollback.test.ts', 'all members at once'),
   'Delete that file, and start the newest version': by(
     'tests/sim/cluster-nodes/rollback.slow.test.ts',
     'a corrupt record',

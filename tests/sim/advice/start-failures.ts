@@ -143,7 +143,7 @@ const OTHER_FAILURES = {
     provoke: corruptLogs,
   },
   MAJORITY_LOST: {
-    says: 'a majority of the voters has empty directories',
+    says: 'a majority of the voters have empty directories',
     steps: ['FORCE', 'RESTORE'],
     sizes: [3],
     provoke: (site, machine) => empty(site, site.others(machine)),
@@ -164,7 +164,7 @@ const OTHER_FAILURES = {
     },
   },
   RESTORED_ALONE: {
-    says: 'too many voters run without this backup',
+    says: 'too many voters are running without this backup',
     steps: ['RESTORE', 'LIST_MEMBERS'],
     sizes: [3],
     async provoke(site, machine) {
@@ -184,7 +184,7 @@ const OTHER_FAILURES = {
       }),
   },
   OLD_JOIN: {
-    says: 'ignores a member that join does not name',
+    says: 'ignores a member that is not listed in join',
     steps: ['UPDATE_JOIN'],
     sizes: [3],
     provoke(site, machine) {
@@ -193,7 +193,7 @@ const OTHER_FAILURES = {
     },
   },
   GUESSED_ID: {
-    says: 'it has only guessed its id',
+    says: 'its id is only a guess',
     steps: ['JOIN'],
     sizes: [3],
     async provoke(site, machine) {
@@ -215,7 +215,7 @@ const OTHER_FAILURES = {
     provoke: async (site, { address }) => Object.assign(addMachine(site), { join: [address] }).start(),
   },
   NO_STANDBY: {
-    says: 'it is set up as a standby',
+    says: 'it is configured as a standby',
     steps: ['UNSET_STANDBY', 'ADD_STANDBY'],
     sizes: [1],
     async provoke(site, { address }) {
@@ -225,7 +225,7 @@ const OTHER_FAILURES = {
     },
   },
   RECORD_LOST: {
-    says: 'no copy of its record is intact',
+    says: 'no copy of the member record is intact',
     steps: ['TRUST_FILES', 'RESTORE'],
     sizes: [1],
     provoke: (site) => site.restart(site.members, (each) => corrupt(each, /member-state/)),
@@ -253,7 +253,7 @@ const OTHER_FAILURES = {
     provoke: (site, machine) => moveAway(site, machine, SERVICE_FILES).then(() => site.cluster.settle()),
   },
   FILE_CORRUPT: {
-    says: 'stays damaged',
+    says: 'is still corrupt',
     steps: ['REPAIR_FILE'],
     sizes: [1, 3],
     provoke: (site) => readCorrupt(site).then(() => undefined),
@@ -292,18 +292,18 @@ const OTHER_FAILURES = {
     provoke: (site) => site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit tableMemoryBytes 8g'),
   },
   LOG_VERSION: {
-    says: 'refuses entries of another minor version',
+    says: 'rejects entries from a different minor version',
     steps: ['UPGRADE'],
     sizes: [1],
     provoke: upgradeOne,
   },
   PEER_VERSION: {
-    says: 'another minor version of the services',
+    says: 'a different minor app version',
     steps: ['UPGRADE_ALL'],
     sizes: [3],
     provoke: upgradeOne,
   },
-  LOG_FULL: { says: 'the log has reached its last position', steps: ['NEW_LOG'], sizes: [1, 3], provoke: fillLog },
+  LOG_FULL: { says: 'the log reached its maximum position', steps: ['NEW_LOG'], sizes: [1, 3], provoke: fillLog },
 } satisfies Record<string, StartFailure>;
 
 export type TroubleName = keyof typeof REJECTIONS | keyof typeof OTHER_FAILURES;

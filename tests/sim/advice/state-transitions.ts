@@ -3,10 +3,10 @@
 
 /** The records that begin and end a state. The group of each pattern tells states of one kind apart. */
 const STATES: Readonly<Record<string, readonly [begin: RegExp, end: RegExp]>> = {
-  absence: [/peerId=(\d+).*\[MEMBER_(?:STOPPED|SILENT)\]$/, /peerId=(\d+).*\[MEMBER_REACHABLE\]$/],
+  absence: [/peerId=(\d+).*\[MEMBER_(?:STOPPED|UNREACHABLE)\]$/, /peerId=(\d+).*\[MEMBER_REACHABLE\]$/],
   snapshot: [/logPosition=(\d+).*\[SNAPSHOT_STARTED\]$/, /logPosition=(\d+).*\[SNAPSHOT_(?:TAKEN|FAILED)\]$/s],
   suspension: [/\[SUSPENDED\]$/, /\[RESUMED\]$/],
-  problem: [/: not ready, because .*?(?:\(problem=|\[)([A-Z_]+)[)\]]/s, /: this problem is over: .*problem=(\w+)/s],
+  problem: [/: not ready, because .*?(?:\(problem=|\[)([A-Z_]+)[)\]]/s, /: problem resolved: .*problem=(\w+)/s],
 };
 
 /** @param trace of a run that ends with a healthy cluster. */

@@ -24,9 +24,9 @@ const WORDS = {
   ACCEPT_LOSS: 'give them up with',
   SET_LIMIT: 'raise it with',
   LOWER_LIMIT: 'lower the limits with',
-  UPGRADE: 'go back to the version of the log',
-  UPGRADE_ALL: 'such an upgrade needs',
-  NEW_LOG: 'To begin a new log',
+  UPGRADE: "roll back to the log's version",
+  UPGRADE_ALL: 'to upgrade, start all members on the old version',
+  NEW_LOG: 'To start a new log',
 } satisfies Record<Fix, string> & Record<string, string>;
 
 export type Step = keyof typeof WORDS;
@@ -91,7 +91,7 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
   },
   async SALVAGE({ site, machine, command }) {
     await site.stop();
-    const [, cost = 'no cost'] = /(given up: .*)/.exec(await site.shell(machine, `${command} --dry-run`)) ?? [];
+    const [, cost = 'no cost'] = /(discarded: .*)/.exec(await site.shell(machine, `${command} --dry-run`)) ?? [];
     const printed = await site.shell(machine, command);
     expect(printed).toContain(cost);
     if (!cost.includes('nothing')) {

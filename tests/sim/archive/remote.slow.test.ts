@@ -127,7 +127,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
     await publish(next, await stage.settle(next.extendRecording(0)), 'c');
     expect(await stage.settle(read(next.consume(0, { name: 'db' }), 3))).toEqual(['a', 'b', 'c']);
     await expect(stage.settle(next.addRecordedPublication('aeron:ipc', 1001))).rejects.toThrow(
-      "can't receive over IPC",
+      'cannot receive over IPC',
     );
   });
 
@@ -192,7 +192,7 @@ it('an archive that stalls or pings rarely keeps its session, and a lost one is 
   await stage.throughout(15_000, () => expect(reports).toHaveLength(1), 20);
   await start('vault', true);
   await stage.until(() => reports.length > 1, 30_000, 20);
-  expect(reports.join()).toMatch(/lost the connection to the archive.*the archive is back: outageMs=\d+$/);
+  expect(reports.join()).toMatch(/lost the connection to the archive.*reconnected to the archive: outageMs=\d+$/);
 });
 
 it('one request confirms all waiting positions, and a far position holds up no other', async () => {
@@ -225,7 +225,7 @@ it('a client that closes says if the archive has not confirmed its last messages
   await stage.settle(publication.offerAsync('last'));
   vault.state.isRunning = false;
   await stage.settle(client.close());
-  expect(reports.join()).toContain('closes before the last messages were recorded: recordingId=0');
+  expect(reports.join()).toContain('closed with unrecorded messages: recordingId=0');
 });
 
 it('a reader that gets no replay says so, and goes on when there is one', async () => {
@@ -236,7 +236,7 @@ it('a reader that gets no replay says so, and goes on when there is one', async 
   const second = read(client.consume(0, { name: 'second' }), 1);
   await stage.advance(1000);
   expect(reports).toEqual([
-    expect.stringMatching(/a reader is held up, and tries again: recordingId=0: .*max concurrent replays/),
+    expect.stringMatching(/reading was interrupted, retrying: recordingId=0: .*max concurrent replays/),
   ]);
   await stage.settle(first.return(undefined));
   expect(await stage.settle(second)).toEqual(['a']);
@@ -302,7 +302,7 @@ it('an archive says once that its age limit does not reach the last segment of a
   await publish(client, recorded, 'personal data');
   await stage.advance(8000, 20);
   expect(notices.filter((text) => text.includes('retention'))).toEqual([
-    expect.stringContaining('keeps data beyond its age limit'),
+    expect.stringContaining('cannot delete expired data'),
   ]);
   recorded.publication.close();
   await stage.poll(async () => (await client.listRecording(0)) === undefined);

@@ -310,7 +310,9 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
       channelTagId: 5n,
       subscriptionTagId: 6n,
     };
-    expect(await replicate(0, fixedPort)).toMatch(texts === undefined ? /^ended$/ : /does not continue recording 0/);
+    expect(await replicate(0, fixedPort)).toMatch(
+      texts === undefined ? /^ended$/ : /is not a continuation of recording 0/,
+    );
     const copied = [...OLD, ...LOST, ...(texts === undefined ? ['b1'] : [])];
     expect(await taking(scene, other.replay(0))(copied.length)).toEqual(copied);
     expect(await stage.settle(other.getStopPosition(0))).toBe(64 * copied.length);

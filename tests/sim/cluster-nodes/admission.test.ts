@@ -228,7 +228,7 @@ it('bounds the memory for all sessions of a caller that reads no answers', () =>
     }
     await expectLightCalls(cluster, light);
     const lengths = cluster.leader?.errors.map(({ message }) =>
-      Number(/does not read.*waiting=(\d+)/.exec(message)?.[1]),
+      Number(/reads more slowly.*waiting=(\d+)/.exec(message)?.[1]),
     );
     expect(lengths?.length).toBeGreaterThan(0);
     expect(Math.max(...(lengths ?? []))).toBeLessThan(200 * 1024);

@@ -17,7 +17,7 @@ it('a catch-up shows in counters, and begins again if it stands still', () =>
     late.start();
     await cluster.until(() => value('CATCHUP_BYTES') > 0);
     leader.pause('archive');
-    await cluster.until(() => hasReported(late, 'catching up makes no progress'));
+    await cluster.until(() => hasReported(late, 'no catchup progress'));
     expect(value('CATCHUP_DISTANCE')).toBeGreaterThan(0);
     await cluster.recover();
     expect(value('CATCHUP_DISTANCE')).toBe(0);

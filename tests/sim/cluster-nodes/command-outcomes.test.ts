@@ -35,7 +35,7 @@ it('a removal that waits for a leader is withdrawn by Ctrl-C', () =>
     await cluster.until(() => !asked.isReady);
     expect(await interrupted(cluster, asked, ['remove-member', '2'], 2000)).toEqual([
       1,
-      expect.stringContaining('interrupted. The change was withdrawn, and the members are unchanged'),
+      expect.stringContaining('interrupted. The change was withdrawn, and the membership is unchanged'),
     ]);
     await cluster.recover();
     await cluster.throughout(5000, () => expect(cluster.nodes.every(({ isRunning }) => isRunning)).toBe(true));
@@ -56,7 +56,7 @@ it('at whatever time a change is interrupted, the tool tells the truth', () =>
       expect([round, status, text]).toEqual(
         isMade
           ? [round, 0, expect.stringContaining('is a standby')]
-          : [round, 1, expect.stringMatching(/withdrawn|nothing has changed/)],
+          : [round, 1, expect.stringMatching(/withdrawn|nothing changed/)],
       );
       outcomes.add(`${isMade} ${asked === leader}`);
     }
@@ -126,9 +126,9 @@ it('a command fails within 2 s if its member is killed before or while it runs',
     leader.kill();
     ['members', 'is-leader', 'snapshot', 'recovery-plan 1'].map(run);
     await cluster.advance(2000);
-    expect(failures.map((text) => /needs a running node|has ended/.exec(text)?.[0]).sort()).toEqual([
+    expect(failures.map((text) => /requires a running node|has ended/.exec(text)?.[0]).sort()).toEqual([
       ...Array(3).fill('has ended'),
-      ...Array(4).fill('needs a running node'),
+      ...Array(4).fill('requires a running node'),
     ]);
   }));
 
@@ -146,7 +146,7 @@ it.each(['snapshot', 'suspend', 'shutdown'])('%s waits for the end of a snapshot
       Array(2).fill([0, expect.stringContaining('applied successfully')]),
     );
     expect(progress.slice(0, 2)).toEqual([
-      `${command.toUpperCase()} waits for the end of a snapshot`,
+      `${command.toUpperCase()} is waiting for a snapshot to finish`,
       'waiting for the member: 2 s',
     ]);
   }),

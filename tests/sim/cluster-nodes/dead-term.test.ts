@@ -42,8 +42,12 @@ async function depose(cluster: Cluster, node: Node, paths: readonly string[]) {
 }
 
 it.each([
-  ['commit file and catalog', [COMMIT_FILE, CATALOG], 'the log is damaged'],
-  ['commit file, catalog and log', [COMMIT_FILE, CATALOG, SEGMENT], 'the log does not begin the leadership term'],
+  ['commit file and catalog', [COMMIT_FILE, CATALOG], 'the log is corrupt'],
+  [
+    'commit file, catalog and log',
+    [COMMIT_FILE, CATALOG, SEGMENT],
+    'the log is missing the start of a leadership term',
+  ],
 ])('a member notices an entry of a dead term after its %s went back', (_, paths, text) =>
   simulate({ service: createCounter, stepMs: 2 }, async (cluster) => {
     const node = cluster.leader as Node;

@@ -36,7 +36,7 @@ const add = async (client: ClusterClient): Promise<string> => (await client.requ
 const reports = ({ errors }: SimulatedNode): string =>
   errors
     .map(({ message }) => message)
-    .filter((text) => text.includes('has diverged'))
+    .filter((text) => text.includes(' diverged '))
     .join();
 const agreement = (cluster: SimulatedCluster<Sum>, total: number): Promise<void> =>
   cluster.until(() => cluster.nodes.every((node) => node.isReady && sumOf(node).total === total));
@@ -188,7 +188,7 @@ describe('members with different versions that disagree', () => {
       await cluster.advance(100);
       cluster.deploy(node, later);
       await cluster.until(() => disagreements(node).length > 0);
-      expect(disagreements(node)[0]).toMatch(/^versions 1.0.1 and 1.0.0 .* has sent fewer messages/);
+      expect(disagreements(node)[0]).toMatch(/^versions 1.0.1 and 1.0.0 .* sent fewer messages/);
     });
   });
 });

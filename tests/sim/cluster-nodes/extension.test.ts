@@ -112,7 +112,7 @@ it('talks to clients, survives an error in ingress, and ends with one in the log
     client.ingressPublication?.offer(encode('hello'));
     await cluster.until(() => client.pollEgress() > 0);
     expect(responses).toEqual(['hello']);
-    expect(hasReported(node, 'must begin with an SBE header')).toBe(true);
+    expect(hasReported(node, 'must start with an SBE header')).toBe(true);
     expect([control.principalOf(1)?.length, control.principalOf(2)]).toEqual([0, undefined]);
     expect(await control.archive.getRecordingPosition(0)).toBeGreaterThan(0);
     control.closeSession(1);

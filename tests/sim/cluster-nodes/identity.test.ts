@@ -84,7 +84,7 @@ it('neither uses nor deletes the log of another cluster, if only the archive is 
     cluster.nodes.map((each) => each.kill());
     mount(node, archive, '/data/archive/');
     await expectCount(cluster, 1);
-    expect(hasReported(node, 'the archive has another log')).toBe(true);
+    expect(hasReported(node, 'is not the log that this member wrote')).toBe(true);
     await cluster.throughout(2000, () => expect(node.disk.files()).toContain('/data/archive/0-0.rec'));
   });
 });
@@ -145,7 +145,7 @@ async function goBack(cluster: Cluster, [leader, witness, lagging]: Node[] & [No
 it('a member whose archive has gone back by a moment elects nobody', () =>
   run(1, async (cluster, roles) => {
     const completed = await goBack(cluster, roles, '/data/archive/');
-    await cluster.until(() => hasReported(roles[1], 'the log has lost committed entries'));
+    await cluster.until(() => hasReported(roles[1], 'the log is missing committed entries'));
     await cluster.until(() => cluster.leader === undefined);
     await cluster.throughout(ELECTION_MS, () => expect(cluster.leader).toBeUndefined());
     await expectCount(cluster, completed);
@@ -162,7 +162,7 @@ it('a killed leader keeps its answered entries if the others have lost them unno
     for (let restart = 0; restart < 2; restart++) {
       leader.errors.length = 0;
       leader.start();
-      await cluster.until(() => hasReported(leader, 'the leader lacks committed entries'));
+      await cluster.until(() => hasReported(leader, 'the leader is missing committed entries'));
       leader.kill();
     }
     expect(log() === before).toBe(true);

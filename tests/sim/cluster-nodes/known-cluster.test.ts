@@ -67,7 +67,7 @@ it('clients stay with their incarnation while one of its members answers, and sa
     await expect(rejected.add('no room', { timeoutMs: 40_000 })).rejects.toMatchObject({
       code: 'TIMEOUT',
       outcome: 'not-applied',
-      message: expect.stringContaining('members of another incarnation answer'),
+      message: expect.stringContaining('members of another incarnation responded'),
     });
     for (const node of [first, second]) {
       node.losePower();

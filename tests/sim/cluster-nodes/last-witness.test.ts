@@ -135,7 +135,7 @@ it('at sync level 0, a member with the only snapshot of a lost log raises an ala
       }
       await cluster.awaitLeader();
       leader.start();
-      await cluster.until(() => hasReported(leader, 'the leader lacks committed entries'));
+      await cluster.until(() => hasReported(leader, 'the leader is missing committed entries'));
       leader.kill();
       leader.start();
       const completed = await count(await cluster.connect());

@@ -338,7 +338,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       await cluster.until(() => !leader.isReady);
       expect(leader.role).toBe('LEADER');
       expect(await response).toBeLessThan(13_000);
-      expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
+      expect(hasReported(leader, 'has not finished its snapshot')).toBe(true);
     }));
 
   it('a leader whose disk stalls is not ready, and steps down', () =>
@@ -350,7 +350,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       await cluster.until(() => !leader.isReady);
       expect(leader.role).toBe('LEADER');
       expect(await response).toBeLessThan(13_000);
-      expect(hasReported(leader, 'its archive does not record the log')).toBe(true);
+      expect(hasReported(leader, 'its archive is not recording the log')).toBe(true);
     }));
 
   it('a leader stays while the others need as long as it does', () =>
@@ -367,7 +367,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       const stalled = await restartInSnapshot(cluster);
       finishCopies(cluster.nodes.filter((node) => node !== stalled));
       await cluster.until(() => cluster.leader !== undefined, 13_000);
-      expect(hasReported(stalled, 'does not finish its snapshot')).toBe(true);
+      expect(hasReported(stalled, 'has not finished its snapshot')).toBe(true);
       const completed = await count(await cluster.connect());
       finishCopies([stalled]);
       await cluster.recover();
@@ -379,7 +379,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       const leader = await restartInSnapshot(cluster);
       await cluster.throughout(15_000, () => {
         expect(isNewLeaderInSnapshot(leader)).toBe(true);
-        expect(hasReported(leader, 'does not finish its snapshot')).toBe(false);
+        expect(hasReported(leader, 'has not finished its snapshot')).toBe(false);
       });
     }));
 });
@@ -455,7 +455,7 @@ it.each([
       await cluster.advance(3000);
       cluster.heal();
       await cluster.until(() => countOf(follower) === countOf(leader));
-      expect(hasReported(follower, 'does not resend')).toBe(rejoins);
+      expect(hasReported(follower, 'did not retransmit')).toBe(rejoins);
     },
     { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },
   ),
@@ -475,7 +475,7 @@ it('a follower does not wait for a part of the log that the leader can no longer
       const startMs = cluster.nowMs;
       await cluster.until(() => countOf(follower) === countOf(leader));
       expect(cluster.nowMs - startMs).toBeLessThan(2500);
-      expect(hasReported(follower, 'does not resend')).toBe(true);
+      expect(hasReported(follower, 'did not retransmit')).toBe(true);
     },
     { 'aeron.cluster.log.channel': 'aeron:udp?term-length=256k' },
   ));

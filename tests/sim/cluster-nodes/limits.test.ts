@@ -113,7 +113,7 @@ it('with a storage reserve, full members take no messages, but keep sessions, el
       client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);
       await cluster.advance(4);
     }
-    expect(cluster.leader?.errors.at(-1)?.message).toContain('the disks are low, so the cluster takes no messages');
+    expect(cluster.leader?.errors.at(-1)?.message).toContain('disk space is low, so the cluster accepts no messages');
     cluster.leader?.kill();
     await cluster.snapshot();
     await expect(expectService(cluster, client, 4000)).rejects.toThrow('does not answer');

@@ -78,7 +78,7 @@ it.each(survivors)('a %s that has missed calls begins a new cluster, which refus
 
     expect(await force(cluster, survivor, true)).toEqual([0, expect.stringMatching(/may be lost.*dry run/s)]);
     expect(await force(cluster, survivor)).toEqual([0, expect.stringMatching(/commitPosition=[1-9].*new cluster/s)]);
-    expect(await force(cluster, survivor)).toEqual([0, expect.stringContaining('only voter already')]);
+    expect(await force(cluster, survivor)).toEqual([0, expect.stringContaining('already the only voter')]);
     survivor.losePower();
     survivor.start();
     const later = await connect();
@@ -127,12 +127,15 @@ it('the dry run shows which survivor has an answered call that neither knows to 
 
     await expectRejection(cluster, behind, /--archive-dir/, { archiveDirectoryName: '/elsewhere' });
     behind.disk.flipBit('/data/archive/0-0.rec', 40);
-    await expectRejection(cluster, behind, /lacks committed entries.*salvage/);
+    await expectRejection(cluster, behind, /is missing committed entries.*salvage/);
 
     // One wrong bit hides the answered call from the ranking, though salvage can correct it.
     const flipBit = () => ahead.disk.flipBit('/data/archive/0-0.rec', committed + 40);
     flipBit();
-    expect(await force(cluster, ahead, true)).toEqual([0, expect.stringMatching(/may lie beyond.*salvage/)]);
+    expect(await force(cluster, ahead, true)).toEqual([
+      0,
+      expect.stringMatching(/may be acknowledged writes beyond.*salvage/),
+    ]);
     expect(await run(cluster, ahead, 'salvage', { isDryRun: true })).toEqual([
       0,
       expect.stringContaining(`logPosition=${figures('logEndPosition')[1]} `),
@@ -166,10 +169,10 @@ it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
       }
 
       if (log === 'intact') {
-        expect(await force(cluster, survivor)).toEqual([0, expect.stringMatching(/snapshots .* are damaged/)]);
+        expect(await force(cluster, survivor)).toEqual([0, expect.stringMatching(/snapshots .* are corrupt/)]);
       } else {
         await expectRejection(cluster, survivor, /snapshots .* are damaged.*nothing was changed.*salvage/s);
-        expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('given up: nothing')]);
+        expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('discarded: nothing')]);
       }
       survivor.start();
       expect(await (await connect()).add()).toBe(3);
@@ -190,9 +193,9 @@ it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the
     const offset = CATALOG_HEADER_LENGTH + ENTRY_HEADER_LENGTH + RECORDING_DESCRIPTOR_STOP_POSITION_OFFSET;
     files.write(path, files.read(path).fill(0, offset, offset + 8));
 
-    await expectRejection(cluster, survivor, /lacks committed entries.*start the member once.*salvage/);
+    await expectRejection(cluster, survivor, /is missing committed entries.*start the member once.*salvage/);
     if (fix === 'salvage') {
-      expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('given up: nothing')]);
+      expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('discarded: nothing')]);
     } else {
       survivor.start();
       await cluster.until(() => trace.some((line) => line.includes('restored a catalog entry')));

@@ -59,7 +59,7 @@ it('a change that has waited for a snapshot is refused if a voter has died meanw
     const response = tool(cluster, leader, 'remove-member', String(alive.id));
     await cluster.advance(500);
     dead.kill();
-    expect([await response, await count(client)]).toEqual([expect.stringContaining('would cost the quorum'), 1]);
+    expect([await response, await count(client)]).toEqual([expect.stringContaining('would cause a loss of quorum'), 1]);
   });
 });
 
@@ -69,7 +69,7 @@ it('a change is refused if a voter has stopped just before the request', () =>
     const [stopped, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
     await cluster.advance(1000);
     await stopped.stop();
-    await expect(client.removeMember(alive.id)).rejects.toThrow('would cost the quorum');
+    await expect(client.removeMember(alive.id)).rejects.toThrow('would cause a loss of quorum');
     expect(await count(client)).toBe(1);
   }));
 
@@ -83,8 +83,8 @@ it('a machine that is set up as a standby gets no vote by the way in which it wa
       return standby.failure?.message;
     };
     await tool(cluster, initialMember, 'add-member', standby.address);
-    expect(await start()).toContain('would vote');
-    expect(await tool(cluster, initialMember, 'add-member', standby.address, 'standby')).toContain('is no standby');
+    expect(await start()).toContain('added as a voting member');
+    expect(await tool(cluster, initialMember, 'add-member', standby.address, 'standby')).toContain('is not a standby');
 
     await tool(cluster, initialMember, 'remove-member', standby.address);
     const [, args = ''] = /add-member (.*)$/.exec((await start()) ?? '') ?? [];
@@ -132,7 +132,7 @@ it.each(pasts)(
         expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]),
       );
       await expectCount(cluster, completed);
-      expect(hasReported(initialMember, 'has gone back')).toBe(true);
+      expect(hasReported(initialMember, 'was rolled back')).toBe(true);
     }),
 );
 

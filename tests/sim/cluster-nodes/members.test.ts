@@ -125,13 +125,13 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     await expect(client.request('no quorum', () => true, { timeoutMs: 1000 })).rejects.toThrow();
     await cluster.until(() => cluster.leader === undefined);
     await cluster.throughout(6000, () => expect(cluster.leader).toBeUndefined());
-    expect((await tool(cluster, leader, 'members'))[1]).toContain(`member ${leader.id} knows no leader`);
+    expect((await tool(cluster, leader, 'members'))[1]).toContain(`member ${leader.id} has no known leader`);
     await cluster.recover();
 
     standby.kill();
     await expectService(cluster, client);
     await cluster.snapshot();
-    await expect(client.promoteMember(3)).rejects.toThrow('only when it runs and has caught up');
+    await expect(client.promoteMember(3)).rejects.toThrow('must be running and caught up');
     standby.wipeDisk();
     await cluster.recover();
     expect(await tool(cluster, standby, 'promote-member', standby.address)).toEqual([
@@ -146,7 +146,7 @@ it('a busy standby does not blame its own recording when the log of the leader e
     const standby = await join(cluster, client, true);
     const leader = await cluster.awaitLeader();
     cluster.nodes.find((node) => node !== leader)?.kill();
-    await cluster.until(() => hasReported(leader, 'lost contact with the quorum'));
+    await cluster.until(() => hasReported(leader, 'inactive follower quorum'));
     standby.pause('module');
     await cluster.advance(1000);
     standby.resume();
@@ -188,12 +188,14 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
     dead.kill();
     await cluster.advance(1000); // long enough for the leader to miss its heartbeats
-    await expect(client.removeMember(alive.id)).rejects.toThrow('would cost the quorum');
-    await expect(client.moveMember(alive.id, 'node9:9000')).rejects.toThrow('would cost the quorum');
+    await expect(client.removeMember(alive.id)).rejects.toThrow('would cause a loss of quorum');
+    await expect(client.moveMember(alive.id, 'node9:9000')).rejects.toThrow('would cause a loss of quorum');
     await expect(client.addMember(`node${alive.id}:${9001 + 100 * alive.id}`)).rejects.toThrow('is in use');
     // The running member would announce its endpoints again, and each round would cost an election.
     const endpoints = [9, 3, 4, 5, 1].map((offset) => `node${alive.id}:${9000 + 100 * alive.id + offset}`);
-    await expect(client.moveMember(alive.id, endpoints.join())).rejects.toThrow('keeps its consensus endpoint');
+    await expect(client.moveMember(alive.id, endpoints.join())).rejects.toThrow(
+      'without changing its consensus endpoint',
+    );
     await expect(client.promoteMember(7)).rejects.toThrow('no such member');
     expect(await tool(cluster, alive, 'remove-member', 'node9:9000')).toEqual([
       1,
@@ -228,7 +230,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
     const leader = await cluster.awaitLeader();
     const survivor = cluster.nodes.find((node) => node !== leader) as Node;
     const lost = cluster.nodes.filter((node) => node !== survivor);
-    const problem = `no majority of the voters: voterIds=0,1,2 unreachableIds=${lost.map(({ id }) => id)}`;
+    const problem = `nor a majority of the voters: voterIds=0,1,2 unreachableIds=${lost.map(({ id }) => id)}`;
     lost.map((node) => node.kill());
     expect(await tool(cluster, survivor, 'remove-member', String(leader.id))).toEqual([
       1,
@@ -273,7 +275,7 @@ it('by default a client may only list the members, and no member adds itself', (
     stranger.properties['aeron.cluster.id'] = '7';
     stranger.start();
     await cluster.until(() => !stranger.isRunning);
-    expect(stranger.failure?.message).toContain('another cluster id');
+    expect(stranger.failure?.message).toContain('a different cluster id');
 
     const [initialMember] = cluster.nodes as [Node];
     stranger.properties['aeron.cluster.id'] = '0';
@@ -298,7 +300,7 @@ it('with keys, only the key of a member adds members', () => {
     const [initialMember, added] = cluster.nodes as [Node, Node];
     await expect(client.removeMember(1)).rejects.toThrow('not authorised');
     await expectService(cluster, client);
-    expect([added.service.count, hasReported(initialMember, "can't join")]).toEqual([1, false]);
+    expect([added.service.count, hasReported(initialMember, 'cannot join')]).toEqual([1, false]);
   });
 });
 
@@ -338,7 +340,7 @@ it('initial members that may have different member lists refuse a change, which 
 it('a member that was joining an earlier cluster at the same addresses does not bring back its members', () => {
   let hasId = false;
   const log = (line: string): void => {
-    hasId ||= line.includes('has joined the cluster');
+    hasId ||= line.includes('joined the cluster');
   };
   return run({ nodes: 1, log }, async (cluster) => {
     const [initialMember] = cluster.nodes as [Node];
@@ -430,7 +432,7 @@ it('a directory that has bootstrapped a cluster of its own refuses to join anoth
     initialMember.properties[JOIN] = 'node7:9002';
     initialMember.start();
     await cluster.until(() => !initialMember.isRunning || initialMember.isReady);
-    expect(initialMember.failure?.message).toContain('has bootstrapped a cluster of its own');
+    expect(initialMember.failure?.message).toContain('bootstrapped its own cluster');
     initialMember.properties[JOIN] = 'node7:9002,node0:9002';
     await cluster.recover();
   }));
@@ -447,7 +449,9 @@ it('an empty member believes only the cluster that its settings name', () => {
 
     added.properties[JOIN] = 'node7:9002';
     added.start();
-    await cluster.until(() => added.isReady || lines.some((line) => /waits for the cluster.*node0:9000/.test(line)));
+    await cluster.until(
+      () => added.isReady || lines.some((line) => /is waiting for the cluster.*node0:9000/.test(line)),
+    );
     expect(added.isReady).toBe(false);
 
     // The cluster knows that member by its name.

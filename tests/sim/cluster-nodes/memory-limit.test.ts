@@ -173,7 +173,7 @@ it('without any free memory, sessions still close, and a leader whose log is blo
 
     const response = client.request(LONG_RESPONSE, () => true, { timeoutMs: 60_000 });
     await cluster.until(() => problems().length > 0);
-    expect(problems()).toEqual([expect.stringMatching(/can't append to its log: .* no shared memory .*LOG_STALLED/)]);
+    expect(problems()).toEqual([expect.stringMatching(/cannot append to its log: .* no shared memory .*LOG_STALLED/)]);
     sharedMemoryOf(cluster).used -= 26 * MIB;
     await response;
     await cluster.until(() => problems().length === 0);

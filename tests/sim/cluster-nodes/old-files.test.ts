@@ -119,5 +119,5 @@ it('a term in the log that is far beyond recording.log counts as damage, because
     deleteBelow(node, '/data/cluster/');
     node.disk.restore(older);
     await expectCount(cluster, completed);
-    expect(hasReported(node, 'name different leadership terms')).toBe(true);
+    expect(hasReported(node, 'disagree about leadership terms')).toBe(true);
   }));

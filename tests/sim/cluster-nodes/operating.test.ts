@@ -184,9 +184,7 @@ it('says what is missing after a purge by hand, and repairs it', () =>
     await archive.purgeSegments(0, SEGMENT_LENGTH);
     followers[0].start();
     await cluster.until(() =>
-      followers[0].errors.some(({ message }) =>
-        message.includes('has deleted a part of the log that this member needs'),
-      ),
+      followers[0].errors.some(({ message }) => message.includes('deleted a part of the log that this member needs')),
     );
     await site.expectEqualServices();
   }));

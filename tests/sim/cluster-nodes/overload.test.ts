@@ -89,8 +89,8 @@ it('starts without a member whose name is unknown, and takes it in later', () =>
   }));
 
 it.each([
-  ['the log', 40_000, /too long for the log/],
-  ['its egress channel', 10_000, /can't be sent to a client/],
+  ['the log', 40_000, /too large for the log/],
+  ['its egress channel', 10_000, /failed to send a message to a client/],
 ])('closes the session of a client whose message is too long for %s', (_, length, error) =>
   simulate({ ...OPTIONS, nodes: 1 }, async (cluster) => {
     const client = await cluster.connect({ ingressChannel: 'aeron:udp?term-length=1m' });

@@ -210,17 +210,16 @@ it('a member counts its pauses, and names a slow disk and a slow snapshot', () =
   return simulate({ service, nodes: 1, log: (line) => lines.push(line) }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const client = await cluster.connect();
-    const causes = () =>
-      lines.flatMap((line) => /member 0 has paused for \d+ ms: ([a-z ]*[a-z])/.exec(line)?.[1] ?? []);
+    const causes = () => lines.flatMap((line) => /member 0 paused for \d+ ms: ([a-z ]*[a-z])/.exec(line)?.[1] ?? []);
     node.disk.slowSyncs(300);
     await count(client);
     await cluster.until(() => causes().length > 0);
-    expect(causes()).toEqual(['its archive took that long to write and sync the log']);
+    expect(causes()).toEqual(['its archive needed this time to write and sync the log']);
     node.disk.heal();
     gate = cluster.advance(1400);
     await cluster.snapshot();
     expect(causes().slice(1)).toEqual([
-      'the log waited until the services had reached a snapshot and copied their state',
+      'the log was paused until the services reached the snapshot position and copied their state',
     ]);
     expect(node.counter('PAUSES')?.get()).toBe(2);
   });

@@ -38,7 +38,7 @@ it('a setting changes by one restart after the other, with a warning, but a memb
       node.properties[MAX_SESSIONS] = '2000';
       await cluster.recover();
     }
-    expect(hasReported(third, 'would answer clients differently: it has another session limit')).toBe(true);
+    expect(hasReported(third, 'would respond to clients differently: it has a different session limit')).toBe(true);
     third.kill();
     third.wipeDisk();
     third.start();

@@ -227,8 +227,8 @@ it('a repair survives power cuts', () =>
   }));
 
 it.each([
-  ['archive', 'the log has lost committed entries'],
-  ['cluster', 'name different leadership terms'],
+  ['archive', 'the log is missing committed entries'],
+  ['cluster', 'disagree about leadership terms'],
 ])('an older copy of the whole %s directory is found and repaired', (directory, text) =>
   withAdviceFixture(3, async (site) => {
     const [node] = site.followers;
@@ -258,7 +258,7 @@ it('a single member restores files while it runs, falls back to an older snapsho
       await cluster.snapshot();
       await site.write();
       node.disk.delete('/data/cluster/recording.log');
-      await cluster.until(() => hasReported(node, 'a damaged file was restored'));
+      await cluster.until(() => hasReported(node, 'a corrupt file was restored'));
 
       // A file of Java Aeron has no state copies. Here it names the service's older snapshot.
       await node.stop();
@@ -267,14 +267,14 @@ it('a single member restores files while it runs, falls back to an older snapsho
       node.disk.delete('/data/cluster/member-state-0.dat');
       node.disk.delete('/data/cluster/member-state-1.dat');
       await site.expectWhole();
-      expect(hasReported(node, 'not the snapshot that recording.log names')).toBe(true);
+      expect(hasReported(node, 'not the snapshot listed in recording.log')).toBe(true);
 
       await node.stop();
       site.flipLog(node);
       node.start();
       await cluster.until(() => !node.isRunning);
       expect(node.failure?.message).toMatch(
-        /the log is damaged: recordingId=0 position=\d+.*refusal=NO_SOURCE.*restore the same backup/,
+        /the log is corrupt: recordingId=0 position=\d+.*refusal=NO_SOURCE.*restore the same backup/,
       );
     },
     true,

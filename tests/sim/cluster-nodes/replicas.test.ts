@@ -63,9 +63,9 @@ it('a standby with the key of a replica follows, but neither adds itself, change
       await reader.close();
       expect(await tool(cluster, standby, 'members')).toMatch(/^0 /);
       expect(await tool(cluster, standby, 'remove-member', '1')).toContain(
-        "the key of a replica can't change the members",
+        'a replica key cannot change the membership',
       );
-      expect(await tool(cluster, voter, 'promote-member', '3')).toContain("the key of a replica, which can't vote");
+      expect(await tool(cluster, voter, 'promote-member', '3')).toContain('a replica key, which cannot vote');
 
       (await cluster.awaitLeader()).kill();
       await expectFollows(cluster, client, standby);
@@ -91,7 +91,7 @@ it('a voter whose key becomes that of a replica counts for no quorum, and cannot
     await cluster.until(() => [first, second].some(({ role }) => role === 'LEADER'));
     demoted.kill();
     demoted.start();
-    await cluster.until(() => hasReported(first, 'the key of a replica serves only a backup or a standby'));
+    await cluster.until(() => hasReported(first, 'a replica key is valid only for a backup or a standby'));
     second.kill();
     await cluster.until(() => cluster.leader === undefined);
     await cluster.throughout(5000, () => expect(cluster.leader).toBeUndefined());

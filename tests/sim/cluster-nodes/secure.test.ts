@@ -131,7 +131,7 @@ it('a client cannot have the leader write to a member, or answer without securit
     }
     // The leader looks only for the key of the client, so the follower drops its handshake.
     await cluster.throughout(2000, () => expect([cluster.entryCount, follower.errors]).toEqual([entryCount, []]));
-    await cluster.until(() => hasReported(cluster.leader as SimulatedNode, 'asks for replies over IPC'));
+    await cluster.until(() => hasReported(cluster.leader as SimulatedNode, 'requested responses over IPC'));
     await cluster.until(() => tap.seen.some(({ target }) => target.port === 7000));
     expect(tap.seen.filter(({ content }) => content[4] !== 0xae)).toEqual([]);
     expect(await count(client)).toBe(1);
@@ -152,7 +152,7 @@ it('a connect request with a long text is not kept', () =>
       encodedCredentials: new Uint8Array(0),
       clientInfo: 'x'.repeat(2000),
     });
-    await cluster.until(() => hasReported(leader, 'one of its texts is too long'));
+    await cluster.until(() => hasReported(leader, 'one of its strings is too long'));
   }));
 
 it('a client can run with the key of a member', () =>

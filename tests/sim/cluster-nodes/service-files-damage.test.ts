@@ -53,9 +53,9 @@ it('members and a standby repair one file from each other while they run, also w
     followers[0].disk.truncate(pathOf('a1'), 15_000);
     followers[1].disk.addBadSector(pathOf('a2'), 69_999);
     await site.append('a', 70_000, 3);
-    await cluster.until(() => site.reports(/is repaired/).length === 7, 5000);
+    await cluster.until(() => site.reports(/service file repaired/).length === 7, 5000);
     await site.expectWhole();
-    expect(site.reports(/is damaged|stays damaged/)).toHaveLength(7);
+    expect(site.reports(/is damaged|is still corrupt/)).toHaveLength(7);
     expect(cluster.nodes.map(corruptBytes)).toEqual([0, 0, 0, 0]);
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
@@ -78,7 +78,9 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     expect(site.holes(leader, 'a')).toBe('20000-30000');
     await cluster.until(() => corruptionAt(leader, 'a', 20_000)?.isRepairing === false, 4500);
     expect(corruptionAt(leader, 'a', 20_000)?.problem).toContain(`member ${wiped.id}: it could not be reached`);
-    expect(corruptionAt(leader, 'a', 20_000)?.problem).toContain(`member ${other.id}: its copy is damaged there`);
+    expect(corruptionAt(leader, 'a', 20_000)?.problem).toContain(
+      `member ${other.id}: its copy is corrupt in that range`,
+    );
     await cluster.recover();
     await cluster.until(() => corruptBytes(wiped) === 10_500);
     expect(await repair(other)).toMatch(
@@ -87,7 +89,7 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     await site.call('give-up new 0 500');
     cluster.setIdleStep(50);
     await cluster.until(() => cluster.nodes.every((node) => corruptBytes(node) === 0), 15_000);
-    expect(site.reports(new RegExp(`node${leader.id} .*stays damaged`))).toHaveLength(1);
+    expect(site.reports(new RegExp(`node${leader.id} .*is still corrupt`))).toHaveLength(1);
     await site.append('new', 100);
     await cluster.snapshot();
     wiped.wipeDisk();
@@ -114,7 +116,7 @@ it('a member whose damage only another one has found learns of it, and gets the 
     await cluster.until(() => cluster.nodes.every((node) => corruptBytes(node) === 10_000), 5000);
     expect(await repair(site.followers[0])).toMatch(/^0 /);
     cluster.setIdleStep(50);
-    await cluster.until(() => site.reports(/is repaired/).length === 3, 15_000);
+    await cluster.until(() => site.reports(/service file repaired/).length === 3, 15_000);
     await site.expectWhole();
   }));
 
@@ -131,7 +133,7 @@ it('damage that a backup reports restarts no member, until one reads it and writ
     expect(site.holes(followers[0], 'a')).toBe('0-1000');
     expect(corruptionAt(followers[0], 'a', 0)?.isRepairing).toBe(true);
     cluster.setIdleStep(50);
-    await cluster.until(() => site.reports(/is repaired/).length === 2, 30_000);
+    await cluster.until(() => site.reports(/service file repaired/).length === 2, 30_000);
     await site.expectWhole();
   }));
 
@@ -145,7 +147,7 @@ it('a member alone writes again what its log has, also from before its newest sn
     expect(site.holes(leader, 'a')).toBe('0-70000');
     await cluster.until(() => leader.service !== service);
     await site.expectWhole();
-    expect(hasReported(leader, 'stays damaged')).toBe(false);
+    expect(hasReported(leader, 'is still corrupt')).toBe(false);
   }));
 
 it('a member alone starts and goes on without its files, and the advised repair brings them back', () =>

@@ -103,7 +103,7 @@ it('a replaced member whose sources end during its copy does not use the snapsho
     await cluster.until(() => site.has(node, 'many'));
     leader.kill();
     other.kill();
-    await cluster.throughout(30_000, () => expect(site.reports(/has copied the snapshots/)).toEqual([]));
+    await cluster.throughout(30_000, () => expect(site.reports(/copied the snapshots/)).toEqual([]));
     await cluster.recover();
     await site.expectWhole();
   }));

@@ -44,7 +44,7 @@ it('an empty disk, a member that joins and a standby get all files, and one left
     await cluster.snapshot();
     await cluster.until(() => [site.leader, wiped].every((node) => !site.has(node, 'gone')));
     expect(await copiesOf(site, behind)).toEqual(['a.dat', 'new.dat']);
-    expect(site.reports(/has copied files/).at(-1)).toContain('fileCount=2 length=600020');
+    expect(site.reports(/copied service files/).at(-1)).toContain('fileCount=2 length=600020');
     await cluster.until(() => !site.has(behind, 'gone'));
     cluster.addNode().start();
     await site.expectWhole();
@@ -76,7 +76,7 @@ it('a read of a damaged block ends the entry without an answer, even if the serv
     expect(await site.call('swallow a1')).toBe('70000');
     await site.expectWhole();
     expect(writes).toEqual(['a1.dat']);
-    expect(hasReported(leader, `path=${pathOf('a1')}: the service needs a block that is not intact`)).toBe(true);
+    expect(hasReported(leader, `path=${pathOf('a1')}: the service needs a block that is corrupt`)).toBe(true);
     expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
   }));
 
@@ -115,7 +115,7 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
     }
     cluster.setIdleStep(50);
     await cluster.until(() => corrupt.every((node) => hasReported(node, 'a.dat: blocks are not intact')), 130_000);
-    await cluster.until(() => site.reports(/is repaired/).length === 2);
+    await cluster.until(() => site.reports(/service file repaired/).length === 2);
     await site.expectWhole();
   }));
 
@@ -136,7 +136,7 @@ it('members that each lack other files repair each other, in whatever order they
       await cluster.until(() => hasReported(node, 'member 2: it could not be reached'));
     }
     await cluster.recover();
-    await cluster.until(() => site.reports(/is repaired/).length === 3);
+    await cluster.until(() => site.reports(/service file repaired/).length === 3);
     await site.expectWhole();
   }));
 
@@ -149,7 +149,7 @@ it('a member whose files differ is outvoted at the next snapshot, and writes the
     await site.append('a', 70_000);
     await site.append('b', 70_000);
     cluster.requestSnapshot();
-    await cluster.until(() => hasReported(node, 'has diverged') && !node.service.isFaulty);
+    await cluster.until(() => hasReported(node, 'diverged') && !node.service.isFaulty);
     await site.expectWhole();
   }));
 

@@ -70,9 +70,9 @@ it('refuses bad names and ranges, and changes outside an entry', () =>
     expect(() => files?.append('a', new Uint8Array(1))).toThrow('files.append is not possible outside');
     expect(() => files?.delete('a')).toThrow('files.delete is not possible outside');
     expect(() => files?.scan('a', 0, 41)).toThrow('name=a from=0 to=41 fileLength=40');
-    expect(() => files?.read('a', 5)).toThrow('no block begins at this position: name=a position=5');
+    expect(() => files?.read('a', 5)).toThrow('no block starts at this position: name=a position=5');
     expect(() => files?.abandon('a', 0, 40)).toThrow('files.abandon is not possible outside');
-    expect(() => files?.read('b', 0)).toThrow('no such file: name=b');
+    expect(() => files?.read('b', 0)).toThrow('service file not found: name=b');
     site.call('append ../x 20').catch(() => undefined);
     await site.cluster.until(() => hasReported(site.leader, 'name="../x"'));
   }));
@@ -122,10 +122,10 @@ it('a disk that takes no writes loses nothing: the snapshot fails, and the log w
     faults.tearNextWrite(100, pathOf('a'));
     faults.failNext({ operation: 'write', pathIncludes: FILES_DIRECTORY, count: 1e6 }, 'ENOSPC');
     await site.append('a', 70_000);
-    await cluster.until(() => hasReported(node, "a file of a service can't be written") && !node.isReady);
+    await cluster.until(() => hasReported(node, 'failed to write a service file') && !node.isReady);
     expect(site.holes(node, 'a')).toBe('');
     cluster.requestSnapshot();
-    await cluster.until(() => hasReported(node, 'taking a snapshot has failed'));
+    await cluster.until(() => hasReported(node, 'failed to take snapshot'));
     await site.append('long', 6_000_000, 3);
     await site.append('after', 20);
     await cluster.throughout(500, () => expect(node.service.cluster?.files.length('after')).toBeUndefined());
@@ -142,7 +142,7 @@ it('after a failed sync the member restarts, and writes the bytes again', () =>
     await site.append('a', 70_000);
     node.disk.failSyncs(1, pathOf('a'));
     cluster.requestSnapshot();
-    await cluster.until(() => hasReported(node, 'a sync has failed'));
+    await cluster.until(() => hasReported(node, 'disk sync failed'));
     await site.expectWhole();
     await cluster.snapshot();
     node.losePower('lost');

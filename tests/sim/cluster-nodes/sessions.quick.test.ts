@@ -206,7 +206,9 @@ it('at the limit of sessions, a client may replace only its own', () =>
       await expect(open('alice')).rejects.toThrow('concurrent session limit');
       await expect(open('mallory', old)).rejects.toThrow('concurrent session limit');
       expect(cluster.leader?.counter('OPEN_SESSIONS')?.get()).toBe(2);
-      expect(cluster.leader?.errors.filter(({ message }) => message.includes('near its limit'))).toHaveLength(1);
+      expect(cluster.leader?.errors.filter(({ message }) => message.includes('near its session limit'))).toHaveLength(
+        1,
+      );
       await open('alice', old);
       await cluster.until(() => cluster.leader?.service.cluster?.session(old.clusterSessionId) === undefined, 1000);
     },

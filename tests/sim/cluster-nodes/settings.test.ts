@@ -18,7 +18,7 @@ it('a member of another cluster is refused, and causes no election', () =>
     await stranger.stop();
     stranger.properties['aeron.cluster.id'] = '7';
     stranger.start();
-    await cluster.until(() => [leader, stranger].every((node) => hasReported(node, 'another cluster id')));
+    await cluster.until(() => [leader, stranger].every((node) => hasReported(node, 'a different cluster id')));
     expect(await count(await cluster.connect())).toBe(1);
     expect(leader.errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_PEER_REJECTED' }));
     expect(stranger.role).toBeUndefined();
@@ -32,7 +32,7 @@ it('a second module with the same cluster id does not start beside the first', (
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { host, properties } = await cluster.awaitLeader();
     const options = { platform: cluster.world.platform(host.name), properties, clusterDirectoryName: '/data/other' };
-    await expect(ConsensusModule.launch(options)).rejects.toThrow('already has a consensus module');
+    await expect(ConsensusModule.launch(options)).rejects.toThrow('existing consensus module detected');
   }));
 
 it("Java Aeron's settings for its timer wheel are accepted, and reported once as ignored", () =>
@@ -51,7 +51,7 @@ it("Java Aeron's settings for its timer wheel are accepted, and reported once as
     };
     // The launch gets past its settings, and fails only because the node has a module.
     const launching = ConsensusModule.launch({ ...options, logger: warningLogger((text) => notices.push(text)) });
-    await expect(launching).rejects.toThrow('already has a consensus module');
+    await expect(launching).rejects.toThrow('existing consensus module detected');
     expect(notices).toEqual([
       'aeron.cluster.ticks.per.wheel=256 has no effect here, because timers are always kept in a heap [SETTING_NOT_APPLIED]',
     ]);
@@ -77,7 +77,7 @@ it('timers count in the unit of the clock, and a log of another unit is refused'
     await node.stop();
     node.properties['aeron.cluster.clock'] = 'MILLIS';
     node.start();
-    await cluster.until(() => hasReported(node, 'another time unit') && !node.isRunning);
+    await cluster.until(() => hasReported(node, 'an incompatible time unit') && !node.isRunning);
   });
 });
 

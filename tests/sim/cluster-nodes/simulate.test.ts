@@ -41,7 +41,7 @@ it('notices that a cluster has lost applied entries', async () => {
     cluster.nodes[0]?.wipeDisk();
     await cluster.recover();
   });
-  await expect(run).rejects.toThrow('the cluster has lost a part of its log');
+  await expect(run).rejects.toThrow('the cluster lost part of its log');
 });
 
 it('ends a script that waits for ever', async () => {

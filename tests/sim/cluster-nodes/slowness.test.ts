@@ -14,7 +14,7 @@ import { giveKeys } from './swarm/keys.ts';
 const RETURN_LIMIT_MS = 70_000;
 
 const followerOf = ({ leader, nodes }: SimulatedCluster) => nodes.find((node) => node !== leader) as SimulatedNode;
-const failuresOf = ({ errors }: SimulatedNode) => errors.filter(({ message }) => !/repaired a recording/.test(message));
+const failuresOf = ({ errors }: SimulatedNode) => errors.filter(({ message }) => !/recording repaired/.test(message));
 
 it.each<[string, (cluster: SimulatedCluster) => void]>([
   [

@@ -94,7 +94,7 @@ it("a snapshot that can't be read back does not count", () =>
     node.host.disk.faults.failNext({ operation: 'read', pathIncludes: '/1-0.rec', count: 3 }, 'EIO'); // all attempts
     await cluster.until(() => cluster.requestSnapshot());
     await cluster.until(() => isReady(node));
-    expect([snapshotCount(node), hasReported(node, 'taking a snapshot has failed')]).toEqual([0, true]);
+    expect([snapshotCount(node), hasReported(node, 'failed to take snapshot')]).toEqual([0, true]);
     expect(node.errors).toContainEqual(expect.objectContaining({ code: 'SNAPSHOT_FAILED' }));
     await cluster.snapshot();
   }));
@@ -128,7 +128,7 @@ it('a validator lets the next major version use the snapshot, the log and the pe
     await node.stop();
     node.properties['aeron.cluster.app.version'] = String(2 << 16);
     node.start();
-    await cluster.until(() => hasReported(node, 'an incompatible version') && !node.isRunning);
+    await cluster.until(() => hasReported(node, 'an incompatible app version') && !node.isRunning);
     await cluster.awaitLeader();
     node.properties['aeron.cluster.app.version'] = String(1 << 16);
     await cluster.recover();

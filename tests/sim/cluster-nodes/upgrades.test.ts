@@ -25,7 +25,7 @@ it('a member refuses the log of another minor version, unless that is switched o
 
     node.properties[`${VERSION}.strict`] = 'false';
     await cluster.recover();
-    expect([node.service.count, hasReported(node, 'applies entries of another version')]).toEqual([1, true]);
+    expect([node.service.count, hasReported(node, 'is applying entries from a different version')]).toEqual([1, true]);
   }));
 
 it('a rolling upgrade to another minor version stops at the first member, and one after a shutdown works', () =>
@@ -35,7 +35,7 @@ it('a rolling upgrade to another minor version stops at the first member, and on
     const first = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as (typeof cluster.nodes)[0];
     await first.stop();
     startAs(NEW, first);
-    await cluster.until(() => hasReported(first, 'another minor version'));
+    await cluster.until(() => hasReported(first, 'a different minor'));
     expect(await count(client)).toBe(2);
     expect([first.isReady, first.service.count]).toEqual([false, 0]);
     await first.stop();

@@ -254,7 +254,7 @@ async function expectSnapshots(cluster: SimulatedCluster): Promise<void> {
   await cluster.snapshot();
   const error = cluster.nodes
     .flatMap(({ errors }) => errors)
-    .find(({ message }) => /snapshot has failed/.test(message));
+    .find(({ message }) => /failed to take snapshot/.test(message));
   expectThat(error === undefined, () => String(error));
 }
 

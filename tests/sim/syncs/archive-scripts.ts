@@ -192,7 +192,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
       await archive.begin();
       archive.faults.failedSyncDropsData = true;
       archive.faults.failNext({ operation: 'sync', pathIncludes: FIRST_SEGMENT }, 'EIO');
-      await expect(archive.store('a')).rejects.toThrow('sync has failed');
+      await expect(archive.store('a')).rejects.toThrow('disk sync failed');
       await archive.end();
       await archive.extend();
       await cuts.change('ab', () => archive.store('b'));

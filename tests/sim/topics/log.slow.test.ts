@@ -257,7 +257,7 @@ it('at a full disk refuses to publish, but reads, consumes and deletes', () =>
       const [kept, large] = await Promise.all([client.topic('kept'), client.topic('large')]);
       await Promise.all([kept.publish('a'), kept.publish('b'), large.publish('c')]);
       cluster.nodes.forEach((node) => void node.fillDisk(0.75 * RESERVE_LENGTH));
-      await cluster.until(() => cluster.leader?.errors.join().includes('the disks are low') === true);
+      await cluster.until(() => cluster.leader?.errors.join().includes('disk space is low') === true);
       await expect(kept.publish('d')).rejects.toMatchObject({ code: 'DISK_FULL', outcome: 'not-applied' });
       expect([await texts(kept.read({ end: 'now' })), await texts(kept.consume('c'), 2)]).toEqual([
         ['a', 'b'],

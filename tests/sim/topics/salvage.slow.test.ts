@@ -108,7 +108,7 @@ it.each(corruptions)('with %s, salvage keeps %i messages', (_, count, harm) =>
     harm(node);
     await expectRejection(stage, node);
     const { text } = await salvage(stage, node);
-    expect(text).toMatch(count === COUNT ? /given up: nothing/ : /given up: lostBytes=\d+/);
+    expect(text).toMatch(count === COUNT ? /discarded: nothing/ : /discarded: lostBytes=\d+/);
     await expectService(stage, node, count);
   }, SINGLE),
 );
@@ -117,7 +117,7 @@ it('a dry run changes nothing, and an interrupted salvage can be repeated', () =
   run(async (stage) => {
     const node = await fillAndKill(stage);
     node.disk.overwrite(...placeOf(node, 75), GARBAGE);
-    expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/given up: lostBytes=\d+/);
+    expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/discarded: lostBytes=\d+/);
     await expectRejection(stage, node);
     await stage.cluster.advance('11s'); // a power cut can bring back the last heartbeat in the mark file
     let killAfterMs = 1;

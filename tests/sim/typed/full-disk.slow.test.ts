@@ -48,7 +48,7 @@ it('refuses commands without logging them, also beside an allowed one, and delet
       for await (const _ of topic.consume('a')) {
         break;
       }
-      await fill(RESERVE_LENGTH / 2, 'refuses commands that need space');
+      await fill(RESERVE_LENGTH / 2, 'rejects commands that need space');
       const late = await connect();
       const { entryCount } = cluster;
       const rejected = await Promise.all(Array.from({ length: 50 }, (_, index) => codeOf(client.add(`x${index}`))));
@@ -107,7 +107,9 @@ it('with two low followers, timers that emit and dead letters wait on all member
     cluster.nodes.map((node) => node.start());
     await cluster.settle();
     await expect(topic.publish('more')).rejects.toMatchObject({ code: 'DISK_FULL' });
-    const warning = expect.stringMatching(`refuses all that needs space: memberIds=${followers.map(({ id }) => id)}$`);
+    const warning = expect.stringMatching(
+      `rejects all writes that need space: memberIds=${followers.map(({ id }) => id)}$`,
+    );
     expect(probe(cluster.leader)).toMatchObject({ isReady: true, warning });
     const counts = () =>
       Promise.all([client.events, topic.deadLetters('w')].map(async (each) => (await each.info()).nextOffset));

@@ -156,5 +156,5 @@ it('a client behind NAT that cannot reach the reply endpoint names it @weekly', 
   run('nat', { nodes: 1 }, async ({ cluster, reach }) => {
     cluster.world.network.filters.push(({ targetPort }) => targetPort === 9000);
     const connecting = cluster.connect({ ...reach(cluster.nodes), messageTimeoutNs: '1s' });
-    await expect(connecting).rejects.toThrow('UDP must also pass to replyEndpoints=node0:9000');
+    await expect(connecting).rejects.toThrow('UDP must also be allowed to replyEndpoints=node0:9000');
   }));

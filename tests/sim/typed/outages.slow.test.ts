@@ -18,7 +18,7 @@ it('a client reports an outage of 45 s once, and then its end @weekly', () =>
       batchLength: 1000,
       outages: {},
     });
-    const lost = { code: 'CLUSTER_UNREACHABLE', message: expect.stringContaining('the leader is silent') };
+    const lost = { code: 'CLUSTER_UNREACHABLE', message: expect.stringContaining('the leader is unreachable') };
     const endMs = cluster.nowMs + 45_000;
     cluster.nodes[0]?.kill();
     await cluster.until(() => cluster.nowMs >= endMs);

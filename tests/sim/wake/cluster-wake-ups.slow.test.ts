@@ -95,7 +95,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
       await world.within(30, request(2));
       await world.pass(210 + 3 * i);
     }
-    expect(world.notices.filter((text) => text.includes('has paused'))).toEqual([]);
+    expect(world.notices.filter((text) => text.includes('paused for'))).toEqual([]);
   });
 
   it('tells its followers of commits in quick succession together, and is not late for that @weekly', async () => {

@@ -59,7 +59,7 @@ describe('an AeronArchive', () => {
     const subscription = await stage.settle(archive.aeron.addSubscription(RESPONSE_CHANNEL, STREAM_ID));
     const start = (subscriptionRegistrationId?: number) =>
       stage.settle(archive.startReplay(0, RESPONSE_CHANNEL, STREAM_ID, { subscriptionRegistrationId }));
-    await expect(start()).rejects.toThrow('needs the parameter subscriptionRegistrationId');
+    await expect(start()).rejects.toThrow('requires the subscriptionRegistrationId parameter');
     await start(subscription.registrationId);
     const texts: string[] = [];
     await stage.until(() => subscription.poll((buffer, at, length) => texts.push(buffer.getUtf8(at, length)), 1) > 0);

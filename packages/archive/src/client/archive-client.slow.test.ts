@@ -186,7 +186,7 @@ describe('an ArchiveClient', () => {
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
     await expect(stage.settle(ArchiveClient.connect(options))).rejects.toMatchObject({
       code: 'TIMEOUT',
-      message: expect.stringMatching(/no archive accepts requests.* controlRequestChannel=aeron:ipc/),
+      message: expect.stringMatching(/the request publication is not connected.* controlRequestChannel=aeron:ipc/),
     });
   });
 

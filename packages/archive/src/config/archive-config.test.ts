@@ -75,7 +75,7 @@ describe('settings of the archive', () => {
     ['control channel', { controlChannel: 'aeron:ipc' }, 'aeron:udp: channel=aeron:ipc'],
     ['control channel', { controlChannel: 'localhost:8010' }, "must start with 'aeron:'"],
     ['local control channel', { localControlChannel: 'aeron-spy:aeron:ipc' }, 'aeron:ipc: channel=aeron-spy:aeron:ipc'],
-    ['recording events channel', { recordingEventsEnabled: true }, 'needs aeron.archive.recording.events.channel'],
+    ['recording events channel', { recordingEventsEnabled: true }, 'requires aeron.archive.recording.events.channel'],
     ['catalog sync level', { fileSyncLevel: 2, catalogFileSyncLevel: 1 }, 'must not be less than'],
     ['segmentFileLength', { segmentFileLength: '65m' }, 'not a power of two'],
     ['controlMtuLength', { controlMtuLength: 1400 }, 'multiple of 32'],

@@ -175,7 +175,7 @@ it('a torn frame ends a strict start, and is cut off and counted by a normal one
   stage.platform().files.deleteFile(`${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`); // it follows a complete write only
   file.truncate(SEGMENT_LENGTH - 512);
   file.truncate(SEGMENT_LENGTH);
-  await expect(restart({ strictRecovery: true })).rejects.toThrow('recording is damaged: recordingId=0 position=64512');
+  await expect(restart({ strictRecovery: true })).rejects.toThrow('recording is corrupt: recordingId=0 position=64512');
   await stage.startArchive({ strictRecovery: false });
   await connect();
   expect(await countMessages(recordingId)).toBe(PER_SEGMENT - 1);

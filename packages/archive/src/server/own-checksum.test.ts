@@ -56,7 +56,7 @@ describe("an application's own checksum", () => {
   it.each([
     [{ checksum: (async () => 1) as never }, 'checksum must be synchronous'],
     [{ checksum: (() => 'text') as never }, 'must be a function that returns an integer'],
-    [{ checksum, threadingMode: 'DEDICATED', callingThread: 'cooperative' }, 'name its module'],
+    [{ checksum, threadingMode: 'DEDICATED', callingThread: 'cooperative' }, 'specify its module'],
     [{ recordChecksum: 'CRC-33' }, 'aeron.archive.record.checksum=CRC-33'],
   ] as const)('is refused at the start if it could not work: %j', async (options, problem) => {
     await expect(ArchiveFixture.open(options)).rejects.toThrow(problem);

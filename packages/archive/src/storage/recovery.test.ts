@@ -305,7 +305,7 @@ describe('the tables of a repair', () => {
   });
 
   it('refuse to cut off what was confirmed', () => {
-    const problem = 'must not cut off confirmed data';
+    const problem = 'must not truncate acknowledged data';
     expect(() => planProtectedRepair({ ...PROTECTED, intactPosition: 512 })).toThrow(problem);
     expect(() => planUnprotectedRepair({ ...PLAIN, ...afterPowerLoss, intactPosition: 512 })).toThrow(problem);
   });

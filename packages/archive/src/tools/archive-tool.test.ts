@@ -151,7 +151,7 @@ describe('verify', () => {
     new Catalog(CONFIG, platform).update(0, { sessionId });
     await run(command);
     expect(await run('verify', { checksum: 'CRC-32C', isComplete: true })).toBe(false);
-    expect(output.at(-1)).toMatch(/NOT VERIFIED: .* has no checksums of this kind/);
+    expect(output.at(-1)).toMatch(/NOT VERIFIED: .* has no checksums of this type/);
     expect(stateOf(0)).toEqual({ state: RecordingState.VALID, stopPosition });
   });
 
@@ -181,7 +181,7 @@ describe('verify', () => {
     expect(output.at(-2)).toContain('(recordingId=0, file=/var/archive/0-65536.rec) ERR: termOffset=99');
     expect(stateOf(0)).toEqual({ state: RecordingState.INVALID, stopPosition: end });
     expect(await run('verify 0')).toBe(true);
-    expect(output.at(-2)).toContain('clients see it again');
+    expect(output.at(-2)).toContain('visible to clients again');
     expect(stateOf(0).state).toBe(RecordingState.VALID);
   });
 
@@ -197,7 +197,7 @@ describe('verify', () => {
   it('finds the end of a recording whose archive was killed, as describe does', async () => {
     const end = record(10_000, false);
     await run('describe 0');
-    expect(output.at(-1)).toContain(`its archive is dead: stopPosition=${end}`);
+    expect(output.at(-1)).toContain(`the archive is not running: stopPosition=${end}`);
     await run('verify');
     expect(output.at(-2)).toContain(`stopPosition=${end} oldStopPosition=-1`);
     expect(stateOf(0).stopPosition).toBe(end);
@@ -244,7 +244,7 @@ describe('deleting', () => {
 
   it.each([
     ['delete-orphaned-segments', 'done'],
-    ['retain', 'the recordings have changed meanwhile'],
+    ['retain', 'the recordings changed concurrently'],
   ])('%s keeps what was recorded while it waited for the yes', async (command, outcome) => {
     record(10_000);
     const name = `0-${SEGMENT_LENGTH}.rec`;

@@ -140,7 +140,7 @@ it('renames the segment files of version 1, also if the disk fails at any call',
 it('refuses a directory that another tool has begun to convert', async () => {
   writeDirectory(2, []);
   platform.files.write(`${DIRECTORY}/migration-131072-to-196608.dat`, new Uint8Array());
-  await expect(run()).rejects.toThrow('another tool has begun this migration');
+  await expect(run()).rejects.toThrow('another tool started this migration');
   expect(new AtomicBuffer(platform.files.read(MARK_FILE)).getInt32(OLD_VERSION_OFFSET)).not.toBe(0);
   expect(MARK_FILE_LAYOUT.version).not.toBe(OLD_VERSION_OFFSET);
 });
@@ -158,5 +158,5 @@ it('refuses a journal that names other files than segments', async () => {
   writeDirectory(2, []);
   const journal = `${DIRECTORY}/migration-${composeVersion(2, 0, 0)}-to-${composeVersion(3, 0, 0)}.dat`;
   platform.files.write(journal, encodeVersionedJson(FORMATS.migration, [['archive.catalog', '../stolen']]));
-  await expect(run()).rejects.toThrow('another tool has begun');
+  await expect(run()).rejects.toThrow('another tool started');
 });

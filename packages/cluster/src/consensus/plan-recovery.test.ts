@@ -91,7 +91,7 @@ describe('recovery', () => {
   it('of a purged log needs snapshots within it', () => {
     const plan = (position: number) => planRecovery([snapshot(5, -1, position)], { ...LOG, startPosition: 400 }, 0, 0);
     expect(plan(400).recovered.commitPosition).toBe(400);
-    expect(() => plan(368)).toThrow('a purged log needs a set of snapshots');
+    expect(() => plan(368)).toThrow('a purged log needs a snapshot set');
   });
 
   it('tries the newest snapshots first, and the whole log only if it was neither purged nor seeded', () => {

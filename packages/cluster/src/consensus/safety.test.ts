@@ -480,12 +480,12 @@ describe('a loss of synced data', () => {
   it('a member ends if its archive has less than it has reported', () => {
     const { rules } = new MemberHarness().follow().record(END + 32);
     rules.step(0, leaderOf(4));
-    expect(() => rules.step(0, { type: 'logClosed', appendPosition: END })).toThrow('has lost recorded entries');
+    expect(() => rules.step(0, { type: 'logClosed', appendPosition: END })).toThrow('lost recorded entries');
   });
 
   it.each([
     ['committed entries stay in the log', { quorumPosition: END + 32 }],
-    ['every term begins within the log', { appendPosition: 288, commitPosition: 0 }],
+    ['every term starts within the log', { appendPosition: 288, commitPosition: 0 }],
   ])('a member starts only if %s', (invariant, recovered) => {
     expect(() => new MemberHarness(recovered)).toThrow(invariant);
   });

@@ -148,7 +148,9 @@ it('writes nothing for a change that changes nothing, or for a second vote in th
 
 it('never lowers the term of its vote', () => {
   const { member } = start();
-  expect(() => member.change({ vote: { candidateTermId: 0, logPosition: 0, timestamp: 1 } })).toThrow('never falls');
+  expect(() => member.change({ vote: { candidateTermId: 0, logPosition: 0, timestamp: 1 } })).toThrow(
+    'never decreases',
+  );
 });
 
 it('gives each vote another timestamp than the one before', () => {
@@ -376,7 +378,7 @@ it.each([[COPY_NAMES], [[COPY_NAMES[1], RECORDING_LOG_NAME]]])('needs other memb
   for (const name of names) {
     write(name, new Uint8Array());
   }
-  expect(() => open(false)).toThrow('To go back to a backup');
+  expect(() => open(false)).toThrow('To roll back to a backup');
   open();
   expect(open().record.repairCause?.kind).toBe('LOST');
 });

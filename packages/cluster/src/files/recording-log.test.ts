@@ -99,7 +99,7 @@ describe('the recording log', () => {
     log.storeTerm(term(2, 640));
     expect(() => log.storeTerm(term(1, 640))).toThrow('terms must be added in order');
     expect(() => log.storeTerm(term(3, 320))).toThrow('terms must be added in order');
-    expect(() => log.storeTerm(term(2, 320))).toThrow('stored with another base position');
+    expect(() => log.storeTerm(term(2, 320))).toThrow('stored with a different base position');
     expect(() => log.storeTerm({ ...term(3, 640), recordingId: 4 })).toThrow('one recording');
   });
 
@@ -163,6 +163,6 @@ describe('the recording log', () => {
   it('says what is wrong with a damaged file', () => {
     const files = newFiles();
     files.write(`${DIRECTORY}/recording.log`, new Uint8Array(64).fill(7));
-    expect(() => openLog(files).log).toThrow('damaged entry in the recording log: path=/cluster/');
+    expect(() => openLog(files).log).toThrow('corrupt recording log entry: path=/cluster/');
   });
 });

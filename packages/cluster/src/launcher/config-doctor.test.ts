@@ -115,7 +115,7 @@ it('explains keys: a member that trusts this node, one that does not, and what t
     expect.stringMatching(/^ok .* It trusts members=3 replicas=0 clients=0/),
     expect.stringMatching(/^warning .* logChannel has security=off/),
     expect.stringMatching(/^ok .* member 1 answers with the key b /),
-    expect.stringMatching(/^warning .* member 2 does not answer/),
+    expect.stringMatching(/^warning .* member 2 did not respond/),
     logged,
   ]);
   expect(await examine({})).toEqual([expect.stringMatching(/^ok .* no keys/), logged]);

@@ -44,7 +44,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     readiness.clear('disk');
     expect(lines).toEqual([
       'not ready, because the disk is full [STORAGE_SPACE]',
-      expect.stringMatching(/^this problem is over: the disk is full \(problem=STORAGE_SPACE durationMs=\d+\)/),
+      expect.stringMatching(/^problem resolved: the disk is full \(problem=STORAGE_SPACE durationMs=\d+\)/),
     ]);
     await aeron.close();
     expect(read()).toMatchObject({ isHealthy: true, isReady: true, role: 'LEADER' });
@@ -107,7 +107,7 @@ it('a leader is not ready while another program has its port for clients', () =>
       1,
     );
     leader.start();
-    await cluster.until(() => reader.read().problem?.includes("can't listen for clients") === true);
+    await cluster.until(() => reader.read().problem?.includes('cannot listen for clients') === true);
     squatter.close();
     await cluster.until(() => reader.read().isReady);
   }));

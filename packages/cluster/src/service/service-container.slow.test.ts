@@ -237,7 +237,7 @@ describe('a service container', () => {
         expect(() => service.cluster?.claim(1, () => service.cluster?.claim(1, () => {}))).toThrow(
           expect.objectContaining({
             code: 'CLUSTER_CALL_NOT_ALLOWED',
-            message: expect.stringContaining('inside a claim'),
+            message: expect.stringContaining('while another claim is open'),
           }),
         );
       }
@@ -256,7 +256,7 @@ describe('a service container', () => {
       expect(() => session?.claim(8, () => session.claim(1, () => {}))).toThrow(
         expect.objectContaining({
           code: 'CLUSTER_CALL_NOT_ALLOWED',
-          message: expect.stringContaining('inside a claim'),
+          message: expect.stringContaining('while another claim is open'),
         }),
       );
       session?.claim(text.length + 1, (buffer, offset) => buffer.bytes.set(Buffer.from(text), offset));
@@ -290,7 +290,7 @@ describe('a service container', () => {
     await module.until(() => service.list.length === 1);
     module.join({ logPosition });
     await module.until(() => errors.length > 0);
-    expect(errors[0]).toContain('has left this log');
+    expect(errors[0]).toContain('is no longer using this log');
     module.join();
     await module.awaitAck(3);
     module.commit(module.message(1, 'two'));
@@ -372,7 +372,7 @@ describe('a service container', () => {
     await launch(next);
     expect((await nextModule.awaitAck(0)).relevantId >= 0).toBe(isRead);
     expect(next.list).toEqual(isRead ? ['state'] : []);
-    expect(errors.join().includes('has not read the whole snapshot')).toBe(!isRead);
+    expect(errors.join().includes('did not read the whole snapshot')).toBe(!isRead);
   });
 
   it.each<[string, ClusteredService['onStart']]>([
@@ -490,7 +490,7 @@ describe('a service container', () => {
     module.commit(module.message(3, 'go'));
     await stage.advance(10_500, 20);
     await module.until(() => module.requests.includes('close 3'));
-    expect(errors).toEqual([expect.stringContaining('does not read its last messages')]);
+    expect(errors).toEqual([expect.stringContaining('is not reading its final messages')]);
   });
 
   it('ends at the position that the consensus module names', async () => {
@@ -553,7 +553,7 @@ describe('a service container', () => {
     }
     module.commit();
     await module.until(() => module.requests.includes('close 3'));
-    expect(errors[0]).toContain('does not read');
+    expect(errors[0]).toContain('reads more slowly');
   });
 
   it.each(['onStart', 'onRoleChange', 'doBackgroundWork'] as const)(
@@ -592,7 +592,7 @@ describe('a service container', () => {
       expect(texts.slice(0, 3)).toEqual(
         ['offer', 'scheduleTimer', 'random'].map(
           (request) =>
-            `${request} is not possible in ${name}, because the members would diverge. Call it in one of ` +
+            `${request} is not allowed in ${name}, because the members would diverge. Call it in one of ` +
             'onSessionOpen, onSessionClose, onSessionMessage, onTimerEvent, onNewLeadershipTerm',
         ),
       );

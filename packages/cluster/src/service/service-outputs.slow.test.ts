@@ -202,7 +202,7 @@ describe('a callback that overwrites its buffer and header still gets the next m
       ['one', 3],
       ['second', 6],
     ]);
-    expect(errors.filter((text) => !text.includes('the entry is skipped'))).toEqual([]);
+    expect(errors.filter((text) => !text.includes('entry skipped'))).toEqual([]);
   });
 });
 

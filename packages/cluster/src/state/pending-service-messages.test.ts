@@ -75,7 +75,7 @@ describe('pending service messages', () => {
     expect(() => copy.load({ ...state, messages: state.messages.slice(1) })).toThrow(
       expect.objectContaining({
         code: 'SNAPSHOT_UNUSABLE',
-        message: expect.stringContaining('messages of a service are missing'),
+        message: expect.stringContaining('pending service messages are missing'),
       }),
     );
   });

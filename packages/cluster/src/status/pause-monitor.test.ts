@@ -15,14 +15,11 @@ it.each<[InfoInMs, string]>([
   [{ collecting: 190, running: 195, handler: 198 }, 'garbage collection took 190 ms'],
   [{ running: 199, handler: 198 }, 'a handler took 198 ms'],
   [{ running: 1, handler: 198 }, 'a handler took 198 ms'],
-  [{ running: 10, runnable: 185, handler: 198 }, 'it waited for a processor for 185 ms'],
+  [{ running: 10, runnable: 185, handler: 198 }, 'it waited for a CPU for 185 ms'],
   [{ running: 195, handler: 1 }, 'other code in its thread ran for 195 ms'],
-  [{ running: 5, syncing: 190 }, 'syncs of the disk blocked it for 190 ms'],
+  [{ running: 5, syncing: 190 }, 'disk syncs blocked it for 190 ms'],
   [{ running: 5 }, 'it was stopped, or blocked in a system call, for 195 ms'],
-  [
-    { running: 80, collecting: 70, runnable: 120 },
-    'it waited for a processor for 120 ms; garbage collection took 70 ms',
-  ],
+  [{ running: 80, collecting: 70, runnable: 120 }, 'it waited for a CPU for 120 ms; garbage collection took 70 ms'],
   [{ collecting: 150 }, 'garbage collection took 150 ms'],
   [{ collecting: 5 }, 'the cause is unknown'],
 ])('a pause of 200 ms with %j: %s', ({ collecting = 0, syncing = 0, running, runnable = 0, handler }, expected) => {
@@ -62,9 +59,9 @@ it('counts each pause after the start, and sums up the short ones once a minute'
   pauses.poll(platform.clock.nanoTime());
   expect(count).toBe(14);
   expect(lines).toEqual([
-    'short pauses in the last minute: count=1 totalMs=150 longestMs=150. In the longest, member 0 has paused for 150 ms: the cause is unknown [PAUSES]',
-    'member 0 has paused for 1000 ms: a grave cause (durationMs=1000) [LONG_PAUSE]',
-    'short pauses in the last minute: count=12 totalMs=3550 longestMs=1900. In the longest, member 0 has paused for 1900 ms: a cause [PAUSES]',
+    'short pauses in the last minute: count=1 totalMs=150 longestMs=150. During the longest pause, member 0 paused for 150 ms: the cause is unknown [PAUSES]',
+    'member 0 paused for 1000 ms: a grave cause (durationMs=1000) [LONG_PAUSE]',
+    'short pauses in the last minute: count=12 totalMs=3550 longestMs=1900. During the longest pause, member 0 paused for 1900 ms: a cause [PAUSES]',
   ]);
 });
 
@@ -93,7 +90,7 @@ it('names the cause of a stall that came before the poll of the same pass', () =
   nowNs += 100 * NS_PER_MS;
   pauses.poll(nowNs);
   expect(lines).toEqual([
-    'member 0 has paused for 3000 ms: other code in its thread ran for 3000 ms (durationMs=3000) [LONG_PAUSE]',
+    'member 0 paused for 3000 ms: other code in its thread ran for 3000 ms (durationMs=3000) [LONG_PAUSE]',
   ]);
 });
 

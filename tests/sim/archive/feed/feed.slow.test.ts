@@ -174,7 +174,7 @@ describe('a recorded publication', () => {
       await until(() => part === 'archive' || client.aeron.isClosed);
       busy.mockRestore();
       await settle(client.close());
-      expect(reports.join()).toMatch(/recorded: recordingId=0 .*position=128/);
+      expect(reports.join()).toMatch(/unrecorded messages: recordingId=0 .*position=128/);
     },
   );
 
@@ -270,7 +270,7 @@ describe('a publication with resume', () => {
     await expect(settle(client.awaitRecorded(0, publication.offer('lost')))).rejects.toEqual(
       notRecorded('position=128'),
     );
-    expect(reports).toContainEqual(notRecorded('no connection to the archive'));
+    expect(reports).toContainEqual(notRecorded('not connected to the archive'));
     expect(publication.offer('refused')).toBe(CLOSED);
   });
 
@@ -420,7 +420,7 @@ describe('the claims and batches of a publication with resume', () => {
     wait.catch(() => undefined); // it may reject before the test checks it below
     await stage.advance(1000, STEP_MS);
     claim.commit();
-    await expect(settle(wait)).rejects.toEqual(notRecorded('replaced a claim by padding'));
+    await expect(settle(wait)).rejects.toEqual(notRecorded('replaced a claim with padding'));
     expect(publication.ackedPosition).toBe(64);
   });
 
@@ -431,7 +431,7 @@ describe('the claims and batches of a publication with resume', () => {
     await vault.end('archive', 'stop');
     await vault.start();
     await expect(settle(client.awaitDurable(0, position))).rejects.toEqual(
-      notRecorded("neither committed nor aborted, so the messages after it can't be sent again: claimPosition=64"),
+      notRecorded('neither committed nor aborted, so the messages after it cannot be resent: claimPosition=64'),
     );
   });
 
@@ -460,7 +460,7 @@ describe('a reader', () => {
     (await settle(client.addRecordedPublication(ipc.channel, ipc.streamId))).publication.close();
     let timeoutCount = 0;
     const onError = ({ message }: Error): void => {
-      timeoutCount += Number(message.includes('did not respond'));
+      timeoutCount += Number(message.includes('no response from the archive'));
     };
     const reader = read({ live: ipc, onError });
     for (let count = 0; count < 2; count++) {
@@ -482,7 +482,7 @@ describe('a reader', () => {
     await vault.end('driver', 'kill');
     publication.offer('ahead');
     await vault.start();
-    await until(() => reports.some(({ message }) => message.includes('the reader waits for the publisher')));
+    await until(() => reports.some(({ message }) => message.includes('the reader is waiting for the publisher')));
     if (again !== undefined) {
       const extended = (await settle(client.extendRecording(0))).publication;
       await settle(Promise.all([extended.offerAsync(again), extended.offerAsync('new')]));

@@ -115,7 +115,7 @@ export class Publisher extends Program {
     super.onReport(error);
     const promised = this.#promises.at(-1);
     const confirmed = /may not be recorded: .*?ackedPosition=(\d+)/.exec(error.message)?.[1];
-    if (promised !== undefined && (confirmed !== undefined || error.message.includes('closes before the last'))) {
+    if (promised !== undefined && (confirmed !== undefined || error.message.includes('closed with unrecorded'))) {
       promised.upToPosition = Math.min(promised.upToPosition, Number(confirmed ?? promised.durablePosition));
       if (this.feed.resumes && !error.message.includes('the archive client was closed')) {
         this.feed.onViolation(new Violation(`a publication with resume has given up: ${error.message}`));
@@ -213,7 +213,7 @@ export class LateJoiner extends Program {
   /** A PersistentSubscription also fails with its driver, and if an unrecorded stream goes on. */
   #isAsInJava({ message }: FollowError): boolean {
     return (
-      this.name === 'persistent' && /the Aeron client is closed|went beyond the end of the recording/.test(message)
+      this.name === 'persistent' && /the Aeron client is closed|is ahead of the end of the recording/.test(message)
     );
   }
 

@@ -51,7 +51,7 @@ describe('cluster-tool', () => {
         expect(terms().slice(0, 3)).toEqual(before);
         expect(await stage.send(1)).toBe(7);
         await expect(stage.tool('node0', BACKUP, ['restore', '/data/cluster', '/new'])).rejects.toThrow(
-          'needs empty directories',
+          'requires empty directories',
         );
       }),
     LIMIT_MS,
@@ -113,7 +113,7 @@ describe('cluster-tool', () => {
           await stage.restore(node);
           node.start();
           // It refuses while a member of the old incarnation runs. The last one finds none.
-          await cluster.until(() => !node.isRunning || hasReported(node, 'was restored, and waits'));
+          await cluster.until(() => !node.isRunning || hasReported(node, 'was restored and is waiting'));
         }
         const rejected = expect.stringContaining('refusal=CLUSTER_RUNNING');
         expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([rejected, rejected, undefined]);
@@ -144,7 +144,7 @@ describe('cluster-tool', () => {
         const { server } = await stage.startArchive();
         const notes: string[] = [];
         const { backup } = await stage.startBackup({ errorHandler: ({ message }) => notes.push(message) });
-        await stage.cluster.until(() => notes.join().includes('logs of the member and the backup differ'));
+        await stage.cluster.until(() => notes.join().includes("log differs from the backup's"));
         await backup.close();
         await server.close();
         files.write(LOG_SEGMENT, bytes.fill(0, 4096, 8192));

@@ -168,7 +168,7 @@ export class BackupFixture {
   async restore({ host }: SimulatedNode, options?: ClusterToolOptions): Promise<void> {
     this.#carry(BACKUP, host.name);
     expect(await this.tool(host.name, BACKUP, ['restore', '/data/cluster', '/data/archive'], options)).toMatch(
-      /^0 (restoring.*\n)*member is restored/,
+      /^0 (restoring.*\n)*member restored/,
     );
   }
 

@@ -136,7 +136,7 @@ describe('a backup', () => {
         const { backup } = await stage.startBackup();
         await stage.untilCaughtUp(backup);
         await server.archive.close();
-        await expect(backup.closed).rejects.toThrow('of the backup is gone');
+        await expect(backup.closed).rejects.toThrow('the backup lost the connection to its');
       }),
     LIMIT_MS,
   );

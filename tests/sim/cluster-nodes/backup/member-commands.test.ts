@@ -44,7 +44,7 @@ describe('cluster-tool', () => {
       const output = on(stage, leader.id, command);
       await stage.cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
       leader.kill();
-      expect(await output).toMatch(/^1 Member .0.: The member has ended before it completed [^\n]*$/);
+      expect(await output).toMatch(/^1 Member .0.: The member stopped before it completed [^\n]*$/);
     }),
   );
 
@@ -112,7 +112,9 @@ describe('cluster-tool', () => {
         expect(await stage.tool(`node${id}`, '/other', ['list-members'])).toBe('1 cluster-mark.dat does not exist.');
         const follower = (id + 1) % 3;
         await stage.cluster.nodes[follower]?.stop();
-        await expect(on(stage, follower, 'list-members')).rejects.toThrow('needs a running node: path=/data/cluster');
+        await expect(on(stage, follower, 'list-members')).rejects.toThrow(
+          'requires a running node: path=/data/cluster',
+        );
         await stage.cluster.recover();
       }),
     LIMIT_MS,

@@ -60,7 +60,7 @@ it('a restore ends at a time or a position, also between the snapshots of two po
       );
     }
     expect(await vault.run(RESTORE, { to: '2030-01-01T00:00' })).toContain('a time with its zone');
-    expect(await vault.run(RESTORE, { pointId: 9 })).toContain('no such point');
+    expect(await vault.run(RESTORE, { pointId: 9 })).toContain('restore point not found');
     expect(await vault.run('invalidate-latest-snapshot')).toMatch(/^INVALID_ARGUMENT .*is a backup.*restore .*--point/);
   }));
 
@@ -74,7 +74,7 @@ it('a directory takes points of a new incarnation, whose files have the same nam
     await vault.expectRestore({ pointId: 1 }, first.lengths);
     const restored = new FileFixture(site.cluster, await site.cluster.connect(), []);
     restored.lengths.set('a', 100);
-    await vault.accept('another cluster than last time');
+    await vault.accept('differs from the one in the previous backup');
     await restored.append('a', 150);
     await restored.append('a', 150);
     await site.cluster.snapshot();
@@ -108,14 +108,14 @@ it('a run finds the damage in the parts that it would share, and repairs the old
 
     vault.flip(filePart);
     expect((await vault.backUp({ isQuick: true })).addedBytes).toBe(0);
-    expect(await vault.run(RESTORE)).toMatch(/checksum is wrong.*verify-backup/);
+    expect(await vault.run(RESTORE)).toMatch(/checksum does not match.*verify-backup/);
     expect(vault.host.disk.filesBelow('/new')).toEqual([]);
     expect(await vault.run('verify-backup')).toMatch(/^1 .*damagedPoints=\[1,2,3,4\]/s);
     expect(await vault.run('list-points')).toContain('CORRUPT');
     expect((await vault.backUp({ isQuick: true })).addedBytes).toBe(7000);
 
     vault.flip('points/00000005.point');
-    expect(await vault.run(RESTORE)).toContain('manifest of the point is damaged');
+    expect(await vault.run(RESTORE)).toContain('manifest is corrupt');
     await vault.expectRestore({ pointId: 2 }, lengths);
     vault.files.write(`${BACKUP}/points/00000005.point`, encodeFormatHeaders({ ...FORMATS.restorePoint, version: 2 }));
     expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
@@ -135,7 +135,7 @@ it('a run goes on from a newer snapshot if the member deletes what it is copying
     await cluster.until(() => !site.has(leader, 'a1'));
     faults.syncMs = 1;
     const { text, lengths } = await running;
-    expect(text).toContain('tries again: the member has purged the snapshot');
+    expect(text).toContain('retrying the backup: the member purged the snapshot');
     await vault.expectRestore({}, lengths);
   }));
 
@@ -172,7 +172,7 @@ it('a following backup goes on after a failover, prunes, and can be read meanwhi
     await site.append('z', 100);
     await untilCaughtUp();
     expect(await vault.run(RESTORE, { pointId: 1 })).toContain(`logPosition=${first?.log.stopPosition} point=1`);
-    expect(await vault.run('backup')).toContain('another command is changing');
+    expect(await vault.run('backup')).toContain('another command is modifying');
     const reader = new BackupDirectory(vault.files, BACKUP).lockToRead();
     const hasFirstPart = () => vault.files.kind(`${BACKUP}/${first?.log.parts[0]?.name}`) === 'file';
     await writeAndPurge(site);

@@ -9,7 +9,7 @@ import { type BackupHost, momentOf, onBackupHost } from './backup-host.ts';
 const RESTORE = 'restore /new/cluster /new/archive';
 const HOUR_MS = 3_600_000;
 const KEEP_ONE = { keepLast: 1 };
-const UNPROVEN = /^1 .*backup is complete.*can't be compared/s;
+const UNPROVEN = /^1 .*backup is complete.*cannot be compared/s;
 
 const idsOf = ({ points }: BackupHost): number[] => points.map(({ id }) => id);
 
@@ -47,7 +47,7 @@ it.each(['stopped', 'running'])('a rollback to the disk of a %s member is notice
     await site.reconnect();
     await writeAndPurge(site);
     await restart(site);
-    await vault.accept('lacks log that the backup has', KEEP_ONE);
+    await vault.accept('is missing log entries that the backup has', KEEP_ONE);
     await vault.backUp(KEEP_ONE);
     expect(idsOf(vault)).toEqual([1, 3]);
   }),
@@ -88,7 +88,7 @@ it('without proof, each run adds its point, keeps the old ones and fails, until 
     expect(await vault.run('backup', KEEP_ONE)).toMatch(UNPROVEN);
     expect(await vault.run('backup', KEEP_ONE)).toMatch(UNPROVEN);
     const text = await vault.run('prune-points', KEEP_ONE);
-    expect(text).toMatch(/^1 .*can't be compared.*ids=\[1\]/s);
+    expect(text).toMatch(/^1 .*cannot be compared.*ids=\[1\]/s);
     await vault.backUp({ acceptedIncarnation: /--accept-incarnation (\S+)/.exec(text)?.[1] });
     await vault.backUp(KEEP_ONE);
     expect(idsOf(vault)).toEqual([1, 5]);
@@ -117,7 +117,7 @@ it("a start with a clock that is ahead prunes nothing fresh, even if the backup'
     expect(idsOf(vault)).toEqual([1, 2, 3, 4]);
     const { to } = await momentOf(site);
     expect(await vault.run(RESTORE, { to })).toMatch(/^INVALID_ARGUMENT .*cluster time was ahead/);
-    await site.cluster.until(() => hasReported(site.leader, 'has once run with a clock that was ahead'));
+    await site.cluster.until(() => hasReported(site.leader, 'previously ran with a clock that was ahead'));
   }));
 
 it('a jump of both clocks adds nothing to the age of points before a long pause of the backups', () =>

@@ -20,7 +20,7 @@ it('the mirror of a ClusterBackup has the files, and a restore brings them back'
     await site.cluster.snapshot();
     await site.append('a', 27);
     await stage.mirror();
-    await expect(stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).rejects.toThrow('a directory of their own');
+    await expect(stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).rejects.toThrow('a dedicated directory');
     site.cluster.permitLoss();
     await stage.restoreAll();
     await site.expectWhole();
@@ -104,7 +104,7 @@ it('with keys, a replica may read the files, and no name leads out of their dire
         { position: -1 },
         { length: 2 ** 30 },
       ]) {
-        expect(await read(local, changes)).toContain('the request for a file is invalid');
+        expect(await read(local, changes)).toContain('invalid file request');
       }
     },
   ));

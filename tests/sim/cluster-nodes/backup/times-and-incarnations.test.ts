@@ -46,10 +46,10 @@ it('an emptied server is backed up only once it is accepted, and the old points 
     cluster.permitLoss();
     leader.wipeDisk();
     await cluster.recover();
-    await vault.accept('another cluster than last time', { keepLast: 1, acceptedIncarnation: 'another' });
+    await vault.accept('differs from the one in the previous backup', { keepLast: 1, acceptedIncarnation: 'another' });
     expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*earlier incarnations stay/s);
     const [old, young] = vault.points.map(({ incarnation }) => ({ droppedIncarnation: incarnation }));
-    expect(await vault.run('prune-points', young)).toContain('only the points of an earlier incarnation');
+    expect(await vault.run('prune-points', young)).toContain('only the restore points of an earlier incarnation');
     expect(await vault.run('prune-points', old)).toMatch(/^0 .*ids=\[1\]/s);
   }));
 
@@ -65,7 +65,7 @@ it('a server whose disk is put back to an older state counts as another incarnat
     leader.kill();
     image.forEach(([path, bytes]) => void cluster.world.platform(leader.host.name).files.write(path, bytes));
     await cluster.recover();
-    await vault.accept('lacks log that the backup has', { keepLast: 1 });
+    await vault.accept('is missing log entries that the backup has', { keepLast: 1 });
     await vault.backUp({ keepLast: 1 });
     await vault.expectRestore({ pointId }, lengths);
   }));
@@ -93,7 +93,7 @@ it.each([
       leader.kill();
       await cluster.recover();
     }
-    await vault.accept('lacks log that the backup has', { keepLast: 1 });
+    await vault.accept('is missing log entries that the backup has', { keepLast: 1 });
     await vault.expectRestore({ pointId }, lengths);
   }),
 );
@@ -109,7 +109,7 @@ it('damage to the last entry that a point has copied does not count as another i
     const bytes = files.read('/data/archive/0-0.rec');
     const index = Buffer.from(bytes).indexOf('append a');
     files.write('/data/archive/0-0.rec', bytes.with(index, 0));
-    expect((await vault.backUp()).text).toContain('leaves out the log');
+    expect((await vault.backUp()).text).toContain('omits the log');
   }));
 
 it('pruning keeps a point with a damaged manifest, if it may be the last one of an earlier incarnation', () =>
@@ -163,7 +163,7 @@ it('a restore refuses a time that the log passes twice, as under a Java leader w
     jest.restoreAllMocks();
     await site.append('a', 100);
     await vault.backUp();
-    expect(await vault.run(RESTORE, { to })).toMatch(/time went back.*Give --to a position/);
+    expect(await vault.run(RESTORE, { to })).toMatch(/time moved backwards.*Pass a log position to --to/);
   }));
 
 const KEEPING_TWO = { ...PURGING, properties: { ...PURGING.properties, 'aeron.cluster.retention.snapshots': '2' } };

@@ -56,7 +56,7 @@ it('a cluster that has grown is restored with its old settings, and serves only 
     await operator.restore(b, backup, []);
     b.start();
     expect(await rejectionOf(operator, a)).toBe('CLAIMED'); // the initial member was not restored
-    await cluster.until(() => hasReported(b.node, 'was restored, and waits'));
+    await cluster.until(() => hasReported(b.node, 'was restored and is waiting'));
     expect(cluster.leader).toBeUndefined();
 
     await operator.restore(a, backup, []);
@@ -103,7 +103,7 @@ it('an initial member never serves beside the cluster that has grown from it', (
     a.rollBack(image);
     a.start();
     await cluster.until(() => a.node.role !== undefined);
-    expect([a.node.role, hasReported(a.node, 'has gone back')]).toEqual(['FOLLOWER', true]);
+    expect([a.node.role, hasReported(a.node, 'was rolled back')]).toEqual(['FOLLOWER', true]);
     await operator.recover();
 
     await operator.force(a);

@@ -13,7 +13,7 @@ const STABLE_MS = 1200;
 const WAIT_MS = 120_000;
 /** A remedy may lead to another refusal, but not for ever. */
 const MAX_FIX_COUNT = 4;
-const ALARM = /has diverged|of the service disagree|another minor version of the services/;
+const ALARM = /\d diverged|of the service disagree|a different minor app version/;
 
 const NEWER_SNAPSHOT = /Start this member with version \S+ again.* aeron.cluster.accept.snapshot.version/;
 

@@ -207,10 +207,10 @@ export class StorageOperator {
     const { isDone, text } = await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'salvage']);
     if (isDone) {
       const keptPosition = figureOf('logPosition', /^kept: .*/m.exec(text)?.[0] ?? '');
-      site.model = text.includes('given up: nothing') ? site.model : site.model.at(keptPosition);
+      site.model = text.includes('discarded: nothing') ? site.model : site.model.at(keptPosition);
       site.incarnation++;
       site.start();
-    } else if (point !== undefined && text.includes('To go back to a backup')) {
+    } else if (point !== undefined && text.includes('To roll back to a backup')) {
       await this.restore(point, site.cluster.nodes);
     } else {
       throw new Error(`no way back to service: salvage fails: ${text}`);
@@ -234,7 +234,7 @@ export class StorageOperator {
     try {
       return await this.#topicsTool('accept-loss', name);
     } catch (error) {
-      if (!String(error).includes('and try again')) {
+      if (!String(error).includes('and retry')) {
         throw error;
       }
       await this.awaitService();

@@ -87,7 +87,7 @@ it('notices answers that are given before the log is on disk', () => {
   wrongDefaults = { [SYNC_LEVEL]: '0' };
   return expectFinding(
     { faults: ['blackout'], snapshotRate: 0 },
-    /has lost a part of its log|lacks committed entries/,
+    /lost part of its log|is missing committed entries/,
     ({ properties }) => !(SYNC_LEVEL in properties),
   );
 });
@@ -115,7 +115,7 @@ describe('at sync level 0', () => {
     skipsLogSync = true;
     jest.spyOn(RecordingLog.prototype, 'invalidate').mockReturnValue([]);
     // The member loads it only if a frame of the new log happens to begin at its position.
-    const seed = await expectFinding(choices, /members have diverged|no frame begins here/, isUnsynced);
+    const seed = await expectFinding(choices, /members diverged|position is not the start of a frame/, isUnsynced);
     endSabotage();
     await prepare(seed, choices).run();
   });
@@ -132,7 +132,7 @@ describe('at sync level 0', () => {
     skipsLogSync = true;
     const seed = await expectFinding(
       choices,
-      /has no intact set of snapshots/,
+      /has no intact snapshot set/,
       (plan) => isUnsynced(plan) && RETENTION in plan.properties,
     );
     endSabotage();

@@ -6,7 +6,7 @@ const CHECK_INTERVAL_MS = 250;
 const RESTART_DELAY_MS = 2000;
 /** Errors that no fault explains: programming errors, and alarms about divergence. */
 const FORBIDDEN = /^(AssertionError|TypeError|ReferenceError)|diverged/;
-const REJECTION = 'the leader lacks committed entries';
+const REJECTION = 'the leader is missing committed entries';
 
 export class Supervisor {
   /** Nodes that stay down. */

@@ -106,7 +106,7 @@ describe('a named consumer', () => {
     const platform = stage.platform();
     const other = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), platform }));
     await stage.settle(other.consume(0, { name: NAME })[Symbol.asyncIterator]().next());
-    const rejection = /another loop consumes under this name: name=billing .* use a topic/;
+    const rejection = /the consumer name is in use by another loop: name=billing .* use a topic/;
     await expect(consume(1)).rejects.toThrow(rejection);
     await expect(consume(1, { loadCheckpoint: () => undefined })).rejects.toThrow(rejection);
     expect(await consume(1, { name: 'another' })).toEqual(['a']);
@@ -203,7 +203,7 @@ describe('a named consumer', () => {
   it('refuses what is not a checkpoint, and a call without a name', async () => {
     await open();
     await expect(consume(1, { loadCheckpoint: () => ({ position: 1 }) as Checkpoint })).rejects.toThrow(
-      'not a checkpoint',
+      'invalid consumer checkpoint',
     );
     expect(() => archive.consume(0, {} as never)).toThrow('name=undefined');
   });

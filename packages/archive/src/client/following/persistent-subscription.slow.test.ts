@@ -149,7 +149,7 @@ describe('a PersistentSubscription', () => {
     await stopRecording();
     await until(() => publication.offer('unrecorded') > 0);
     publication.close();
-    await expectFailure('INVALID_START_POSITION', 'went beyond the end of the recording');
+    await expectFailure('INVALID_START_POSITION', 'is ahead of the end of the recording');
   });
 
   it('fails at a gap between the recording and the live stream', async () => {
@@ -179,6 +179,6 @@ describe('a PersistentSubscription', () => {
     uri.initialPosition(position, publication.initialTermId + 1, publication.termBufferLength);
     publication.close();
     await stage.settle(archive.aeron.addExclusivePublication(uri.toString(), STREAM_ID));
-    await expectFailure('GENERIC', 'another publisher has replaced the recorded one');
+    await expectFailure('GENERIC', 'another publisher replaced the recorded publisher');
   });
 });

@@ -195,7 +195,7 @@ describe('a ReplayMerge', () => {
       { liveDestination: 'aeron:udp?endpoint=localhost:20999' },
       'arrives at liveDestination=aeron:udp?endpoint=localhost:20999',
     ],
-    [{ replayChannel: 'aeron:udp?session-id=5' }, 'The sessions that arrive are'],
+    [{ replayChannel: 'aeron:udp?session-id=5' }, 'Data arrived for sessions'],
   ])('fails if the live stream does not arrive while the replay goes on: %j', async (mistake, text) => {
     const wrong = merge(await subscribe(), { ...mistake, mergeProgressTimeoutMs: 500 });
     const reading = stage.until(() => {
@@ -209,8 +209,8 @@ describe('a ReplayMerge', () => {
 
   it('refuses channels with which it could not work', async () => {
     const subscription = await subscribe();
-    expect(() => merge(subscription, { replayChannel: 'aeron:ipc' })).toThrow('needs UDP');
-    expect(() => merge(subscription, { replayChannel: 'aeron:udp' })).toThrow('needs the session-id');
+    expect(() => merge(subscription, { replayChannel: 'aeron:ipc' })).toThrow('requires UDP');
+    expect(() => merge(subscription, { replayChannel: 'aeron:udp' })).toThrow('must have the session-id');
     const automatic = await stage.settle(archive.aeron.addSubscription('aeron:udp?endpoint=localhost:0', 1));
     expect(() => merge(automatic)).toThrow('control-mode=manual');
   });

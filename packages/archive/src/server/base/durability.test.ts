@@ -127,7 +127,7 @@ it('refuses to take a confirmed position back without a truncation', () => {
   reply(2048);
   confirmed();
   catalog.setDurablePosition(0, 1024);
-  expect(confirmed).toThrow('only a truncation takes a confirmed position back');
+  expect(confirmed).toThrow('only a truncation may lower an acknowledged position');
 });
 
 it('confirms nothing more after a failed sync, even if another sync succeeds', () => {
@@ -137,7 +137,7 @@ it('confirms nothing more after a failed sync, even if another sync succeeds', (
   durability.request(recording(), 4096);
   reply(4096);
   expect([commands, confirmed(2048)]).toEqual([[], 2048]);
-  expect(() => confirmed(2049)).toThrow('a sync has failed');
+  expect(() => confirmed(2049)).toThrow('disk sync failed');
   expect(catalog.recoveryMark(0)).toMatchObject({ durablePosition: 2048, boot: FAILED_SYNC_BOOT });
 });
 
@@ -197,7 +197,7 @@ describe('an extension', () => {
     const durability = restart();
     disk.faults.failNext({ operation: 'sync' }, 'EIO');
     expect(() => durability.pollExtendable(recording())).toThrow('EIO');
-    expect(() => durability.poll(recording(), END)).toThrow('a sync has failed');
+    expect(() => durability.poll(recording(), END)).toThrow('disk sync failed');
   });
 
   it('after a failed sync first drops what lies behind the stop position', () => {
@@ -251,7 +251,7 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     const { confirmed, disk, rewrite } = stopped();
     disk.faults.failNext({ operation: 'sync' }, 'EIO');
     expect(rewrite).toThrow('EIO');
-    expect(() => confirmed(END)).toThrow('a sync has failed');
+    expect(() => confirmed(END)).toThrow('disk sync failed');
   });
 
   it.each([
@@ -263,7 +263,7 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     store.files.open = (...args) =>
       Object.assign(open(...args), { nextData: () => undefined, nextHole: () => undefined });
     open(store.pathOf(0, 0), 'read-write').write(offset, new Uint8Array(length), 0, length);
-    expect(rewrite).toThrow(`unsynced data is lost, truncate the recording: recordingId=0 position=${position}`);
+    expect(rewrite).toThrow(`unsynced data was lost, truncate the recording: recordingId=0 position=${position}`);
     expect(catalog.durablePosition(0)).toBe(2048);
   });
 
@@ -271,6 +271,6 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     const { catalog, recording, rewrite } = stopped();
     const spans = [{ position: 0, minEpoch: 1, maxEpoch: 1 }];
     catalog.commitRecords.load({ generation: 1, descriptor: recording(), durablePosition: 2048, spans });
-    expect(rewrite).toThrow('unsynced data is lost, truncate the recording: recordingId=0 position=2048');
+    expect(rewrite).toThrow('unsynced data was lost, truncate the recording: recordingId=0 position=2048');
   });
 });

@@ -102,7 +102,7 @@ describe('a migration of segments', () => {
     finish(first.pendingChanges.add(planMigration(source, destination)), world);
     first.catalog.update(source.recordingId, { startPosition: SEGMENT_LENGTH });
     const { catalog, notices } = start(world);
-    expect(notices).toEqual([expect.stringContaining('did not finish a migration of segments')]);
+    expect(notices).toEqual([expect.stringContaining('abandoned an interrupted segment migration')]);
     expect(catalog.find(destination.recordingId)).toMatchObject({ startPosition: 2 * SEGMENT_LENGTH });
   });
 });
@@ -114,5 +114,7 @@ it('a start logs a pending deletion only if files were left', () => {
   first.files.write(`${DIRECTORY}/${left}`, new Uint8Array(1));
   finish(first.pendingChanges.add({ type: 'delete', fileNames: [gone] }), world);
   finish(first.pendingChanges.add({ type: 'delete', fileNames: [left] }), world);
-  expect(start(world).notices).toEqual([expect.stringContaining('finished a deletion of segment files: count=1')]);
+  expect(start(world).notices).toEqual([
+    expect.stringContaining('completed an interrupted segment file deletion: count=1'),
+  ]);
 });

@@ -39,7 +39,7 @@ describe('an archive with limits', () => {
     expect(start).toBe(2 * SEGMENT_LENGTH);
     const messages = await replayMessages(stage, client, recordingId, start);
     expect(messages.slice(1)).toEqual(messagesFrom(MESSAGES - messages.length + 1, messages.length - 1));
-    expect(notices).toEqual([expect.stringMatching(/^retention deletes: recordingId=0 part=before position 524288 /)]);
+    expect(notices).toEqual([expect.stringMatching(/^retention deleted: recordingId=0 part=before position 524288 /)]);
     await stage.throughout(3 * INTERVAL_MS, () => {
       expect(segmentNames()).toHaveLength(2);
       expect(stage.errors).toEqual([]);
@@ -68,7 +68,7 @@ describe('an archive with limits', () => {
       replayChannel: 'aeron:ipc',
     });
     await stage.until(() => notices.length > 0);
-    expect(notices[0]).toMatch(/^retention will try again to delete: recordingId=0 part=all .*active replay/);
+    expect(notices[0]).toMatch(/^retention failed to delete, will retry: recordingId=0 part=all .*active replay/);
     expect(segmentNames()).toEqual(ALL);
     await client.ask('StopReplayRequest', { replaySessionId });
     subscription.close();
@@ -105,7 +105,9 @@ describe('an archive with limits', () => {
       await restart(YEAR_MS);
       await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: 1, streamId: 7 });
       await stage.advance(2 * INTERVAL_MS, 10);
-      expect(notices).toEqual([expect.stringMatching(/nothing by age for an hour .* gapMs=315360\d{5}\./)]);
+      expect(notices).toEqual([
+        expect.stringMatching(/age-based retention is suspended for one hour .* gapMs=315360\d{5}\./),
+      ]);
       await restart(outcome.includes('next start') ? -YEAR_MS : 0);
       await stage.advance(2 * INTERVAL_MS, 10);
       stage.host.setClockBy(outcome.includes('runs') ? -YEAR_MS : 0);

@@ -227,7 +227,7 @@ describe('awaitDurable of a recording without protection', () => {
     await record();
     stage.host.disk.faults.failedSyncDropsData = true;
     stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
-    await expect(stage.settle(member.client.awaitDurable(0, END))).rejects.toThrow('a sync has failed');
+    await expect(stage.settle(member.client.awaitDurable(0, END))).rejects.toThrow('disk sync failed');
     await (next === 'restart' ? member.restart('kill') : member.record(0));
     await stage.settle(member.client.awaitDurable(0, END), 100);
     await member.restart('lost');
@@ -245,9 +245,9 @@ describe('awaitDurable of a recording without protection', () => {
       () => first.session?.state === 'CONNECTED' && first.archiveId === member.client.archiveId,
       60_000,
     );
-    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold other data');
+    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold different data');
     await expect(stage.settle(member.client.awaitDurable(0, END, { publication }))).rejects.toThrow(
-      'may hold other data',
+      'may hold different data',
     );
     expect(await stage.settle(member.client.awaitDurable(0, END))).toBe(END);
   });
@@ -278,7 +278,7 @@ describe('awaitDurable of a recording without protection', () => {
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     resume();
-    expect(await stage.settle(outcome)).toMatch('may hold other data');
+    expect(await stage.settle(outcome)).toMatch('may hold different data');
   });
 
   it('does not confirm a position of a closed publication that another client has truncated and filled again', async () => {
@@ -291,7 +291,7 @@ describe('awaitDurable of a recording without protection', () => {
     await stage.advance(5);
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
-    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold other data');
+    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold different data');
   });
 });
 
@@ -312,7 +312,7 @@ describe('damage', () => {
     await record();
     await member.restart('stop', () => flip('0-0.rec', FRAME_LENGTH + 33));
     const texts: string[] = [];
-    await expect(member.read(0, texts)).rejects.toThrow('damaged frame');
+    await expect(member.read(0, texts)).rejects.toThrow('corrupt frame');
     expect(texts.filter((text) => text !== 'first')).toEqual([]);
     await member.restart('kill');
     expect(await member.run(listCorruption)).toMatchObject([{ recordingId: 0, intactPosition: FRAME_LENGTH }]);
@@ -342,7 +342,7 @@ describe('damage', () => {
     await record(['other', 'data'], 0);
     await member.restart('kill', () => member.replaceFile('0-0.rec', old));
     expect(await member.run(listCorruption)).toMatchObject([{ intactPosition: FRAME_LENGTH, ackedPosition: END }]);
-    await expect(member.record(0)).rejects.toThrow('cannot extend before it is truncated');
+    await expect(member.record(0)).rejects.toThrow('cannot extend the recording until it is truncated');
   });
 
   it.each([
