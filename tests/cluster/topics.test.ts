@@ -71,7 +71,7 @@ it('refuses bad input with one clear line @weekly', async () => {
     'tail typo': /^1 .*there is no such topic: topic=typo/,
     'create trips --max-age 7': /^2 .*'7' is invalid/,
     'create trips --max-bytes lots': /^2 .*maxBytes=lots/,
-    'publish trips x --max-age 1s': /^2 .*publish has unknown option: option=--max-age/,
+    'publish trips x --max-age 1s': /^2 .*unknown option for command publish: option=--max-age/,
     'reset trips': /^2 .*Expected: reset <topic> <consumer> <place>/,
     'reset trips nobody yesterday': /^2 .*place=yesterday/,
   };

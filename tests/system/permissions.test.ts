@@ -25,7 +25,7 @@ describeUnless(whyNoPermissions)('without permission', () => {
       const directory = join(readOnlyDirectory(stage), 'aeron');
       expect(await stage.launchDriver(directory, {}, UNPRIVILEGED).ended).toMatchObject({
         code: 1,
-        stderr: expect.stringMatching(new RegExp(`FILE_ACCESS: can't create: EACCES path=${directory}`)),
+        stderr: expect.stringMatching(new RegExp(`FILE_ACCESS: failed to create: EACCES path=${directory}`)),
       });
     });
   });

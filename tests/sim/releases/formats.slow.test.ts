@@ -154,7 +154,7 @@ it('a member that is given a newer snapshot stops, and does not copy it again an
     const retries = () => node.errors.filter(({ message }) => message.includes('tries again'));
     await cluster.until(() => !node.isRunning || retries().length > 1);
     expect(node.failure?.message ?? node.errors.join()).toMatch(
-      /can't start: data was written by a newer release.*templateId=1999/,
+      /cannot start: data was written by a newer release.*templateId=1999/,
     );
     jest.restoreAllMocks();
     await cluster.recover();

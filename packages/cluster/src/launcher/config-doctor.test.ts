@@ -108,9 +108,7 @@ it('explains keys: a member that trusts this node, one that does not, and what t
     const findings = await checkConfig(sources, platform).finally(() => clearInterval(timer));
     return findings.filter(({ check }) => check === 'security').map(formatFinding);
   };
-  const logged = expect.stringMatching(
-    /^warning .* has logged: a peer is sending unencrypted datagrams.*address=10.0.0.9/,
-  );
+  const logged = expect.stringMatching(/^warning .* logged: a peer is sending unencrypted datagrams.*address=10.0.0.9/);
   expect(await examine({ ...KEY_PROPERTIES, 'aeron.cluster.log.channel': 'aeron:udp?security=off' })).toEqual([
     expect.stringMatching(/^ok .* It trusts members=3 replicas=0 clients=0/),
     expect.stringMatching(/^warning .* logChannel has security=off/),

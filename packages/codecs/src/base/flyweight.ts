@@ -96,12 +96,12 @@ export function putFixedBytes(buffer: AtomicBuffer, offset: number, length: numb
 
 /** The problem of a message that ends inside its fixed fields, or exceeds the buffer. */
 export function tooShortError(length: number): string {
-  return `message too short: length=${length}`;
+  return `too short: length=${length}`;
 }
 
 /** The problem of a message that ends inside the named field. */
 export function fieldTooShortError(field: string, length: number): string {
-  return `message too short for ${field}: length=${length}`;
+  return `too short for ${field}: length=${length}`;
 }
 
 /** Returns `Name{field=value …}`, with bytes in hexadecimal. */

@@ -39,7 +39,7 @@ describe('the CnC file', () => {
   it('is reported as missing if a driver deletes it just now', () => {
     const { platform } = newFile();
     platform.process.host.disk.faults.failNext({ operation: 'stat', after: 1 }, 'ENOENT');
-    expect(codeOf(() => mapCncFile(platform, PATH))).toMatch(/^CNC_NOT_READY no CnC file/);
+    expect(codeOf(() => mapCncFile(platform, PATH))).toMatch(/^CNC_NOT_READY CnC file not found/);
   });
 
   it('can be created and read, section by section', () => {

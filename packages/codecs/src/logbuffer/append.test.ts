@@ -351,7 +351,9 @@ describe.each([CONCURRENT, EXCLUSIVE])('$name append', (appender) => {
       [0, Number.NaN],
     ] as const) {
       expect(() => appender.message(log, source, offset, length)).toThrow(`offset=${offset} length=${length}`);
-      expect(() => appender.parts(log, [{ buffer: new AtomicBuffer(source), offset, length }])).toThrow('outside');
+      expect(() => appender.parts(log, [{ buffer: new AtomicBuffer(source), offset, length }])).toThrow(
+        "exceeds its buffer's bounds",
+      );
     }
     const long = AtomicBuffer.allocate(log.maxMessageLength + 1);
     expect(() => appender.message(log, long, 0, long.capacity)).toThrow(

@@ -9,11 +9,9 @@ function setUp(bounds: PeerQuotaBounds) {
 it('refuses one identity at its limit, and all at the total, until something is released', () => {
   const { quotas, counter } = setUp({ perPeer: 2, allPeers: 3 });
   expect(quotas.tryAcquire('client:a', 2)).toBeUndefined();
-  expect(String(quotas.tryAcquire('client:a'))).toContain('for one peer is reached: limit=2 identity=client:a');
+  expect(String(quotas.tryAcquire('client:a'))).toContain('reached for one peer: limit=2 identity=client:a');
   expect(quotas.tryAcquire('client:b')).toBeUndefined();
-  expect(String(quotas.tryAcquire('client:b'))).toMatch(
-    /all peers together is reached: limit=3 .*aeron.cluster.max.sessions/,
-  );
+  expect(String(quotas.tryAcquire('client:b'))).toMatch(/reached for all peers: limit=3 .*aeron.cluster.max.sessions/);
   quotas.release('client:a');
   expect(quotas.tryAcquire('client:b')).toBeUndefined();
   expect([quotas.usedBy('client:a'), quotas.usedBy('client:b'), quotas.total, counter.count]).toEqual([1, 2, 3, 2]);

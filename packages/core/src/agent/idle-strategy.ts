@@ -32,7 +32,7 @@ export class FixedIdleStrategy implements IdleStrategy {
   /** @param response IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns. */
   constructor(alias: string, response: number) {
     checkArgument('alias', alias, Expect.text);
-    checkArgument('answer', response, Expect.number(IDLE_YIELD, Number.MAX_SAFE_INTEGER));
+    checkArgument('response', response, Expect.number(IDLE_YIELD, Number.MAX_SAFE_INTEGER));
     this.alias = alias;
     this.response = response;
   }

@@ -81,7 +81,7 @@ describe('openOnce', () => {
   });
 
   it('refuses wrong arguments', async () => {
-    expect(() => openOnce('', () => 1)).toThrow('not empty: name=""');
+    expect(() => openOnce('', () => 1)).toThrow('non-empty string: name=""');
     const forgotten = openOnce('forgotten await', (use) => use(Promise.resolve() as never));
     await expect(forgotten.get()).rejects.toThrow('got=[object Promise]; await the promise first');
   });

@@ -49,7 +49,7 @@ it.each([
 });
 
 it('refuses a logger without the methods', () => {
-  expect(() => new ComponentLogger('test', console.log as never)).toThrow('needs the methods info, warn, error');
+  expect(() => new ComponentLogger('test', console.log as never)).toThrow('must have the methods info, warn, error');
 });
 
 it.each(['\n', '\u001b', 'a=1 ', 'x', '\n    at forged'])(

@@ -319,7 +319,7 @@ export function saveOldErrors(
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
-    logger.log('PREVIOUS_RUN', withFields`warnings from the previous run saved to: path=${path}`);
+    logger.log('PREVIOUS_RUN', withFields`notices from the previous run saved to: path=${path}`);
   } else {
     logger.log('PREVIOUS_RUN_ERRORS', withFields`errors from the previous run saved to: path=${path}`);
   }

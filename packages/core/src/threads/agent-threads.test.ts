@@ -86,7 +86,7 @@ describe('AgentThreads', () => {
       'boom',
     ],
     ['throws', (thread: FakeThread) => thread.throwError(new Error('bang')), 'bang'],
-    ['just exits', () => undefined, 'ended unexpectedly: name=replayer exitCode=3'],
+    ['just exits', () => undefined, 'exited unexpectedly: name=replayer exitCode=3'],
   ] as const)('reports a crash of a thread that %s', async (_how, prepare, message) => {
     const { threads, recorder, replayer, cleaner, errors } = await started();
     prepare(replayer);

@@ -103,7 +103,7 @@ describe('loss configured by settings', () => {
     [{ incomingInterceptors: ['loss'], lossArgs: 'rate=much' }, 'invalid arguments of interceptor loss: rate=much'],
     [{ incomingInterceptors: ['loss'], lossArgs: 'speed=1' }, 'invalid arguments'],
     [{ incomingInterceptors: ['loss'], lossArgs: 'rate=2' }, 'lossRate must be a number from 0 to 1'],
-    [{ incomingInterceptors: ['fixed-loss'] }, 'interceptor fixed-loss lacks an argument: term-id'],
+    [{ incomingInterceptors: ['fixed-loss'] }, 'interceptor fixed-loss is missing an argument: term-id'],
     [
       { incomingInterceptors: ['multi-gap-loss'], multiGapLossArgs: 'term-id=0|gap-radix=8|gap-length=9|total-gaps=1' },
       'gapLength must be less than gapRadix',

@@ -252,7 +252,9 @@ describe('preparing the directory', () => {
   it('reports a read-only file system', async () => {
     const { world, platform } = newWorld();
     world.host('host').disk.faults.permit('/dev/shm', 'read-only');
-    expect(await failureOf(prepare(platform))).toMatch(/^FILE_ACCESS can't create: EACCES path=\/dev\/shm\/aeron-sim/);
+    expect(await failureOf(prepare(platform))).toMatch(
+      /^FILE_ACCESS failed to create: EACCES path=\/dev\/shm\/aeron-sim/,
+    );
   });
 });
 

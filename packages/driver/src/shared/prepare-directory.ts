@@ -230,7 +230,9 @@ function withFileErrors<T>(path: string, action: string, work: () => T): T {
     }
     const reason = (error as { code?: unknown }).code;
     const code: AeronErrorCode = SPACE_CODES.has(reason) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
-    throw new AeronError(code, withFields`can't ${action}: ${String(reason ?? error)} path=${path}`, { cause: error });
+    throw new AeronError(code, withFields`failed to ${action}: ${String(reason ?? error)} path=${path}`, {
+      cause: error,
+    });
   }
 }
 

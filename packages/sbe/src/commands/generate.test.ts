@@ -74,7 +74,7 @@ describe('a schema that is wrong', () => {
       '',
       '<group name="g"/><field name="a" type="int8"/>',
       MESSAGE_LINE,
-      'comes behind a <group>',
+      'comes after a <group>',
     ],
     [
       'fields that overlap',
@@ -109,7 +109,7 @@ describe('a schema that is wrong', () => {
       '',
       '<group name="g" dimensionType="large"/>',
       MESSAGE_LINE,
-      'needs the composite "large"',
+      'requires the composite "large"',
     ],
     [
       'data that is none',
@@ -157,7 +157,7 @@ describe('a schema that is wrong', () => {
   it.each([
     ['<messageSchema', `${PATH}:1: the file is not well-formed XML`],
     ['<schema/>', `${PATH}:1: <schema> is not an SBE schema`],
-    ['<messageSchema id="1"/>', `${PATH}:1: <messageSchema> needs the composite "messageHeader"`],
+    ['<messageSchema id="1"/>', `${PATH}:1: <messageSchema> requires the composite "messageHeader"`],
     [
       schema('', '').replace('</message>', '</message><message name="Other" id="1"/>'),
       'has the same name or id as the message Test',

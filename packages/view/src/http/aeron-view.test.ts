@@ -97,7 +97,7 @@ describe('the view of another machine', () => {
       (_, response) => response.writeHead(302, { location: `${view.url}drivers` }).end(),
       /redirect|fetch failed/,
     ],
-    ['too much', (_, response) => response.write(Buffer.alloc(17 * 1024 * 1024)), /too long/],
+    ['too much', (_, response) => response.write(Buffer.alloc(17 * 1024 * 1024)), /too large/],
   ])('is reported if it sends %s', async (_what, response, problem) => {
     const server = createServer(response).listen(0, '127.0.0.1');
     await once(server, 'listening');

@@ -28,7 +28,7 @@ describe.each([true, false])('a cipher with isPortable=%s', (isPortable) => {
   it('stays inside of its buffers, and does nothing after close', () => {
     const aead = crypto.aead(key, isPortable);
     const bytes = (length: number) => new Uint8Array(length);
-    expect(() => aead.encrypt(0, bytes(100), 1, 100, bytes(200), 0)).toThrow(/outside/);
+    expect(() => aead.encrypt(0, bytes(100), 1, 100, bytes(200), 0)).toThrow(/out of bounds/);
     expect(() => aead.encrypt(0, bytes(100), 0, 100, bytes(115), 0)).toThrow();
     aead.close();
     aead.close();
