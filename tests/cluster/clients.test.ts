@@ -211,6 +211,6 @@ it('a leader that is stopped keeps its gateway during the leadership transfer, a
     const printedLength = child.output.length;
     child.signal('SIGTERM');
     await once(socket, 'close');
-    expect(child.output.slice(printedLength)).toMatch(/transfers leadership|leadership transfer/);
+    expect(child.output.slice(printedLength)).toMatch(/transferring leadership|leadership transfer/);
   });
 });

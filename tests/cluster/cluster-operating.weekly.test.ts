@@ -46,7 +46,8 @@ async function transferLeadership(nodes: ClusterNodes, ledger: LedgerClient): Pr
 async function stopLeader(nodes: ClusterNodes): Promise<number> {
   const id = await nodes.untilLeader();
   const node = nodes.node(id);
-  const count = (): number => `${node.stdout}${node.stderr}`.split('its term: transfers leadership').length;
+  const count = (): number =>
+    `${node.stdout}${node.stderr}`.split('its leadership term: transferring leadership').length;
   const before = count();
   await nodes.stop(id);
   expect(count()).toBe(before + 1);

@@ -119,7 +119,7 @@ it.each([
 
   project.save(`src/${steps}`, 'export const step = 10;');
   const restart = await project.outputUntil(/member 0 leads/);
-  expect(restart).toMatch(/steps\.\w+ has changed.*The state is kept/);
+  expect(restart).toMatch(/steps\.\w+ changed.*The state is kept/);
   expect(await project.add()).toBe(20);
   await until(
     () => /INFO .*other results/.test(project.output),
@@ -183,7 +183,7 @@ itUnless(NOT_POSIX)(
     await project.start(['./service.mjs']);
     const directory = /aeronDirectory=(\S+)/.exec(await project.outputUntil(/member 0 leads/))?.[1] ?? '';
     const killNode = async (output: () => string): Promise<void> => {
-      const [, pid] = await until(() => /node 0 has started: pid=(\d+)/.exec(output()), 'the node');
+      const [, pid] = await until(() => /node 0 started: pid=(\d+)/.exec(output()), 'the node');
       process.kill(Number(pid), 'SIGKILL');
     };
 

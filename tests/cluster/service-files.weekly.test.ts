@@ -29,7 +29,7 @@ it('a backup has the files, a restore brings them back, and damage restarts the 
   await nodes.stop(0);
   rmSync(nodes.directory(0), { recursive: true });
   const directories = [nodes.directory(0, 'cluster'), nodes.directory(0, 'archive')];
-  expect(await clusterTool([backup, 'restore', ...directories])).toMatch(/^0 .*member is restored/s);
+  expect(await clusterTool([backup, 'restore', ...directories])).toMatch(/^0 .*member restored/s);
   await nodes.startNode(0);
   await nodes.untilLeader();
   expect(await ask('check a')).toBe('1600000');

@@ -57,7 +57,7 @@ it('three members repair one that goes wrong, count each call once through a kil
   faulty.process.stdin?.write('glitch\n');
   await printed(faulty, /goes wrong/);
   await add();
-  await printed(faulty, /has diverged[\s\S]*(follows member|leads)/);
+  await printed(faulty, /\d diverged[\s\S]*(follows member|leads)/);
 
   const calls = Array.from({ length: 500 }, add);
   await nodes.kill(leaderId());

@@ -179,7 +179,7 @@ async function run(directory: string): Promise<void> {
   await until(() => uids().every((uid) => uid !== undefined && !old.includes(uid)), 'new pods', LIMIT_MS);
   await settle(3);
   const rollout = kubelet.lines.slice(start).join('\n');
-  assert.match(rollout, /transfers leadership/);
+  assert.match(rollout, /transferring leadership/);
   assert.doesNotMatch(rollout, /leader heartbeat timeout/);
 
   step('evicts pod 0, and loses its volume');

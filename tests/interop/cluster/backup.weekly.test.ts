@@ -163,7 +163,7 @@ it(
     await using second = await ToolFixture.start('java', {});
     const backUp = [directory, 'backup', (await prepare(second)).endpoints, '--keep-last', '1'];
     await ask(second, 'two');
-    expect(await clusterTool(backUp)).toMatch(/^1 .*lacks log .*--accept-incarnation log-0\.1 /s);
+    expect(await clusterTool(backUp)).toMatch(/^1 .*is missing log entries .*--accept-incarnation log-0\.1 /s);
     expect(await clusterTool([...backUp, '--accept-incarnation', 'log-0.1'])).toMatch(/^0 /);
     expect(await clusterTool(backUp)).toMatch(/^0 .*ids=\[2\]/s);
   },

@@ -18,8 +18,8 @@ it.each([
   expect(verdictsOn(trace, 'all')[0]?.split(':')[0]).toBe(verdict);
 });
 
-const SILENT = '5.000 node0: member 1 is silent: peerId=1 [MEMBER_UNREACHABLE]';
-const BACK = '9.000 node0: member 1 is heard again: peerId=1 [MEMBER_REACHABLE]';
+const SILENT = '5.000 node0: member 1 is unreachable: peerId=1 [MEMBER_UNREACHABLE]';
+const BACK = '9.000 node0: member 1 is reachable again: peerId=1 [MEMBER_REACHABLE]';
 
 it.each([
   [undefined, [KILL, SILENT, BACK]],

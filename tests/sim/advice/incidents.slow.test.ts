@@ -79,7 +79,7 @@ function verdictsOn(cause: Cause, operator: Operator, drivers: DriverState[], lo
     }
   }
   for (const line of log) {
-    const blamed = /(?:unreachableIds|waits for .*memberIds)=([\d,]+)|peerId=(\d+).*MEMBER_UNREACHABLE/.exec(line);
+    const blamed = /(?:unreachableIds|waiting for .*memberIds)=([\d,]+)|peerId=(\d+).*MEMBER_UNREACHABLE/.exec(line);
     const ids = (blamed?.[1] ?? blamed?.[2])?.split(',') ?? [];
     check(
       ids.every((id) => absent.some((node) => `${node.id}` === id)),

@@ -83,7 +83,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     async inject({ cluster, first }) {
       cluster.partition(first);
       const finding = pattern(`^Member ${first.id} .*QUORUM_UNREACHABLE`);
-      return { reporters: [first], says: /cut off.*QUORUM_UNREACHABLE/, finding, absent: cluster.nodes };
+      return { reporters: [first], says: /partitioned.*QUORUM_UNREACHABLE/, finding, absent: cluster.nodes };
     },
   },
   'a follower has a new disk, and the leader crashes before it has caught up': {
@@ -313,7 +313,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       cluster.deploy(first, { service: () => ({ ...createWriteList(), writes: [7] }) });
       first.start();
       await cluster.until(() => first.errors.some((error) => isAeronError(error, 'CLUSTER_DIVERGED')));
-      return { reporters: [first], says: /has diverged.*CLUSTER_DIVERGED/, absent: [first] };
+      return { reporters: [first], says: /\d diverged.*CLUSTER_DIVERGED/, absent: [first] };
     },
   },
   'the service hangs on an entry': {

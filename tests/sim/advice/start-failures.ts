@@ -430,7 +430,7 @@ async function fillLog(site: AdviceFixture): Promise<void> {
   });
   site.cluster.requestSnapshot();
   await site.cluster
-    .until(() => `${node.errors} ${node.failure}`.includes('last position'))
+    .until(() => `${node.errors} ${node.failure}`.includes('maximum position'))
     .finally(() => spy.mockRestore());
   site.members.map((each) => each.node.kill());
 }

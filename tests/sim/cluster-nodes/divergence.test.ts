@@ -136,7 +136,7 @@ describe('members with different versions that disagree', () => {
       const restartCount = () => upgraded.errors.filter((error) => isAeronError(error, 'TERMINATED')).length;
       await cluster.until(() => upgraded.isReady || restartCount() >= 3);
       expect(upgraded.isReady).toBe(false);
-      expect(disagreements(upgraded)[0]).toMatch(/^versions 1.0.1 and 1.0.0 .* Undo the last dep/);
+      expect(disagreements(upgraded)[0]).toMatch(/^versions 1.0.1 and 1.0.0 .* Roll back the last dep/);
       expect(disagreements(await cluster.awaitLeader())[0]).toMatch(
         /^versions 1.0.0 and 1.0.1 of the service disagree/,
       );

@@ -118,7 +118,7 @@ it('talks to clients, survives an error in ingress, and ends with one in the log
     control.closeSession(1);
     await cluster.until(() => calls.has('opened 1') && calls.has('closed 1 SERVICE_ACTION'));
     control.append(encode('fatal'));
-    await cluster.until(() => node.failure?.message === 'the extension has failed: a bug');
+    await cluster.until(() => node.failure?.message === 'the extension failed: a bug');
   }));
 
 it.each([{ serviceCount: 0 }, { extension: new ListExtension() }])(

@@ -9,7 +9,7 @@ it('fails with the error of a service, also under fake timers', async () => {
   const service = (): ClusteredService => ({ onSessionMessage: () => JSON.parse('{') });
   jest.useFakeTimers();
   try {
-    await expect(simulate({ ...CALM, service, nodes: 1 })).rejects.toThrow('service 0 has failed in onSessionMessage');
+    await expect(simulate({ ...CALM, service, nodes: 1 })).rejects.toThrow('service 0 failed in onSessionMessage');
   } finally {
     jest.useRealTimers();
   }

@@ -108,7 +108,7 @@ describe.each([
         cluster.nodes.find((node) => node !== follower && node !== cluster.leader)?.kill();
       }
       follower.start();
-      await cluster.throughout(15_000, () => expect(hasReported(follower, 'makes no progress')).toBe(false));
+      await cluster.throughout(15_000, () => expect(hasReported(follower, 'progress')).toBe(false));
       await cluster.until(() => follower.isReady);
     }, properties),
   );

@@ -41,7 +41,7 @@ it('a start, a rolling restart, and a slow stop and start of all members log no 
   }));
 
 it.each([
-  ['kill', 'is silent', 5000],
+  ['kill', 'is unreachable', 5000],
   ['stop', 'did not return', 65_000],
 ] as const)('after the %s of a follower, the leader warns once that it %s', (end, text, limitMs) =>
   run(3, async (cluster, leader) => {

@@ -171,7 +171,7 @@ it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
       if (log === 'intact') {
         expect(await force(cluster, survivor)).toEqual([0, expect.stringMatching(/snapshots .* are corrupt/)]);
       } else {
-        await expectRejection(cluster, survivor, /snapshots .* are damaged.*nothing was changed.*salvage/s);
+        await expectRejection(cluster, survivor, /snapshots .* are corrupt.*nothing was changed.*salvage/s);
         expect(await run(cluster, survivor, 'salvage', {})).toEqual([0, expect.stringContaining('discarded: nothing')]);
       }
       survivor.start();

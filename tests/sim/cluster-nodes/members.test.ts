@@ -236,7 +236,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
       1,
       expect.stringMatching(`${problem}.*Start the members`),
     ]);
-    expect(lines.filter((line) => line.includes('no majority'))).toEqual([expect.stringContaining(problem)]);
+    expect(lines.filter((line) => line.includes('nor a majority'))).toEqual([expect.stringContaining(problem)]);
   });
 });
 

@@ -94,7 +94,7 @@ it('transfers leadership within 500 ms and without a warning, and says why it do
   withAdviceFixture({}, async (site) => {
     const { cluster, followers, leader } = site;
     expect(await site.tool(followers[0], 'transfer-leadership')).toBe(
-      '1 no leadership transfer: this member does not lead',
+      '1 leadership transfer failed: this member is not the leader',
     );
     expect(await site.tool(leader, 'transfer-leadership 7')).toMatch(/^1 .*not an active follower/);
     await site.ask();

@@ -42,7 +42,7 @@ it('replaces a leader whose service does not read the log', () =>
       const leader = await cluster.awaitLeader();
       leader.pause('service');
       await echo(client, 'hello');
-      expect(errorsOf(leader)).toMatch(/does not read the log: serviceId=0.*a service hangs/s);
+      expect(errorsOf(leader)).toMatch(/is not reading the log: serviceId=0.*a service stalled/s);
     },
   ));
 

@@ -42,7 +42,7 @@ it('a setting changes by one restart after the other, with a warning, but a memb
     third.kill();
     third.wipeDisk();
     third.start();
-    await cluster.until(() => hasReported(first, 'is refused: it has another session limit'));
+    await cluster.until(() => hasReported(first, 'was rejected: it has a different session limit'));
     await cluster.throughout(5000, () => expect(third.isReady).toBe(false));
     third.kill();
     third.properties[MAX_SESSIONS] = '2000';

@@ -202,9 +202,9 @@ it('a damaged member does not vote, says why, and keeps its log while no intact 
     site.flipLog(leader);
     lagging.start();
     corrupt.start();
-    await site.says(corrupt, `waits for other members: memberIds=${leader.id}: the log is damaged`);
+    await site.says(corrupt, `waiting for other members: memberIds=${leader.id}: the log is corrupt`);
     leader.start();
-    await site.says(corrupt, 'no member is known to have an intact copy: the log is damaged');
+    await site.says(corrupt, 'no member is known to have an intact copy: the log is corrupt');
     await cluster.throughout(6000, () =>
       expect([cluster.leader, corrupt.isReady, site.segment(corrupt)]).toEqual([undefined, false, path]),
     );

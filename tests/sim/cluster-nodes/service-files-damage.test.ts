@@ -55,7 +55,7 @@ it('members and a standby repair one file from each other while they run, also w
     await site.append('a', 70_000, 3);
     await cluster.until(() => site.reports(/service file repaired/).length === 7, 5000);
     await site.expectWhole();
-    expect(site.reports(/is damaged|is still corrupt/)).toHaveLength(7);
+    expect(site.reports(/is corrupt|is still corrupt/)).toHaveLength(7);
     expect(cluster.nodes.map(corruptBytes)).toEqual([0, 0, 0, 0]);
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
@@ -84,7 +84,7 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     await cluster.recover();
     await cluster.until(() => corruptBytes(wiped) === 10_500);
     expect(await repair(other)).toMatch(
-      /^1 repaired: .*a\.dat positions=20000-30000.*still damaged: .*new\.dat positions=0-500/s,
+      /^1 repaired: .*a\.dat positions=20000-30000.*still corrupt: .*new\.dat positions=0-500/s,
     );
     await site.call('give-up new 0 500');
     cluster.setIdleStep(50);

@@ -22,9 +22,7 @@ it('a start copies only the missing and the short file, and keeps its snapshots'
     node.disk.delete(pathOf('a'));
     node.disk.truncate(pathOf('a1'), 69_000);
     expect(await copiesOf(site, node)).toEqual(['a.dat', 'a1.dat']);
-    expect(site.reports(/has copied/)).toEqual([
-      expect.stringContaining('files of its services: fileCount=2 length=80000'),
-    ]);
+    expect(site.reports(/\d copied/)).toEqual([expect.stringContaining('service files: fileCount=2 length=80000')]);
   }));
 
 it('an empty disk, a member that joins and a standby get all files, and one left behind gets what is new', () =>
@@ -114,7 +112,7 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
       node.disk.flipBit(pathOf('a'), 1000 + node.id);
     }
     cluster.setIdleStep(50);
-    await cluster.until(() => corrupt.every((node) => hasReported(node, 'a.dat: blocks are not intact')), 130_000);
+    await cluster.until(() => corrupt.every((node) => hasReported(node, 'a.dat: blocks are corrupt')), 130_000);
     await cluster.until(() => site.reports(/service file repaired/).length === 2);
     await site.expectWhole();
   }));

@@ -93,7 +93,7 @@ it('a member copies a missed term over the response channel of the archive', () 
     }
     await cluster.recover();
     expect(cluster.nodes.map((node) => node.service.count)).toEqual([1, 1, 1]);
-    expect(hasReported(late, 'no progress')).toBe(false);
+    expect(hasReported(late, 'progress')).toBe(false);
   }));
 
 it('a member says that its log keeps the old term length', async () => {

@@ -20,7 +20,7 @@ it('a member refuses the log of another minor version, unless that is switched o
     await node.stop();
     startAs(NEW, node);
     await cluster.until(() => !node.isRunning);
-    expect(node.failure?.message).toMatch(/refuses entries .* appVersion=1.1.0 logVersion=1.0.0 .* shutdown/);
+    expect(node.failure?.message).toMatch(/rejects entries .* appVersion=1.1.0 logVersion=1.0.0 .* shutdown/);
     expect(node.service.count).toBe(0);
 
     node.properties[`${VERSION}.strict`] = 'false';

@@ -203,7 +203,7 @@ describe('an archive', () => {
     const options = { aeron, platform: stage.platform(), controlTermBufferLength: '1m' };
     const client = await stage.settle(ArchiveClient.connect(options));
     const fields = { fromRecordingId: 0, recordCount: 1, streamId: 1, channel: 'x'.repeat(40_000) };
-    await expect(stage.settle(client.request('ListRecordingsForUriRequest', fields))).rejects.toThrow('too long');
+    await expect(stage.settle(client.request('ListRecordingsForUriRequest', fields))).rejects.toThrow('too large');
   });
 
   it('counts the answers to waits that a client does not read', async () => {

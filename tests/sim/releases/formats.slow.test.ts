@@ -151,7 +151,7 @@ it('a member that is given a newer snapshot stops, and does not copy it again an
     node.wipeDisk();
     disguise('ServiceFileList');
     node.start();
-    const retries = () => node.errors.filter(({ message }) => message.includes('tries again'));
+    const retries = () => node.errors.filter(({ message }) => message.includes('retrying'));
     await cluster.until(() => !node.isRunning || retries().length > 1);
     expect(node.failure?.message ?? node.errors.join()).toMatch(
       /cannot start: data was written by a newer release.*templateId=1999/,

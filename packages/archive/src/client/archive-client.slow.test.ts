@@ -196,9 +196,7 @@ describe('an ArchiveClient', () => {
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
     await expect(stage.settle(ArchiveClient.connect(options))).rejects.toMatchObject({
       code: 'TIMEOUT',
-      message: expect.stringMatching(
-        /frozen.*can it reach controlResponseChannel\?.* controlResponseChannel=aeron:ipc/,
-      ),
+      message: expect.stringMatching(/hung.*can it reach controlResponseChannel\?.* controlResponseChannel=aeron:ipc/),
     });
   });
 

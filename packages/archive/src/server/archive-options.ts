@@ -128,14 +128,14 @@ function withoutWorkerThreads(
   logger: ComponentLogger,
 ): ArchiveDependencies {
   const reason =
-    "the bundle is missing the archive's thread modules: mark @aeron/* as external (Next.js: serverExternalPackages)";
+    'its thread modules are missing from the bundle: mark @aeron/* as external (Next.js: serverExternalPackages)';
   if (threadingMode === 'DEDICATED') {
     throw new ConfigurationError(`the archive cannot use threadingMode=DEDICATED, because ${reason}`);
   }
   if (threadingMode === 'INVOKER' || dependencies.callingThread !== undefined) {
     return dependencies;
   }
-  logger.log('THREAD_MODULE_MISSING', `the archive runs in the caller's event loop, because ${reason}`);
+  logger.log('THREAD_MODULE_MISSING', `the archive runs in this event loop, because ${reason}`);
   return { ...dependencies, callingThread: 'cooperative' };
 }
 

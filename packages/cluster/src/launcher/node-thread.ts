@@ -48,7 +48,7 @@ export async function startNodeThread(
   // because application code would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
-      withFields`the bundle is missing the member's thread script: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
+      withFields`the member's thread script is missing from the bundle: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
     );
   }
   const { errorHandler } = reporting;

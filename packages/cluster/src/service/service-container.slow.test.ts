@@ -304,7 +304,7 @@ describe('a service container', () => {
     await module.awaitAck(0);
     await module.openLog({ logSessionId: 1234 });
     await stage.until(() => errors.length > 0, 11_000, 10);
-    expect(errors[0]).toContain('trying again');
+    expect(errors[0]).toContain('retrying');
     module.join();
     await module.awaitAck(1);
   });
@@ -416,7 +416,7 @@ describe('a service container', () => {
       module.commit(module.message(1, String(i)));
     }
     await module.until(() => service.list.length === 30);
-    expect(errors[0]).toMatch(/^at logPosition=\d+ .*service 0 has failed in onSessionMessage: out of stock/);
+    expect(errors[0]).toMatch(/^at logPosition=\d+ .*service 0 failed in onSessionMessage: out of stock/);
     expect(reported[0]).toMatchObject({ code: 'CLUSTER_SERVICE' });
     expect(errors).toHaveLength(20);
     const counters = (service.cluster as Cluster).aeron.countersReader;

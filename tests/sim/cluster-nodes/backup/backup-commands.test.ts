@@ -227,7 +227,9 @@ it(
       const bytes = Buffer.from(files.read(segment));
       bytes.write('y', bytes.indexOf('2 xxxx'));
       files.write(segment, bytes);
-      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^1 .*checksum is wrong/s);
+      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(
+        /^1 .*checksum does not match/s,
+      );
     }),
   LIMIT_MS,
 );

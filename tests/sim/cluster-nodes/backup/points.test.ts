@@ -103,7 +103,7 @@ it('a run finds the damage in the parts that it would share, and repairs the old
     [filePart, point?.log.parts[0]?.name, point?.snapshots[1]?.parts[0]?.name].map((name) => vault.flip(name));
     vault.files.deleteFile(`${BACKUP}/${point?.files[1]?.parts[0]?.name}`);
     expect(await vault.run('prune-points', { keepLast: 1 })).toMatch(/^1 .*nothing was deleted/s);
-    expect((await vault.backUp()).text.match(/is damaged/g)).toHaveLength(4);
+    expect((await vault.backUp()).text.match(/is corrupt/g)).toHaveLength(4);
     expect(await vault.run('verify-backup')).toMatch(/^0 .*points=3/);
 
     vault.flip(filePart);
@@ -186,7 +186,7 @@ it('a following backup goes on after a failover, prunes, and can be read meanwhi
     await untilCaughtUp();
     await cluster.until(() => !hasFirstPart());
     stop.abort();
-    expect(await following).toMatch(/^0 .*tries again.*up to date/s);
+    expect(await following).toMatch(/^0 .*retrying the backup.*up to date/s);
     await vault.expectRestore({}, new Map(site.lengths));
   }));
 
@@ -210,7 +210,9 @@ it('a following backup notices within seconds that its member is killed, and ask
     await cluster.until(() => lines.length === 3, 7000);
     stop.abort();
     await following;
-    expect(lines.join('\n')).toMatch(/up to date.*\n.*tries again: the member does not answer.*\n.*up to date/);
+    expect(lines.join('\n')).toMatch(
+      /up to date.*\n.*retrying the backup: no response from the member.*\n.*up to date/,
+    );
   }));
 
 it('a following backup ends with an error if the cluster stays away', () =>
@@ -231,7 +233,7 @@ it('a full disk ends a backup without harm, and a restore checks its room first'
     platform.files.usableSpace = () => 250_000;
     expect(await vault.run(RESTORE, { platform })).toMatch(/^STORAGE_SPACE .*nothing was written/);
     platform.files.usableSpace = () => 450_000;
-    expect(await vault.run(RESTORE, { platform })).toMatch(/^0 member is restored(?!.*Grants and limits)/s);
+    expect(await vault.run(RESTORE, { platform })).toMatch(/^0 member restored(?!.*Grants and limits)/s);
   }));
 
 it('damage without a copy fails a run, and the advice leads to a point with all else', () =>
@@ -279,7 +281,7 @@ it('a following backup that connects again goes on with its point, and pushes no
     await cluster.recover();
     await cluster.until(() => (vault.points.at(-1)?.log.stopPosition ?? 0) > stopPosition);
     stop.abort();
-    expect(await following).toMatch(/^0 .*tries again/s);
+    expect(await following).toMatch(/^0 .*retrying the backup/s);
     expect(vault.points.map(({ id }) => id)).toEqual([1, expect.any(Number)]);
     await vault.expectRestore({}, new Map(site.lengths));
   }));
@@ -291,7 +293,7 @@ it('a run goes on without the log between two points if the member has damage th
     await site.append('a', 100);
     await site.cluster.snapshot();
     site.leader.disk.flipBit('/data/archive/0-0.rec', 100_000);
-    expect((await vault.backUp()).text).toMatch(/tries again: .*damaged frame.*backup is complete/s);
+    expect((await vault.backUp()).text).toMatch(/retrying the backup: .*corrupt frame.*backup is complete/s);
     site.cluster.permitLoss();
     await vault.stage.restoreAll();
     await site.expectWhole();

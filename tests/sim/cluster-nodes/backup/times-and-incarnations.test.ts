@@ -47,7 +47,7 @@ it('an emptied server is backed up only once it is accepted, and the old points 
     leader.wipeDisk();
     await cluster.recover();
     await vault.accept('differs from the one in the previous backup', { keepLast: 1, acceptedIncarnation: 'another' });
-    expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*earlier incarnations stay/s);
+    expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*earlier incarnations are kept/s);
     const [old, young] = vault.points.map(({ incarnation }) => ({ droppedIncarnation: incarnation }));
     expect(await vault.run('prune-points', young)).toContain('only the restore points of an earlier incarnation');
     expect(await vault.run('prune-points', old)).toMatch(/^0 .*ids=\[1\]/s);
@@ -119,7 +119,7 @@ it('pruning keeps a point with a damaged manifest, if it may be the last one of 
     site.cluster.permitLoss();
     site.leader.wipeDisk();
     await site.cluster.recover();
-    await vault.accept('another cluster');
+    await vault.accept('differs from the one in the previous backup');
     vault.flip('points/00000001.point');
     expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*Replace that file/s);
     vault.flip('points/00000001.point');
@@ -136,7 +136,7 @@ it('a restored cluster does not answer for a time in a gap between the points of
     await vault.backUp();
     expect(await vault.run(RESTORE, { to })).toContain('does not cover');
     await vault.expectRestore({ pointId }, lengths);
-    await vault.accept('another cluster');
+    await vault.accept('differs from the one in the previous backup');
     expect(await vault.run(RESTORE, { to })).toMatch(/point 2 shows that an earlier incarnation.*add --point 3/);
     await vault.expectRestore({ to, pointId: 3 }, lengths);
   }));
@@ -149,8 +149,8 @@ it('a restored cluster does not answer for a time at which its predecessor had m
     await vault.backUp();
     const { to } = await momentOf(site);
     await vault.expectRestore({ pointId }, lengths);
-    await vault.accept('another cluster');
-    expect(await vault.run(RESTORE, { to })).toContain('Use --point 2 in place of --to');
+    await vault.accept('differs from the one in the previous backup');
+    expect(await vault.run(RESTORE, { to })).toContain('Use --point 2 instead of --to');
     await vault.expectRestore({ to, pointId: 3 }, lengths);
   }));
 

@@ -193,7 +193,7 @@ describe('a ReplayMerge', () => {
   it.each([
     [
       { liveDestination: 'aeron:udp?endpoint=localhost:20999' },
-      'arrives at liveDestination=aeron:udp?endpoint=localhost:20999',
+      'arrived at liveDestination=aeron:udp?endpoint=localhost:20999',
     ],
     [{ replayChannel: 'aeron:udp?session-id=5' }, 'Data arrived for sessions'],
   ])('fails if the live stream does not arrive while the replay goes on: %j', async (mistake, text) => {

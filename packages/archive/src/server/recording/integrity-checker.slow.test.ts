@@ -207,7 +207,7 @@ describe('a lack of file descriptors', () => {
     await stage.advance(20);
     stage.host.disk.faults.onCall = undefined;
     await stage.advance(11_000, 50); // longer than the interval of the scrub
-    expect(errorHandler.mock.calls.join()).not.toContain('damage');
+    expect(errorHandler.mock.calls.join()).not.toContain('corrupt');
   });
 
   it('fails the start, and hides no recording', async () => {

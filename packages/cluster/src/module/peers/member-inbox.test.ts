@@ -242,7 +242,7 @@ describe('the inbox', () => {
     ['sent a term or position out of range', encode('CommitPosition', { ...COMMIT, logPosition: -2 })],
   ])('refuses a peer that has %s, and says so once', (reason, message) => {
     expect(receive(message, message, encode('CommitPosition', COMMIT))).toEqual({
-      errors: [expect.stringContaining(`the peer at b:1 is refused: it has ${reason}`)],
+      errors: [expect.stringContaining(`the peer at b:1 was rejected: it has ${reason}`)],
       types: [],
     });
   });
