@@ -158,7 +158,7 @@ export const step = ${step} * globalThis.loads;`;
   project.save('new/rules.ts', "export const step = { valueOf() { console.log('stuck'); for (;;); } };");
   await project.outputUntil(/stuck/);
   project.save('new/rules.ts', rulesText(100));
-  await project.outputUntil(/node 0 has ended: SIGKILL.*node 0 has started/s);
+  await project.outputUntil(/node 0 exited: SIGKILL.*node 0 started/s);
 });
 
 it('a save restarts the process if the consensus module has loaded code of the application @weekly', async () => {
@@ -195,7 +195,7 @@ itUnless(NOT_POSIX)(
     expect(existsSync(directory)).toBe(true);
 
     await killNode(() => project.output);
-    await project.outputUntil(/WARN.*node 0 has ended: SIGKILL/);
+    await project.outputUntil(/WARN.*node 0 exited: SIGKILL/);
     expect(existsSync(directory)).toBe(false);
   },
 );

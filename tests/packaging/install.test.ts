@@ -69,7 +69,7 @@ describe('packed packages', () => {
     const { status, stderr } = together.attempt(`member.${extension}`, bundle(contents, format));
     expect([status, stderr]).toEqual([
       1,
-      expect.stringMatching(/Error: its thread modules are missing .*mark @aeron\/\* as external/),
+      expect.stringMatching(/Error: the member's thread script is missing .*mark @aeron\/\* as external/),
     ]);
   });
 

@@ -332,7 +332,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       first.start();
       first.pause('service');
       await cluster.advance(100);
-      return { reporters: [first], says: /waits for its services/ };
+      return { reporters: [first], says: /waiting for its services/ };
     },
   },
   'a member lacks the keys of the others': {

@@ -312,7 +312,7 @@ const TROUBLES: Readonly<Record<string, StartFailure>> = {
   ...Object.fromEntries(
     Object.entries(REJECTIONS).map(([code, { fixes }]) => [
       code,
-      { ...REJECTION_CAUSES[code as keyof typeof REJECTIONS], says: `refusal=${code}`, steps: fixes },
+      { ...REJECTION_CAUSES[code as keyof typeof REJECTIONS], says: `rejection=${code}`, steps: fixes },
     ]),
   ),
   ...OTHER_FAILURES,

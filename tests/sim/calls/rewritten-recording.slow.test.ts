@@ -206,7 +206,7 @@ describe('a reader of a recording', () => {
     for (const take of readers) {
       await expect(take(1)).rejects.toMatchObject(CHANGED);
     }
-    await expect(readers[0]?.(1)).rejects.toThrow('To go on, let loadCheckpoint return undefined');
+    await expect(readers[0]?.(1)).rejects.toThrow('To continue, make loadCheckpoint return undefined');
     stored.text = undefined;
     const all = [...(accident === 'a new archive' ? [] : OLD), ...GROWTHS[growth]];
     expect(await readers[0]?.(all.length)).toEqual(all);

@@ -147,7 +147,7 @@ describe('members with different versions that disagree', () => {
       cluster.deploy(upgraded, earlier);
       await agreement(cluster, 1);
     });
-    const fixIndex = trace.findLastIndex((line) => line.includes('not ready, because its state has diverged'));
+    const fixIndex = trace.findLastIndex((line) => line.includes('not ready, because its state diverged'));
     expect(trace[fixIndex]).toContain('[WAITING]');
     expect(trace.findLastIndex((line) => line.includes('pauseMs='))).toBeLessThan(fixIndex);
     expect(trace.join()).toContain('pauseMs=2000');

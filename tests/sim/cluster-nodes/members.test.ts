@@ -212,7 +212,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     dead.wipeDisk();
     dead.start();
     await cluster.until(() => !dead.isRunning);
-    expect(dead.failure?.message).toContain('refusal=NOT_LISTED');
+    expect(dead.failure?.message).toContain('rejection=NOT_LISTED');
     // The settings of this initial member still name the old members.
     alive.wipeDisk();
     alive.start();
@@ -389,7 +389,7 @@ describe('an initial member that has lost its disk, and whose settings name no p
       initialMember.start();
       await cluster.until(() => initialMember.role === 'LEADER' || !initialMember.isRunning);
       expect([initialMember.failure?.message, await count(client)]).toEqual([
-        expect.stringContaining('refusal=CLAIMED'),
+        expect.stringContaining('rejection=CLAIMED'),
         2,
       ]);
 
@@ -398,7 +398,7 @@ describe('an initial member that has lost its disk, and whose settings name no p
       others.map((node) => node.kill());
       initialMember.start();
       await cluster.until(() => initialMember.role === 'LEADER' || !initialMember.isRunning);
-      expect(initialMember.failure?.message).toContain('refusal=CLAIMED');
+      expect(initialMember.failure?.message).toContain('rejection=CLAIMED');
 
       initialMember.properties[JOIN] = 'node1:9102';
       await cluster.recover();
@@ -419,7 +419,7 @@ describe('an initial member that has lost its disk, and whose settings name no p
       await cluster.until(() => !initialMembers[0].isRunning);
       await cluster.throughout(6000, () => expect(initialMembers.map(({ role }) => role)).not.toContain('LEADER'));
       expect([initialMembers[0].failure?.message, await count(client)]).toEqual([
-        expect.stringContaining('refusal=CLAIMED'),
+        expect.stringContaining('rejection=CLAIMED'),
         2,
       ]);
     }));
@@ -445,7 +445,7 @@ it('an empty member believes only the cluster that its settings name', () => {
     added.properties[JOIN] = '';
     added.start();
     await cluster.until(() => added.isReady || !added.isRunning);
-    expect(added.failure?.message).toContain('refusal=CLAIMED');
+    expect(added.failure?.message).toContain('rejection=CLAIMED');
 
     added.properties[JOIN] = 'node7:9002';
     added.start();

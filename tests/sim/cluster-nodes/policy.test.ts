@@ -25,7 +25,7 @@ it('a new member with other settings is not added, and learns all differences', 
       standby.start();
       await cluster.until(() => standby.failure !== undefined);
       expect(standby.failure?.message).toMatch(
-        /another authenticator .*found=none own=custom.*authorisation service .*found=DENY_ALL own=ALLOW_ALL.*session limit .*found=7 own=1200/,
+        /a different authenticator .*found=none own=custom.*authorisation service .*found=DENY_ALL own=ALLOW_ALL.*session limit .*found=7 own=1200/,
       );
     },
   ));

@@ -274,7 +274,7 @@ it('a single member restores files while it runs, falls back to an older snapsho
       node.start();
       await cluster.until(() => !node.isRunning);
       expect(node.failure?.message).toMatch(
-        /the log is corrupt: recordingId=0 position=\d+.*refusal=NO_SOURCE.*restore the same backup/,
+        /the log is corrupt: recordingId=0 position=\d+.*rejection=NO_SOURCE.*restore the same backup/,
       );
     },
     true,

@@ -31,7 +31,7 @@ it('a start reads no file, cuts them back to its snapshot, and replays the rest,
     await site.expectWhole();
     expect(reads[0]).toContain('a.dat');
     await cluster.snapshot();
-    expect(cluster.nodes.some((node) => hasReported(node, 'damaged') || hasReported(node, 'diverged'))).toBe(false);
+    expect(cluster.nodes.some((node) => hasReported(node, 'corrupt') || hasReported(node, 'diverged'))).toBe(false);
   }));
 
 it('short appends share their writes, and a snapshot syncs only what has changed, while the log goes on', () =>

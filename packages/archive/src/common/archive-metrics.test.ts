@@ -84,7 +84,7 @@ describe('the probes of an archive', () => {
     const { stage, reader } = await open();
     const invoke = jest.spyOn(stage.archive.invoker, 'invoke').mockReturnValue(0);
     await stage.until(() => !reader.read().isReady, 6000, 50);
-    expect(reader.read().problem).toContain('archive-conductor makes no progress');
+    expect(reader.read().problem).toContain('archive-conductor is making no progress');
     expect(await reader.metrics()).toContain('\naeron_archive_ready 0\n');
     invoke.mockRestore();
     await stage.until(() => reader.read().isReady, 1000, 50);

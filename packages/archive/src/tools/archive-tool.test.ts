@@ -270,7 +270,9 @@ describe('deleting', () => {
     record(10_000);
     const limits = { maxBytes: 2.5 * SEGMENT_LENGTH };
     await run('retain', { ...limits, isDryRun: true });
-    expect(output).toEqual([`(recordingId=0) up to position ${SEGMENT_LENGTH} goes: ${SEGMENT_LENGTH} bytes`]);
+    expect(output).toEqual([
+      `(recordingId=0) to delete: data up to position ${SEGMENT_LENGTH}, ${SEGMENT_LENGTH} bytes`,
+    ]);
     expect(platform.files.list(DIRECTORY)).toContain('0-0.rec');
     await run('retain', limits);
     expect(platform.files.list(DIRECTORY)).not.toContain('0-0.rec');

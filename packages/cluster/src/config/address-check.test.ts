@@ -67,7 +67,10 @@ it.each([
 it.each([
   [members('a', '0.0.0.0', 'c'), /^warn ADDRESS_MISCONFIGURED 0.0.0.0 is a wildcard/],
   [members('localhost', 'b', 'c'), /^warn ADDRESS_MISCONFIGURED localhost is loopback.*Use a name/],
-  [{ 'aeron.cluster.members': '0,a:1,a:2,a:2,a:4,a:5' }, /^warn ADDRESS_MISCONFIGURED the log endpoint .* is also/],
+  [
+    { 'aeron.cluster.members': '0,a:1,a:2,a:2,a:4,a:5' },
+    /^warn ADDRESS_MISCONFIGURED the log endpoint .* conflicts with/,
+  ],
   [members('own'), /^info SETTINGS own is loopback. Only this machine/],
 ])('finds the mistake in list %#', async (properties, expected) => {
   const { world, lines, start, pass } = scene();

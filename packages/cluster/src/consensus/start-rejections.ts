@@ -98,6 +98,6 @@ export function fixText(name: Fix, path: string): string {
 /** @param path of the cluster directory. */
 export function startRejectionError({ code, details }: Rejection, path: string): ConfigurationError {
   const { problem, fixes } = REJECTIONS[code];
-  const allDetails = `${details} path=${path} refusal=${code}`.trim();
+  const allDetails = `${details} path=${path} rejection=${code}`.trim();
   return new ConfigurationError([`${problem}: ${allDetails}`, ...fixes.map((name) => fixText(name, path))].join('. '));
 }

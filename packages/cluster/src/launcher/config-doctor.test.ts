@@ -46,7 +46,10 @@ it.each([
   [members('0.0.0.0', 'b', 'c'), /^error +names: 0.0.0.0 is a wildcard/],
   [members('localhost', 'b', 'c'), /^error +loopback: localhost/],
   [members('[::1]'), /^warning loopback: ::1/],
-  [GOOD.replace('b:9104', 'b:9103'), /^error +ports: the log endpoint of member 1 .* is also the consensus endpoint/],
+  [
+    GOOD.replace('b:9104', 'b:9103'),
+    /^error +ports: the log endpoint of member 1 .* conflicts with the consensus endpoint/,
+  ],
   [GOOD.replace('9003', '90030'), /^error +ports: .* needs a port/],
 ])('finds the mistake in list %#', async (list, expected) => {
   expect(await problems(list)).toEqual([expect.stringMatching(expected)]);
@@ -112,7 +115,7 @@ it('explains keys: a member that trusts this node, one that does not, and what t
   expect(await examine({ ...KEY_PROPERTIES, 'aeron.cluster.log.channel': 'aeron:udp?security=off' })).toEqual([
     expect.stringMatching(/^ok .* It trusts members=3 replicas=0 clients=0/),
     expect.stringMatching(/^warning .* logChannel has security=off/),
-    expect.stringMatching(/^ok .* member 1 answers with the key b /),
+    expect.stringMatching(/^ok .* member 1 responded with key b /),
     expect.stringMatching(/^warning .* member 2 did not respond/),
     logged,
   ]);

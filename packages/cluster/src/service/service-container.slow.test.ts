@@ -335,7 +335,7 @@ describe('a service container', () => {
   });
 
   it.each<[string, object]>([
-    ['has failed in onTakeSnapshot: Unexpected end', { onTakeSnapshot: () => JSON.parse('') }],
+    ['failed in onTakeSnapshot: Unexpected end', { onTakeSnapshot: () => JSON.parse('') }],
     ['has no onTakeSnapshot', { onTakeSnapshot: undefined }],
     ['has no onStart', { onStart: undefined, onTakeSnapshot: () => ['state'] }],
     ['returned=[object Undefined]', { onTakeSnapshot: () => undefined }],

@@ -41,7 +41,7 @@ export function listPoints(call: ClusterToolContext): number {
       incarnation,
     };
     const ranges = { fromTimeMs: start.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
-    call.print(`${head}${isCorrupt ? ' DAMAGED' : ''}\n${covers}`, { ...info, ...ranges, isCorrupt });
+    call.print(`${head}${isCorrupt ? ' CORRUPT' : ''}\n${covers}`, { ...info, ...ranges, isCorrupt });
   }
   for (const id of backup.corruptIds) {
     call.print(`point=${id} CORRUPT: its manifest cannot be read`, { point: id, isCorrupt: true });

@@ -66,7 +66,7 @@ async function readParts(call: ClusterToolContext, backup: BackupDirectory): Pro
   }
   const idsOf = (isCorrupt: boolean): number[] =>
     points.filter((point) => partsOf(point).some(({ name }) => corrupt.has(name)) === isCorrupt).map(({ id }) => id);
-  const details = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
+  const details = `corruptPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
   const advice =
     idsOf(true).length > 0
       ? 'Run backup again. It creates an intact restore point, and repairs the parts shared with it. Other corruption remains until its restore point is pruned'

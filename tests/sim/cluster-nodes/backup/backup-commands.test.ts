@@ -115,7 +115,7 @@ describe('cluster-tool', () => {
           // It refuses while a member of the old incarnation runs. The last one finds none.
           await cluster.until(() => !node.isRunning || hasReported(node, 'was restored and is waiting'));
         }
-        const rejected = expect.stringContaining('refusal=CLUSTER_RUNNING');
+        const rejected = expect.stringContaining('rejection=CLUSTER_RUNNING');
         expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([rejected, rejected, undefined]);
         const [first, , last] = cluster.nodes;
         first?.start();

@@ -64,7 +64,7 @@ export class BackupHost {
     lengths.forEach((length, name) => void site.lengths.set(name, length));
     await site.expectWhole();
     expect(gone.filter((name) => site.cluster.leader?.service.cluster?.files.length(name) !== undefined)).toEqual([]);
-    expect(site.cluster.nodes.some((node) => hasReported(node, 'damaged'))).toBe(false);
+    expect(site.cluster.nodes.some((node) => hasReported(node, 'corrupt'))).toBe(false);
   }
 }
 

@@ -110,7 +110,7 @@ it('a run finds the damage in the parts that it would share, and repairs the old
     expect((await vault.backUp({ isQuick: true })).addedBytes).toBe(0);
     expect(await vault.run(RESTORE)).toMatch(/checksum does not match.*verify-backup/);
     expect(vault.host.disk.filesBelow('/new')).toEqual([]);
-    expect(await vault.run('verify-backup')).toMatch(/^1 .*damagedPoints=\[1,2,3,4\]/s);
+    expect(await vault.run('verify-backup')).toMatch(/^1 .*corruptPoints=\[1,2,3,4\]/s);
     expect(await vault.run('list-points')).toContain('CORRUPT');
     expect((await vault.backUp({ isQuick: true })).addedBytes).toBe(7000);
 

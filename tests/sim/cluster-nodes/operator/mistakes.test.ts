@@ -37,7 +37,7 @@ async function rejectionOf({ cluster }: MembershipOperator, machine: MemberMachi
   const { node } = machine;
   machine.start();
   await cluster.until(() => !node.isRunning || node.role !== undefined);
-  return /refusal=(\w+)/.exec(node.failure?.message ?? '')?.[1];
+  return /rejection=(\w+)/.exec(node.failure?.message ?? '')?.[1];
 }
 
 async function untilReady({ cluster }: MembershipOperator, ...machines: MemberMachine[]): Promise<void> {
@@ -189,7 +189,7 @@ it('restored members start as soon as their settings agree', () =>
     }
     b.node.properties[MAX_SESSIONS] = '2000';
     [a, b].map((machine) => machine.start());
-    await cluster.until(() => [a, b].every(({ node }) => hasReported(node, 'another session limit')));
+    await cluster.until(() => [a, b].every(({ node }) => hasReported(node, 'a different session limit')));
     await Promise.all([a, b].map(({ node }) => node.stop()));
     a.node.properties[MAX_SESSIONS] = '2000';
     [a, b].map((machine) => machine.start());

@@ -295,7 +295,7 @@ export class MembershipOperator {
     );
     if (fixes.length > 0) {
       const [name, fix] = this.cluster.random.pick(fixes);
-      this.count(`${/refusal=(\w+)/.exec(message)?.[1] ?? 'a warning'} → ${name}`);
+      this.count(`${/rejection=(\w+)/.exec(message)?.[1] ?? 'a warning'} → ${name}`);
       await (fix as () => Promise<void>)();
     }
     return fixes.length > 0;
