@@ -65,7 +65,7 @@ describe('an upgrade', () => {
       deploy(node, bankV2Alone);
       await cluster.until(() => node.isReady || !node.isRunning);
       expect([node.failure, node.isReady]).toEqual([undefined, true]);
-      expect(node.errors.map(({ message }) => message).join()).toContain('a snapshot is damaged');
+      expect(node.errors.map(({ message }) => message).join()).toContain('a snapshot is corrupt');
     });
   });
 
