@@ -66,7 +66,7 @@ const COMMANDS = {
   new: {
     group: 'Key files',
     usage: '<file> [file...]',
-    doc: 'Generates key files. With --members, also adds them to that file.',
+    doc: 'Generates key files. With --peers, also adds them to that file.',
     options: ['peersFile', 'cluster', 'role', 'keyName', 'addresses'],
     run: createKeys,
   },
@@ -110,7 +110,7 @@ void runProgram({
   commands: COMMANDS,
   settings,
   options: {
-    peersFile: '--members <file>',
+    peersFile: '--peers <file>',
     cluster: '--cluster <name>',
     role: '--role <role>',
     keyName: '--name <name>',
@@ -118,11 +118,11 @@ void runProgram({
     lifetimeMs: '--expires <duration>',
   },
   examples: [
-    'aeron-key new node0.key node1.key node2.key --cluster production --role member --members peers.txt',
-    'aeron-key new shop.key --cluster production --role client --members peers.txt',
-    'aeron-key new backup.key --cluster production --role replica --members peers.txt',
+    'aeron-key new node0.key node1.key node2.key --cluster production --role member --peers peers.txt',
+    'aeron-key new shop.key --cluster production --role client --peers peers.txt',
+    'aeron-key new backup.key --cluster production --role replica --peers peers.txt',
     'aeron-key token shop.key --expires 30d > shop.token',
-    'aeron-key revoke shop --members peers.txt',
+    'aeron-key revoke shop --peers peers.txt',
   ],
   run: async ({ arguments: [command = '', ...names], resolve, print }) => {
     for (const [text, subject] of findCommand(COMMANDS, command, names).run(names, resolve())) {
@@ -279,7 +279,7 @@ function describe(entry: PeerEntry): string {
 function peersFileOf({ peersFile }: Options): string {
   if (peersFile === undefined) {
     throw new ConfigurationError(
-      'missing option --members: add --members FILE, the file named by aeron.security.peers.file',
+      'missing option --peers: add --peers FILE, the file named by aeron.security.peers.file',
     );
   }
   return peersFile;
