@@ -1,5 +1,5 @@
 # A topic server of three members. Their gateways are at localhost:9080, 9081 and 9082, and demand tokens:
-#   mkdir container/peers && npx --no-install aeron-key new shop.key --cluster production --role client --members container/peers/peers.txt
+#   mkdir container/peers && npx --no-install aeron-key new shop.key --cluster production --role client --peers container/peers/peers.txt
 #   docker compose -f container/compose.topics.yaml up --build
 # See docs/guides/operating/containers.md.
 x-node: &node

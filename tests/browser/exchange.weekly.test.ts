@@ -38,7 +38,7 @@ afterAll(async () => {
 
 function newKeys(...args: string[]): void {
   const program = join(ROOT, 'packages', 'driver', 'dist', 'bin', 'aeron-key.js');
-  execFileSync(process.execPath, [program, 'new', ...args, '--members', 'peers.txt'], { cwd: nodes.rootDirectory });
+  execFileSync(process.execPath, [program, 'new', ...args, '--peers', 'peers.txt'], { cwd: nodes.rootDirectory });
 }
 
 it('has at most 20 lines that are neither rules, nor page, nor SQL', () => {

@@ -33,10 +33,10 @@ async function start(name: string | undefined) {
 
 beforeAll(async () => {
   const run = (...args: string[]) => execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: directory });
-  run('new', 'server.key', '--role', 'member', '--members', 'server.txt');
+  run('new', 'server.key', '--role', 'member', '--peers', 'server.txt');
   // The stranger trusts the server, but is not in the server's file.
   copyFileSync(join(directory, 'server.txt'), join(directory, 'stranger.txt'));
-  run('new', 'stranger.key', '--role', 'member', '--members', 'stranger.txt');
+  run('new', 'stranger.key', '--role', 'member', '--peers', 'stranger.txt');
   viewer = await Viewer.launch();
 });
 afterEach(async () => {

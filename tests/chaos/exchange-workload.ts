@@ -45,7 +45,7 @@ export class ExchangeWorkload implements Workload {
     this.#directory = directory;
     this.#peers = machines.map(({ address }) => `${address}:9000`);
     const newKeys = (names: readonly string[], ...options: string[]) => {
-      const args = ['new', ...names.map((name) => `${name}.key`), '--members', 'peers.txt', ...options];
+      const args = ['new', ...names.map((name) => `${name}.key`), '--peers', 'peers.txt', ...options];
       execFileSync(join(ROOT, 'node_modules', '.bin', 'aeron-key'), args, { cwd: directory });
     };
     newKeys(

@@ -109,7 +109,7 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
   await using single = await planSuiteMembers(1);
   const pathOf = (name: string): string => join(single.rootDirectory, name);
   const gateway = { address: 'localhost:0', peersFile: pathOf('peers.txt'), revokedFile: pathOf('revoked.txt') };
-  await new Child(KEY_TOOL, ['new', pathOf('app.key'), '--role', 'client', '--members', gateway.peersFile]).ended;
+  await new Child(KEY_TOOL, ['new', pathOf('app.key'), '--role', 'client', '--peers', gateway.peersFile]).ended;
   const { stdout: token } = await new Child(KEY_TOOL, ['token', pathOf('app.key')]).ended;
   writeFileSync(pathOf('app.token'), token, { mode: 0o600 });
   writeFileSync(gateway.revokedFile, '');

@@ -48,7 +48,7 @@ beforeAll(async () => {
   nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
   securityPeersFile = join(nodes.rootDirectory, 'peers.txt');
   for (const [caller, role] of Object.entries(ROLES)) {
-    await run(KEY_TOOL, 'new', keyOf(caller), '--role', role, '--members', securityPeersFile);
+    await run(KEY_TOOL, 'new', keyOf(caller), '--role', role, '--peers', securityPeersFile);
   }
   nodes.serveTopics(0, keyOptionsOf('node'));
 });

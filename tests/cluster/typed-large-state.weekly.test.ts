@@ -53,7 +53,7 @@ itUnless(NOT_LINUX)(
   async () => {
     const { rootDirectory: directory } = nodes;
     const newKey = (...args: string[]) =>
-      execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--members', 'peers.txt'], {
+      execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], {
         cwd: directory,
       });
     newKey('node0.key', '--role', 'member');

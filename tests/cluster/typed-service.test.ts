@@ -121,7 +121,7 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   const securityPeersFile = join(directory, 'peers.txt');
   const keysOf = (name: string, role: string) => {
     const securityKeyFile = join(directory, `${name}.key`);
-    execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--members', securityPeersFile, '--role', role]);
+    execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--peers', securityPeersFile, '--role', role]);
     return { securityKeyFile, securityPeersFile };
   };
   const [memberKeys, clientKeys, backupKeys] = [

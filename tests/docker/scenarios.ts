@@ -97,7 +97,7 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
   async topics(shell) {
     const aeronKey = 'PATH=/usr/local/bin /opt/aeron/node_modules/.bin/aeron-key';
     await shell.run(`mkdir container/peers
-      ${aeronKey} new shop.key --cluster production --role client --members container/peers/peers.txt`);
+      ${aeronKey} new shop.key --cluster production --role client --peers container/peers/peers.txt`);
     await shell.composeUp('compose.topics.yaml');
     await shell.untilHealthy(...NODES);
     await shell.checkCleanStart();

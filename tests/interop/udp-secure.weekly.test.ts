@@ -36,7 +36,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
   }
 
   it('Java clients talk through two secured drivers, and to a Java driver with security=off', async () => {
-    execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', 'b.key', '--role', 'member', '--members', 'peers.txt'], {
+    execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', 'b.key', '--role', 'member', '--peers', 'peers.txt'], {
       cwd: directory,
     });
     const [a, b] = await Promise.all([javaClientWithKey('a.key'), javaClientWithKey('b.key')]);

@@ -83,7 +83,7 @@ async function run(directory: string): Promise<void> {
   const newKeys = (...args: string[]) =>
     execFileSync(
       join(ROOT, 'node_modules', '.bin', 'aeron-key'),
-      ['new', ...args, '--cluster', 'test', '--members', 'peers.txt'],
+      ['new', ...args, '--cluster', 'test', '--peers', 'peers.txt'],
       {
         cwd: keys,
       },

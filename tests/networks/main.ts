@@ -70,7 +70,7 @@ function makeKey(name: string, role: string) {
   const words = [
     'new',
     files.securityKeyFile,
-    '--members',
+    '--peers',
     files.securityPeersFile,
     '--role',
     role,

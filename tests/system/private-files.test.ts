@@ -46,7 +46,7 @@ describeUnless(NOT_LINUX)('new files', () => {
     await withFixture(async (stage) => {
       const [open, secret, probe] = [stage.newDirectory(), stage.newDirectory(), join(stage.directory, 'probe')];
       writeFileSync(probe, '');
-      execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--role', 'member', '--members', 'peers.txt'], {
+      execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--role', 'member', '--peers', 'peers.txt'], {
         cwd: stage.directory,
       });
       const keys = {

@@ -251,7 +251,7 @@ it('a command refuses the options of other commands, and its help leaves them ou
 });
 
 it('--stack-trace adds the stack to an error @weekly', async () => {
-  const { code, stderr } = await start('aeron-key', 'list --members MISSING --stack-trace').ended;
+  const { code, stderr } = await start('aeron-key', 'list --peers MISSING --stack-trace').ended;
   expect([code, stderr]).toEqual([1, expect.stringMatching(STACK_FRAME)]);
 });
 

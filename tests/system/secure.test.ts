@@ -42,7 +42,7 @@ let loopback: Loopback;
 const path = (name: string): string => join(loopback.directory, name);
 // Not synchronous: a driver of this thread must go on meanwhile.
 const aeronKey = async (...words: string[]): Promise<string> => {
-  const peers = words[0] === 'show' ? [] : ['--members', 'peers.txt'];
+  const peers = words[0] === 'show' ? [] : ['--peers', 'peers.txt'];
   const options = { cwd: loopback.directory };
   return (await promisify(execFile)(process.execPath, [AERON_KEY, ...words, ...peers], options)).stdout;
 };

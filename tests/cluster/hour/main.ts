@@ -60,7 +60,7 @@ const restarts: Restart[] = [];
 process.on('exit', () => writeFileSync(join(OUTPUT, 'hour.svg'), plot(points, restarts)));
 
 for (const [role, names] of Object.entries({ member: ['m0', 'm1', 'm2'], client: ['shop'], replica: ['backup'] })) {
-  await run('aeron-key', 'new', ...names.map(keyOf), `--role=${role}`, `--members=${securityPeersFile}`);
+  await run('aeron-key', 'new', ...names.map(keyOf), `--role=${role}`, `--peers=${securityPeersFile}`);
 }
 const token = (await run('aeron-key', 'token', keyOf('shop'), '--expires=30d')).trim();
 const WAYS = {

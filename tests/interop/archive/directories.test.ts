@@ -148,7 +148,7 @@ it('Java Aeron reads and extends a recording that has an owner, and the owner st
     await client.closeSubscription('replay');
   };
   for (const [name, role] of Object.entries({ archive: 'member', shop: 'client', guest: 'client' })) {
-    const args = ['new', `${name}.key`, '--role', role, '--members', 'peers.txt'];
+    const args = ['new', `${name}.key`, '--role', role, '--peers', 'peers.txt'];
     execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: directory });
   }
   const [first, shopDriver, guestDriver] = await Promise.all([
