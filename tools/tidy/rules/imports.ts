@@ -48,6 +48,8 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-blocks|points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
+  // Parses and formats IP addresses.
+  /^packages\/codecs\/src\/protocol\/ip-address\.ts$/,
   // Analyses regular expressions.
   /^packages\/typed\/src\/service\/exponential-patterns\.ts$/,
   // Node 20 has no WebSocket.

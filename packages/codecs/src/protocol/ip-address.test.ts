@@ -14,6 +14,13 @@ describe('internet addresses', () => {
     ['fe80::1%eth0', 'fe80::1'],
     ['::ffff:10.1.2.3', '::ffff:a01:203'],
     ['1:2:3:4:5:6:7::', '1:2:3:4:5:6:7:0'],
+    ['010.001.0.09', '10.1.0.9'], // decimal, as in Java
+    ['10.0.0.1%eth0', '10.0.0.1'],
+    ['fe80::1%br-lan.7', 'fe80::1'],
+    ['::1.2.3.4', '::102:304'], // not IPv4-mapped
+    ['64:ff9b::010.2.3.4', '64:ff9b::a02:304'],
+    ['1:2:3:4:5:6:1.2.3.4', '1:2:3:4:5:6:102:304'],
+    ['1:0:0:2:0:0:0:3', '1:0:0:2::3'],
   ])('%s is written as %s', (text, canonical) => {
     const bytes = parseIpAddress(text);
     expect(bytes === undefined ? undefined : formatIpAddress(bytes)).toBe(canonical);
@@ -26,6 +33,23 @@ describe('internet addresses', () => {
     '1.2.3.4.5',
     '256.1.1.1',
     '1.2.3.-4',
+    '1',
+    '127.1',
+    '2130706433',
+    '0x7f.0.0.1',
+    '0001.2.3.4',
+    ' 1.2.3.4',
+    '1.2.3.4\n',
+    '::ffff:0x7f.0.0.1',
+    '::ffff:1.2.3',
+    '::1.2.3.4:5',
+    '1:2:3:4:5:6:7:1.2.3.4',
+    '1.2.3.4::',
+    '[::1]',
+    '::1/128',
+    ':1::2',
+    '1::2:',
+    '::00001',
     '1:2',
     ':::',
     '1::2::3',
@@ -49,6 +73,10 @@ describe('internet addresses', () => {
       }),
       { seed: 7, numRuns: 300 },
     );
+  });
+
+  it('pad each group to a minimum length', () => {
+    expect(formatIpAddress(parseIpAddress('1:0:ab::c') as Uint8Array, 4)).toBe('0001:0000:00ab::000c');
   });
 
   it('are written with a port', () => {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { formatIpAddress } from '@aeron/codecs/internal';
+import { formatIpAddress, isPrefixEqual } from '@aeron/codecs/internal';
 import fc from 'fast-check';
 import { parseHostAndPort } from './address-resolution.ts';
 import { parseInterfaceSpec } from './interface-search.ts';
 import {
   hostAddressText,
   isMulticastAddress,
-  isPrefixEqual,
   isSameAddress,
   isSameSocketAddress,
   isWildcardAddress,

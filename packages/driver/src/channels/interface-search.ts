@@ -6,10 +6,10 @@
  * @source aeron-driver/InterfaceSearchAddress, aeron-driver/NamedInterface
  */
 
-import { parseIpAddress } from '@aeron/codecs/internal';
+import { isPrefixEqual, parseIpAddress } from '@aeron/codecs/internal';
 import { type NetworkInterface, PORT_MAX, type SocketAddress, withFields } from '@aeron/core/internal';
 import { throwInvalidChannel } from './control-protocol-error.ts';
-import { hostAddressText, isPrefixEqual, isWildcardAddress } from './ip-addresses.ts';
+import { hostAddressText, isWildcardAddress } from './ip-addresses.ts';
 
 export type InterfaceSpec =
   | {

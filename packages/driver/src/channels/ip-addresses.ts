@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Pure functions that classify and compare numeric IP addresses. */
-import { formatFullIpv6, IPV4_ADDRESS_LENGTH, parseIpAddress } from '@aeron/codecs/internal';
+import { formatFullIpv6, IPV4_ADDRESS_LENGTH, isPrefixEqual, parseIpAddress } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
 
 /** 224.0.0.0/4 or ff00::/8. */
@@ -18,10 +18,7 @@ export function isWildcardAddress(address: string): boolean {
   return parseIpAddress(address)?.every((byte) => byte === 0) ?? false;
 }
 
-/** Networks as pairs of address and prefix length. */
-type Networks = readonly (readonly [string, number])[];
-
-const PRIVATE_NETWORKS: Networks = [
+const PRIVATE_NETWORKS: readonly (readonly [address: string, prefixLength: number])[] = [
   ['10.0.0.0', 8],
   ['100.64.0.0', 10],
   ['169.254.0.0', 16],
@@ -33,14 +30,10 @@ const PRIVATE_NETWORKS: Networks = [
 
 /** Whether the address is in a private network, which the internet does not route. Loopback addresses do not count. */
 export function isPrivateAddress(address: string): boolean {
-  return isInNetworks(address, PRIVATE_NETWORKS);
-}
-
-function isInNetworks(address: string, networks: Networks): boolean {
   const bytes = parseIpAddress(address);
   return (
     bytes !== undefined &&
-    networks.some(([start, length]) => isPrefixEqual(bytes, parseIpAddress(start) as Uint8Array, length))
+    PRIVATE_NETWORKS.some(([start, length]) => isPrefixEqual(bytes, parseIpAddress(start) as Uint8Array, length))
   );
 }
 
@@ -68,22 +61,6 @@ export function isSameAddress(a: string, b: string): boolean {
 
 export function isSameSocketAddress(a: SocketAddress, b: SocketAddress): boolean {
   return a.port === b.port && isSameAddress(a.address, b.address);
-}
-
-/** Whether the first `prefixLength` bits are equal. @source aeron-driver/NetworkUtil */
-export function isPrefixEqual(a: Uint8Array, b: Uint8Array, prefixLength: number): boolean {
-  if (a.length !== b.length) {
-    return false;
-  }
-  const wholeBytes = prefixLength >> 3;
-  for (let i = 0; i < wholeBytes; i++) {
-    if (a[i] !== b[i]) {
-      return false;
-    }
-  }
-  const rest = prefixLength & 7;
-  const difference = (a[wholeBytes] ?? 0) ^ (b[wholeBytes] ?? 0);
-  return rest === 0 || difference >> (8 - rest) === 0;
 }
 
 /**
