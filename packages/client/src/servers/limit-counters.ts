@@ -41,3 +41,11 @@ export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, o
     }
   };
 }
+
+/** Like `Promise.all`, but for the values of an object, so that each counter is listed once, next to its name. */
+export async function allKeyed<Table extends object>(
+  table: Table,
+): Promise<{ [Key in keyof Table]: Awaited<Table[Key]> }> {
+  const values = await Promise.all(Object.values(table));
+  return Object.fromEntries(Object.keys(table).map((key, index) => [key, values[index]])) as never;
+}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The counters of the consensus module and of a service container. */
 import type { Aeron, Counter } from '@aeron/client';
-import { addDescribedCounter, addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
+import { addDescribedCounter, addLimitCounters, allKeyed, type LimitCounters, pollUntil } from '@aeron/client/internal';
 import { CLUSTER_COUNTERS, type ClusterCounterName, histogramLabels, LatencyHistogram } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import {
@@ -191,35 +191,21 @@ export async function addContainerCounters(
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return addDescribedCounter(aeron, details);
   };
-  const [
-    errors,
-    problems,
-    maxCycle,
-    longCycles,
-    maxSnapshot,
-    longSnapshots,
-    entry,
-    steps,
-    counter,
-    corruptBytes,
-    replayTime,
-    snapshotTime,
-    heartbeat,
-  ] = await Promise.all([
-    add('CONTAINER_ERRORS'),
-    add('PROBLEMS'),
-    add('CONTAINER_MAX_CYCLE_TIME'),
-    add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
-    add('CONTAINER_MAX_SNAPSHOT_DURATION'),
-    add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
-    add('CONTAINER_ENTRY'),
-    add('CONTAINER_ENTRY_STEPS'),
-    add('CONTAINER_PAUSES'),
-    add('CONTAINER_CORRUPT_BYTES'),
-    add('CONTAINER_REPLAY_TIME'),
-    add('CONTAINER_SNAPSHOT_TIME'),
-    add('HEARTBEAT'),
-  ]);
+  const { maxCycle, longCycles, maxSnapshot, longSnapshots, counter, ...counters } = await allKeyed({
+    errors: add('CONTAINER_ERRORS'),
+    problems: add('PROBLEMS'),
+    maxCycle: add('CONTAINER_MAX_CYCLE_TIME'),
+    longCycles: add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
+    maxSnapshot: add('CONTAINER_MAX_SNAPSHOT_DURATION'),
+    longSnapshots: add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
+    entry: add('CONTAINER_ENTRY'),
+    steps: add('CONTAINER_ENTRY_STEPS'),
+    counter: add('CONTAINER_PAUSES'),
+    corruptBytes: add('CONTAINER_CORRUPT_BYTES'),
+    replayTime: add('CONTAINER_REPLAY_TIME'),
+    snapshotTime: add('CONTAINER_SNAPSHOT_TIME'),
+    heartbeat: add('HEARTBEAT'),
+  });
   const pauses = new PauseMonitor({
     subject: `service ${config.serviceId}`,
     counter,
@@ -227,14 +213,7 @@ export async function addContainerCounters(
     logger,
   });
   return {
-    errors,
-    problems,
-    heartbeat,
-    entry,
-    steps,
-    replayTime,
-    snapshotTime,
-    corruptBytes,
+    ...counters,
     pauses,
     cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),
     snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Counters with the state of the whole archive. They belong to its Aeron client, and are freed when that closes. */
 import type { Aeron, Counter } from '@aeron/client';
-import { addDescribedCounter, addLimitCounters, type LimitCounters } from '@aeron/client/internal';
+import { addDescribedCounter, addLimitCounters, allKeyed, type LimitCounters } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, type ArchiveCounterName, histogramLabels } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import { AtomicCounter, assert, COMMIT, DutyCycleTracker, formatDurationNs, VERSION } from '@aeron/core/internal';
@@ -53,48 +53,28 @@ export async function addServerCounters(
   };
   const isDedicated = config.threadingMode === 'DEDICATED';
   const errorDetails = archiveCounter('ERRORS', archiveId);
-  const [
-    errors,
-    controlSessions,
-    recordingSessions,
-    replaySessions,
-    repairedRecordings,
-    conductor,
-    recorder,
-    replayer,
-    writes,
-    reads,
-    limits,
-    requests,
-    storageLow,
-    ...syncLatency
-  ] = await Promise.all([
-    add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
-    plain('CONTROL_SESSIONS'),
-    plain('RECORDING_SESSIONS'),
-    plain('REPLAY_SESSIONS'),
-    plain('REPAIRED_RECORDINGS'),
-    cycles('conductor'),
-    isDedicated ? cycles('recorder') : undefined,
-    isDedicated ? cycles('replayer') : undefined,
-    fileIo('WRITE'),
-    fileIo('READ'),
-    addLimitCounters(aeron, 'archive', `archiveId=${archiveId}`),
-    plain('REQUESTS'),
-    plain('STORAGE_LOW'),
-    ...histogramLabels(ARCHIVE_COUNTERS.SYNC_LATENCY.label).map((label) =>
-      add(archiveCounter('SYNC_LATENCY', archiveId, label)),
+  const { conductor, recorder, replayer, writes, reads, syncLatency, ...counters } = await allKeyed({
+    errors: add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
+    controlSessions: plain('CONTROL_SESSIONS'),
+    recordingSessions: plain('RECORDING_SESSIONS'),
+    replaySessions: plain('REPLAY_SESSIONS'),
+    repairedRecordings: plain('REPAIRED_RECORDINGS'),
+    conductor: cycles('conductor'),
+    recorder: isDedicated ? cycles('recorder') : undefined,
+    replayer: isDedicated ? cycles('replayer') : undefined,
+    writes: fileIo('WRITE'),
+    reads: fileIo('READ'),
+    limits: addLimitCounters(aeron, 'archive', `archiveId=${archiveId}`),
+    requests: plain('REQUESTS'),
+    storageLow: plain('STORAGE_LOW'),
+    syncLatency: Promise.all(
+      histogramLabels(ARCHIVE_COUNTERS.SYNC_LATENCY.label).map((label) =>
+        add(archiveCounter('SYNC_LATENCY', archiveId, label)),
+      ),
     ),
-  ]);
+  });
   return {
-    errors,
-    limits,
-    controlSessions,
-    recordingSessions,
-    replaySessions,
-    repairedRecordings,
-    requests,
-    storageLow,
+    ...counters,
     fileIo: { recorder: { ...writes, syncLatency: syncLatency.map(idOf) }, replayer: reads },
     cycles: { conductor, ...(recorder && { recorder }), ...(replayer && { replayer }) },
   };
