@@ -8,8 +8,10 @@
  *                ├─── used ───┘           │
  *                └──────── booked ────────┘
  */
+
 import { PARTITION_COUNT } from '@aeron/codecs/internal';
-import type { MemoryBudget, MemoryLengths, ReservationPurpose } from './memory-budget.ts';
+import { assert } from '@aeron/core/internal';
+import { assertPartsFit, type MemoryBudget, type MemoryLengths, type ReservationPurpose } from './memory-budget.ts';
 
 /**
  * A booking is extended by more than is needed, so that it is extended less often. The extra is a quarter of the used
@@ -263,11 +265,14 @@ export class LogReservation {
 
   close(): void {
     if (!this.#isClosed) {
+      const charged = this.#charged;
       this.#isClosed = true;
       this.#budget.logCount--;
       this.#charge();
       this.owner.reservePageTables(-this.pageTablesLength);
       this.owner.close();
+      assertPartsFit(charged);
+      assert(charged.reserved === this.reservedBytes, 'a log changed its reservation without charging it');
     }
   }
 

@@ -4,7 +4,15 @@
  * once that log has written it. See docs/internals/transport.md#memory-of-logs. Conductor only.
  */
 import { allowedSpace } from '@aeron/codecs/internal';
-import { type Clock, formatSize, type MessageText, NS_PER_MS, NS_PER_SECOND, withFields } from '@aeron/core/internal';
+import {
+  assert,
+  type Clock,
+  formatSize,
+  type MessageText,
+  NS_PER_MS,
+  NS_PER_SECOND,
+  withFields,
+} from '@aeron/core/internal';
 import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
@@ -61,6 +69,12 @@ export interface MemoryLengths {
   readonly requested: number;
 }
 
+/** `used` is disjoint from `ahead` and from `requested`, but those two can overlap. */
+export function assertPartsFit({ reserved, used, ahead, requested }: MemoryLengths): void {
+  assert(Math.min(used, ahead, requested) >= 0, 'a part of the reserved memory is negative');
+  assert(used + Math.max(ahead, requested) <= reserved, 'the parts of the reserved memory exceed it');
+}
+
 type Resources = Pick<DriverResources, 'config' | 'platform'>;
 
 export class MemoryBudget {
@@ -83,6 +97,10 @@ export class MemoryBudget {
     this.#resources = resources;
     this.#clock = clock;
     this.maxLength = this.#allowedLength();
+  }
+
+  get reservedBytes(): number {
+    return this.#total.reserved;
   }
 
   get #length(): number {
@@ -166,6 +184,8 @@ export class MemoryBudget {
    * heaps in a container, and closed logs that a client has not unmapped yet.
    */
   measure(): void {
+    assertPartsFit(this.#total);
+    assert(this.logCount > 0 || this.#total.reserved === 0, 'memory is still reserved after the last log closed');
     const { config, platform } = this.#resources;
     this.#measuredAtNs = this.#clock.nanoTime();
     this.#reservedSinceMeasurement = 0;

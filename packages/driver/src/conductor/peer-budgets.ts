@@ -13,7 +13,7 @@ import {
   streamWeight,
   TERM_MIN_LENGTH,
 } from '@aeron/codecs/internal';
-import { AeronError, type Clock, type MessageText, NS_PER_MS, withFields } from '@aeron/core/internal';
+import { AeronError, assert, type Clock, type MessageText, NS_PER_MS, withFields } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { LogKind } from '../shared/agent-commands.ts';
@@ -110,6 +110,8 @@ export class PeerBudgets {
    */
   admit(identity: string, logKind: LogKind, wish: LogRequirements): LogReservation {
     const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
+    assert(memory.total <= this.memoryBudget.reservedBytes, 'peers are charged more memory than is reserved');
+    assert(tables.total === this.memoryBudget.pageTablesLength, 'the budget and the quotas disagree on page tables');
     const weight = streamWeight(wish.termLength);
     const reservation = this.#newReservation(wish, this.#peerOwner(identity, weight));
     const { reservedBytes, pageTablesLength } = reservation;
