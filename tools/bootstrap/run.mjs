@@ -126,26 +126,34 @@ async function script(path, scriptArgs, config = 'tsconfig.json') {
   return node(bin('tsx'), ['--tsconfig', join(root, config), join(root, path), ...scriptArgs]);
 }
 
-/** The checks run side by side, and each prints its output when it ends. */
+/** The checks run concurrently. Only those that fail print their output, unless `--advice` asks for tidy's advice. */
 async function check() {
+  const advice = args.filter((argument) => argument === '--advice');
   const tsc = join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
   const checks = {
     'format and lint': [bin('biome'), 'check', '--error-on-warnings', '.'],
     types: [tsc, '-p', root],
     'types of the page': [tsc, '-p', join(root, 'packages', 'view', 'page')],
-    tidy: [bin('tsx'), join(root, 'tools', 'tidy', 'main.ts')],
+    tidy: [bin('tsx'), join(root, 'tools', 'tidy', 'main.ts'), ...advice],
     'generated code': [bin('tsx'), join(root, 'tools', 'codegen', 'main.ts'), '--check'],
+    'generated pages': [bin('tsx'), join(root, 'tools', 'docs', 'main.ts'), '--check'],
   };
   const results = Object.entries(checks).map(
     ([name, command]) =>
       new Promise((resolve) =>
         execFile(process.execPath, command, { cwd: root, maxBuffer: Infinity }, (error, stdout, stderr) => {
-          console.log(`${stdout}${stderr}check ${name}: ${error === null ? 'ok' : 'FAILED'}`);
+          if (error !== null || (name === 'tidy' && advice.length > 0)) {
+            console.log(`${stdout}${stderr}check ${name}: ${error === null ? 'ok' : 'FAILED'}`);
+          }
           resolve(error === null);
         }),
       ),
   );
-  return (await Promise.all(results)).includes(false) ? 1 : 0;
+  if ((await Promise.all(results)).includes(false)) {
+    return 1;
+  }
+  console.log('check: ok');
+  return 0;
 }
 
 /** The generated pages, and the API reference, which is not committed. `--emit none` only checks it. */
