@@ -52,7 +52,6 @@ export const ARCHIVE_VALUES: Rows = {
   // A member protects its recordings by default, and an archive by itself does not.
   'aeron.archive.protect.recordings': scripted([true, false]),
   'aeron.archive.scrub.rate': scripted([0, '64m']),
-  'aeron.archive.scrub.interval': scripted(['100ms']),
   'aeron.archive.file.sync.interval': scripted([0, '50ms']),
   'aeron.archive.file.sync.bytes': anywhere(['64k']),
   'aeron.archive.low.storage.space.threshold': scripted([0, '4m']),

@@ -103,7 +103,6 @@ export const CLUSTER_VALUES: Rows = {
   'aeron.cluster.max.sessions': scripted([4, 10000]),
   'aeron.cluster.peer.max.sessions': scripted([4]),
   'aeron.cluster.peer.max.assembly.bytes': scripted([0, '8k']),
-  'aeron.cluster.admission.ahead': scripted(['1ms', '5s']),
   'aeron.cluster.session.timeout': simulated(['4s', '60s']),
   'aeron.cluster.session.blocked.timeout': scripted([0, '20s']),
   'aeron.cluster.ingress.fragment.limit': scripted([1, 50]),

@@ -172,7 +172,6 @@ export const DRIVER_VALUES: Rows = {
   'aeron.driver.peer.max.memory.bytes': anywhere(['8g']),
   'aeron.driver.peer.max.streams': anywhere([200]),
   'aeron.driver.all.peers.max.streams': anywhere([600]),
-  'aeron.driver.peer.sparse.file': scripted([false, true]),
 
   ...idleRows('aeron.shared.idle.strategy', ['SleepingMillis', 'BusySpin'], { 'aeron.threading.mode': 'SHARED' }),
   ...idleRows('aeron.sharednetwork.idle.strategy', ['SleepingMillis'], { 'aeron.threading.mode': 'SHARED_NETWORK' }),

@@ -56,12 +56,6 @@ export const recordingSettings = settingsTable(
       default: '1m',
       doc: 'Rate at which protected recordings are scrubbed (verified in the background), in bytes per second. 0: disabled.',
     }),
-    scrubIntervalNs: duration({
-      property: 'aeron.archive.scrub.interval',
-      default: '10s',
-      min: '1ms',
-      doc: 'Delay before each scrub pass (background verification of protected recordings).',
-    }),
     fileSyncIntervalNs: duration({
       property: 'aeron.archive.file.sync.interval',
       default: '60s',

@@ -34,12 +34,6 @@ export const sessionSettings = settingsTable(
       default: '32m',
       doc: 'Maximum memory for reassembling large messages, per client key or address. Above it, messages are reassembled one at a time.',
     }),
-    admissionAheadNs: duration({
-      property: 'aeron.cluster.admission.ahead',
-      default: '100ms',
-      min: '1ms',
-      doc: 'Amount of work, as processing time, that the leader admits ahead of its services, excluding work in transit to them. Further requests wait at the callers. Under overload, a cheap call waits about this long.',
-    }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
       isBasic: true,

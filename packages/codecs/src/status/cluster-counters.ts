@@ -290,7 +290,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Estimated time to process the work that is admitted but not yet done. Near `aeron.cluster.admission.ahead`, the services are saturated.',
+    doc: 'Estimated time to process the work that is admitted but not yet done. Near 100 ms, the services are saturated.',
   },
   REJECTED_MESSAGES: {
     typeId: 10_222,

@@ -64,6 +64,9 @@ type Resolved = SettingsConfig<typeof driverSettings>;
 /** All settings with their final values, validated. */
 export type DriverConfig = {
   readonly [K in keyof Resolved]: K extends 'aeronDirectoryName' ? string : Resolved[K];
+} & {
+  /** @internal Whether the logs of streams that peers cause are sparse. */
+  readonly peerSparseFile: boolean;
 };
 
 /** A counter has 512 bytes of metadata and 128 bytes for its value. */
@@ -128,13 +131,11 @@ export function resolveDriverConfig(
   for (const scaled of scaledDefaults({ host, files }, aeronDirectoryName, given.termBufferSparseFile)) {
     properties[settingName(scaled.key)] ??= valueText(scaled);
   }
-  if (given.termBufferSparseFile) {
-    // A peer chooses the length of its logs, so they stay sparse even where local logs are allocated whole.
-    properties[settingName('peerSparseFile')] ??= 'true';
-  }
   return Object.freeze({
     ...resolveSettings(driverSettings, { ...sources, properties, host }, DRIVER_RULES),
     aeronDirectoryName,
+    // A peer chooses the length of its logs, so they stay sparse even where local logs are allocated whole.
+    peerSparseFile: given.termBufferSparseFile,
   });
 }
 

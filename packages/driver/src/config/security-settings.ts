@@ -104,10 +104,6 @@ export const peerSettings = settingsTable(
       min: 1,
       doc: 'Maximum number of streams of all peers together. Default: twice the per-peer limit.',
     }),
-    peerSparseFile: boolean({
-      property: 'aeron.driver.peer.sparse.file',
-      doc: "Whether the logs of peers' streams are sparse. Default: the value of `termBufferSparseFile`, without its adjustment for small shared memory.",
-    }),
   },
   'Limits for peers',
 );

@@ -22,7 +22,7 @@ const SETTINGS: PublicationSettings = {
   publicationLingerTimeoutNs: 5e9,
   maxResend: 16,
   termBufferSparseFile: true,
-  peerSparseFile: undefined,
+  peerSparseFile: true,
   spiesSimulateConnection: false,
   untetheredWindowLimitTimeoutNs: 5e9,
   untetheredLingerTimeoutNs: undefined,

@@ -51,7 +51,6 @@ export type SubscriptionSettings = UntetheredSettings &
     | 'reliableStream'
     | 'rejoinStream'
     | 'tetherSubscriptions'
-    | 'termBufferSparseFile'
     | 'peerSparseFile'
     | 'receiverGroupConsideration'
   >;
@@ -73,7 +72,7 @@ export function subscriptionParams(
     joinPosition: streamPosition(uri, undefined),
     isReliable: uriFlag(uri, 'reliable', settings.reliableStream),
     isRejoin: uriFlag(uri, 'rejoin', settings.rejoinStream),
-    isSparse: uriFlag(uri, 'sparse', settings.peerSparseFile ?? settings.termBufferSparseFile),
+    isSparse: uriFlag(uri, 'sparse', settings.peerSparseFile),
     isTether: uriFlag(uri, 'tether', settings.tetherSubscriptions),
     isResponse: uri.hasControlModeResponse,
     group: group(uri, settings.receiverGroupConsideration),

@@ -5,6 +5,8 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ServerOperations } from './server-operations.ts';
 
+/** The delay before each pass. */
+const PASS_DELAY_NS = 10e9;
 const STEP_INTERVAL_NS = 1e9;
 /** The maximum number of bytes to read in one duty cycle. */
 const READ_LENGTH = 256 * 1024;
@@ -21,9 +23,8 @@ export class Scrubber implements Session {
   #budget = 0;
 
   constructor(archive: ServerOperations) {
-    const { platform, config } = archive.dependencies;
     this.#archive = archive;
-    this.#nextStepNs = platform.clock.nanoTime() + config.scrubIntervalNs;
+    this.#nextStepNs = archive.dependencies.platform.clock.nanoTime() + PASS_DELAY_NS;
   }
 
   get isDormant(): boolean {
@@ -44,7 +45,7 @@ export class Scrubber implements Session {
     this.#budget = done ? 0 : this.#budget - value;
     if (done) {
       this.#pass = undefined;
-      this.#nextStepNs = nowNs + config.scrubIntervalNs;
+      this.#nextStepNs = nowNs + PASS_DELAY_NS;
     }
     return done ? 0 : 1;
   }

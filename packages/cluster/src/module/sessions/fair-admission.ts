@@ -11,12 +11,14 @@ import { AdmissionCaller, AdmissionSession } from './admission-accounts.ts';
 import { FairScheduler, type ServiceRoute, type WorkItem } from './fair-scheduler.ts';
 import type { IngressMessage } from './ingress-message.ts';
 
+/** How much work the leader admits ahead of its services. During an overload, a light call waits about this long. */
+const AHEAD_NS = 100e6;
 const REVIEW_INTERVAL_NS = 1e9;
 const MAX_NAMED_CALLERS = 4;
 
 export class FairAdmission {
   /** The state of the fairness rules. It is replaced in each leadership term. */
-  scheduler: FairScheduler;
+  scheduler = new FairScheduler(AHEAD_NS);
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
   readonly #sessions = new Map<number, AdmissionSession>();
@@ -38,7 +40,6 @@ export class FairAdmission {
     const { config, counters } = dependencies;
     this.#dependencies = dependencies;
     this.#serviceLink = serviceLink;
-    this.scheduler = new FairScheduler(config.admissionAheadNs);
     this.#logPositions = Array(config.serviceCount).fill(0);
     this.#queryIds = Array(config.serviceCount).fill(0);
     this.#label = counters.throttledCallers.label;
@@ -46,7 +47,7 @@ export class FairAdmission {
 
   /** Discards all accounts, and all messages in flight to the services. */
   reset(): void {
-    this.scheduler = new FairScheduler(this.#dependencies.config.admissionAheadNs);
+    this.scheduler = new FairScheduler(AHEAD_NS);
     this.#sessions.clear();
     this.#callers.clear();
     this.#probe = undefined;
