@@ -3,7 +3,7 @@
  * The field types of built-in calls. Each type checks a value that a client has sent, and has a description for errors
  * and documentation.
  */
-import { describeValue, isValidName, MAX_NAME_LENGTH } from '@aeron/base/internal';
+import { describeValue, isValidName, MAX_NAME_LENGTH, type MessageText, withFields } from '@aeron/base/internal';
 
 const MAX_PREVIEW_LENGTH = 60;
 
@@ -35,7 +35,7 @@ function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
  * Returns why a call must reject its options, or returns undefined if all are known. If a misspelled option were
  * ignored, a command could run twice, an index could accept duplicates, or a topic could lack its limit.
  */
-export function optionsProblem(call: string, options: unknown, known: readonly string[]): string | undefined {
+export function optionsProblem(call: string, options: unknown, known: readonly string[]): MessageText | undefined {
   if (options === undefined) {
     return undefined;
   }
@@ -45,7 +45,7 @@ export function optionsProblem(call: string, options: unknown, known: readonly s
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   return unknown === undefined
     ? undefined
-    : `${call} has no such option: option=${unknown}. It has ${known.join(', ')}`;
+    : withFields`${call} has no such option: option=${unknown}. It has ${known.join(', ')}`;
 }
 
 /** @param accepts must return true only for values of the type `Value`. */

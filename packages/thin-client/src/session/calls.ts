@@ -403,7 +403,7 @@ export function invalid(message: string, issues?: unknown): CallError {
 export function rejectUnknown(call: string, options: unknown, known: readonly string[]): void {
   const problem = optionsProblem(call, options, known);
   if (problem !== undefined) {
-    throw invalid(problem);
+    throw invalid(String(problem));
   }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects through a gateway, with neither a media driver nor native code. */
+
 import {
   ConfigurationError,
   consoleLogger,
@@ -11,7 +12,13 @@ import {
   toMilliseconds,
   withFields,
 } from '@aeron/base/internal';
-import { allowsPlaintext, type Definition, NO_RULES, type Shape } from '@aeron/service-protocol/internal';
+import {
+  allowsPlaintext,
+  type Definition,
+  NO_RULES,
+  rejectUnknownDeclaration,
+  type Shape,
+} from '@aeron/service-protocol/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
 import { DEFAULT_TIMEOUT_MS } from '../session/calls.ts';
 import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
@@ -135,11 +142,9 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
       withFields`connect needs the URL of a gateway in its options: url=${options?.url}. ${advice}`,
     );
   }
-  for (const [name, value] of Object.entries(options).filter(([, each]) => each !== undefined)) {
-    if (!Object.hasOwn(OPTION_TYPES, name)) {
-      const known = Object.keys(OPTION_TYPES).join(', ');
-      throw new ConfigurationError(withFields`a client with a URL has no such option: option=${name}. It has ${known}`);
-    }
+  const given = Object.entries(options).filter(([, each]) => each !== undefined);
+  rejectUnknownDeclaration('a client with a URL', Object.fromEntries(given), Object.keys(OPTION_TYPES));
+  for (const [name, value] of given) {
     const type = OPTION_TYPES[name as keyof UrlConnectOptions];
     if (type !== undefined && typeof value !== type) {
       throw new ConfigurationError(withFields`expected the type ${type}: option=${name} type=${typeof value}`);

@@ -45,7 +45,7 @@ import {
   withoutErrors,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
-import type { Definition, Shape } from '@aeron/service-protocol/internal';
+import { type Definition, rejectUnknownDeclaration, type Shape } from '@aeron/service-protocol/internal';
 import type { ServiceClient } from '../client/open-client.ts';
 import type { GatewayOptions } from '../gateway/config/options.ts';
 import type { MemberCredentials } from '../service/announcer.ts';
@@ -171,7 +171,9 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  * member.
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
-  rejectUnknownOptions(options);
+  // A misspelled option must be refused. Otherwise the member could run without its security keys, or alone without its
+  // members.
+  rejectUnknownDeclaration('serve', { ...options }, Object.keys(OPTION_NAMES));
   await checkPatterns(service.rules, options);
   const { self = DEFAULT_ADDRESS, members = [self], gateway = false, credentialsSupplier } = options;
   const sources = sourcesOf(options, self, members);
@@ -276,18 +278,6 @@ function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   if (role !== 'member') {
     const text = withFields`calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with the key of a member`;
     onError(new AeronError('SECURITY', text, { category: 'WARN' }));
-  }
-}
-
-/**
- * A misspelled option must be refused. Otherwise the member could run without its security keys, or alone without its
- * members.
- */
-function rejectUnknownOptions(options: ServeOptions): void {
-  const unknown = Object.keys(options).find((name) => !Object.hasOwn(OPTION_NAMES, name));
-  if (unknown !== undefined) {
-    const known = Object.keys(OPTION_NAMES).join(', ');
-    throw new ConfigurationError(withFields`serve has no such option: option=${unknown}. It has ${known}`);
   }
 }
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks the options of a gateway before anything starts, and rejects those that are unsafe. See ADR 283. */
+
 import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
 import { ConfigurationError, type MessageText, withFields } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
-import { allowsPlaintext, type Rules } from '@aeron/service-protocol/internal';
+import { allowsPlaintext, type Rules, rejectUnknownDeclaration } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { describeService, type ServiceDescription } from './service-description.ts';
@@ -198,11 +199,7 @@ function networkOf(text: string): Network {
  * list of revoked tokens, for example.
  */
 function checkOptions(path: string, options: object, kinds: Readonly<Record<string, Kind>>): void {
-  const unknown = Object.keys(options).find((name) => !Object.hasOwn(kinds, name));
-  check(
-    unknown === undefined,
-    withFields`${path} has no such option: option=${unknown}. It has ${Object.keys(kinds).join(', ')}`,
-  );
+  rejectUnknownDeclaration(path, { ...options }, Object.keys(kinds));
   for (const [name, [expected, accepts]] of Object.entries(kinds)) {
     const value: unknown = Reflect.get(options, name);
     // The error never shows bytes, because a buffer that was given in place of a path may be a private key.
