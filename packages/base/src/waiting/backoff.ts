@@ -3,22 +3,22 @@
 export class Backoff {
   readonly #min: number;
   readonly #max: number;
-  #delay: number;
+  #current: number;
 
   constructor(min: number, max: number) {
     this.#min = min;
     this.#max = max;
-    this.#delay = min;
+    this.#current = min;
   }
 
   /** @param randomInt32 adds jitter: the result is then 50 to 100 % of the delay. Take it from the platform. */
   next(randomInt32?: number): number {
-    const delay = this.#delay;
-    this.#delay = Math.min(2 * delay, this.#max);
+    const delay = this.#current;
+    this.#current = Math.min(2 * delay, this.#max);
     return randomInt32 === undefined ? delay : Math.ceil(delay * (0.75 + randomInt32 / 2 ** 33));
   }
 
   reset(): void {
-    this.#delay = this.#min;
+    this.#current = this.#min;
   }
 }
