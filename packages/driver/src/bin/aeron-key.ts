@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program aeron-key: makes the keys of transport security and their tokens, and edits the peers file. */
+/** The aeron-key command: generates transport security keys and their tokens, and edits the peers file. */
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { basename } from 'node:path';
@@ -59,7 +59,7 @@ const settings = settingsTable({
 
 type Options = ReturnType<ProgramContext<typeof settings>['resolve']>;
 
-/** A line for the user, and the peer or the token that it is about. */
+/** An output line for the user, and the peer or token that it refers to. */
 type Result = readonly [text: string, subject: PeerEntry | { token: string; id: string; expiresMs: number }];
 
 const COMMANDS = {
@@ -306,8 +306,8 @@ function editFile(path: string, edit: (text: string) => string): void {
     const before = Buffer.alloc(file.length());
     file.read(0, before, 0, before.length);
     const after = Buffer.from(edit(before.toString()));
-    // Running drivers may read the file at any time. If the new text is shorter, newlines overwrite the rest of the old
-    // text, so that the file is also valid between the write and the truncation.
+    // Running drivers may read the file at any time. If the new content is shorter, newlines overwrite the rest of the
+    // old content, so that the file is also valid between the write and the truncation.
     const padded = Buffer.concat([after, Buffer.alloc(Math.max(0, before.length - after.length), '\n')]);
     file.write(0, padded, 0, padded.length);
     file.truncate(after.length);

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program aeron-stat: shows the counters of a driver, live if standard output is a terminal. */
+/** The aeron-stat command: shows the counters of a driver, live if standard output is a terminal. */
 
 import { emitKeypressEvents } from 'node:readline';
 import { styleText } from 'node:util';

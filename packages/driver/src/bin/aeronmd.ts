@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The media driver as a program. It runs until it receives a signal or a permitted termination request. The process
- * does nothing else, so the agents have the main thread to themselves.
+ * The media driver as a standalone process. It runs until it receives a signal or a permitted termination request. The
+ * process does nothing else, so the agents have the main thread to themselves.
  *
  * @source aeron-driver/aeronmd
  */
@@ -35,7 +35,7 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async ({ sources, resolve, signal, logger }) => {
-    preferArenas(); // or else each long log would stop all streams for a garbage collection
+    preferArenas(); // otherwise each large log would stall all streams for a garbage collection
     let shutDownGracefully: () => void = () => undefined;
     const ending = new Promise<undefined>((end) => {
       shutDownGracefully = () => end(undefined);

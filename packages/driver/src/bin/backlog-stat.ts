@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program backlog-stat. Implementation: tools/backlog-stat.ts. */
+/** The backlog-stat command. Implementation: tools/backlog-stat.ts. */
 import { backlogStat } from '../tools/backlog-stat.ts';
 import { backlogStatSettings } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program driver-tool. Implementation: tools/driver-tool.ts. */
+/** The driver-tool command. Implementation: tools/driver-tool.ts. */
 import { type CommandInfo, findCommand, type SettingsConfig } from '@aeron/core/internal';
 import { type DriverToolTask, driverTool } from '../tools/driver-tool.ts';
 import { driverToolSettings } from '../tools/tool-context.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program error-stat. Implementation: tools/error-stat.ts. */
+/** The error-stat command. Implementation: tools/error-stat.ts. */
 import { errorStat } from '../tools/error-stat.ts';
 import { errorStatSettings } from '../tools/tool-context.ts';
 import { runToolProgram } from './tool-program.ts';

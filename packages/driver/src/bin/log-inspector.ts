@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program log-inspector. Implementation: tools/log-inspector.ts. */
+/** The log-inspector command. Implementation: tools/log-inspector.ts. */
 import { toByteCount } from '@aeron/core/internal';
 import { inspectLog } from '../tools/log-inspector.ts';
 import { logInspectorSettings } from '../tools/tool-context.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program loss-stat. Implementation: tools/loss-stat.ts. */
+/** The loss-stat command. Implementation: tools/loss-stat.ts. */
 import { lossStat } from '../tools/loss-stat.ts';
 import { runToolProgram } from './tool-program.ts';
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program set-controllable-idle-strategy. Implementation: tools/controllable-idle.ts. */
+/** The set-controllable-idle-strategy command. Implementation: tools/controllable-idle.ts. */
 import { IDLE_STATUS_NAMES, parseIdleStatus, setControllableIdle } from '../tools/controllable-idle.ts';
 import { runToolProgram } from './tool-program.ts';
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program stream-stat; what it does is in tools/stream-stat.ts. */
+/** The stream-stat command. Implementation: tools/stream-stat.ts. */
 import { streamStat } from '../tools/stream-stat.ts';
 import { runToolProgram } from './tool-program.ts';
 

@@ -45,14 +45,14 @@ export interface ToolProgram<T extends SettingsTable> {
   /** False for a tool that reads a given file. It has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
   /**
-   * Returns the options that the tool would ignore with these settings, so that they can be refused. The first element
+   * Returns the options that the tool would ignore with these settings, so that they can be rejected. The first element
    * describes how the tool was called, such as `with --file`, and the other elements are the flags.
    */
   readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];
   run(call: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }
 
-/** Runs the tool and sets the exit status. */
+/** Runs the tool and sets the exit code. */
 export function runToolProgram<T extends SettingsTable = NoSettings>(program: ToolProgram<T>): Promise<void> {
   const usesDirectory = program.usesDirectory !== false;
   const ownSettings = program.settings ?? settingsTable({});

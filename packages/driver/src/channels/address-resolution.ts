@@ -17,7 +17,7 @@ export interface AddressRequest {
 /** @source aeron-driver/SocketAddressParser */
 export class AddressResolution {
   readonly request: AddressRequest;
-  /** The host and port to resolve, after the resolver's `lookup` has had the chance to replace the text. */
+  /** The host and port to resolve, after the resolver's `lookup` has had the chance to replace the string. */
   readonly target: HostAndPort;
   readonly #resolution: NameResolution;
 
@@ -56,7 +56,7 @@ const NAME_AND_PORT = /^([^:]*):(\d+)$/;
 const IPV6_AND_PORT = /^\[([:0-9a-fA-F]*)(?:%([\w.~-]*))?\]:(\d+)$/;
 
 /**
- * @throws AeronError INVALID_URI for a malformed text, or if the port is missing.
+ * @throws AeronError INVALID_URI for a malformed string, or if the port is missing.
  * @source aeron-driver/SocketAddressParser
  */
 export function parseHostAndPort(text: string): HostAndPort {

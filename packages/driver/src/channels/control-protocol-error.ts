@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Refusals of client commands. The error code tells the client the reason. */
+/** Rejections of client commands. The error code tells the client the reason. */
 import { type ChannelUri, ErrorCode, invalidUri } from '@aeron/codecs/internal';
 import { AeronError, type ErrorCategory, isAeronError, type MessageText } from '@aeron/core/internal';
 
@@ -62,8 +62,8 @@ export function errorResponse(error: unknown): ErrorResponse {
 }
 
 /**
- * Returns the error text for a client. INVALID_CHANNEL and GENERIC_ERROR get the same prefix as in the C driver,
- * because programs search for those words. The messages of the other codes already contain the name of their code.
+ * Returns the error message for a client. INVALID_CHANNEL and GENERIC_ERROR get the same prefix as in the C driver,
+ * because applications search for those words. The messages of the other codes already contain the name of their code.
  */
 export function clientErrorText({ errorCode, message }: ErrorResponse): string {
   switch (errorCode) {

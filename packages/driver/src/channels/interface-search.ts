@@ -28,7 +28,7 @@ export const ANY_INTERFACE: InterfaceSpec = { kind: 'search', host: '0.0.0.0', p
 const SEARCH = /^(?:\[([^\]]*)\]|([^:/[\]]*))(?::(\d+))?(?:\/(\d+))?$/;
 const NAMED = /^\{(.+)\}(?::(\d+))?$/;
 
-/** @throws AeronError INVALID_URI for a malformed text. */
+/** @throws AeronError INVALID_URI for a malformed string. */
 export function parseInterfaceSpec(text: string): InterfaceSpec {
   if (text.startsWith('{')) {
     const named = NAMED.exec(text);

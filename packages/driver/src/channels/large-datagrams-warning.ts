@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The warning about a path that drops long datagrams. The page of aeron-view reads it too, so this file imports
- * nothing.
+ * The warning about a path that drops large datagrams. The aeron-view page reads it too, so this file imports nothing.
  */
 
 export const LARGE_DATAGRAMS = 'the network seems to drop large datagrams';
@@ -11,7 +10,9 @@ export interface DroppedStream {
   readonly sessionId: number;
 }
 
-/** Parses the `LARGE_DATAGRAMS` warning from the text of an error log entry. @returns undefined for any other text. */
+/**
+ * Parses the `LARGE_DATAGRAMS` warning from the text of an error log entry. @returns undefined for any other message.
+ */
 export function parseLargeDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
   const start = text.indexOf(LARGE_DATAGRAMS);
   const warning = start < 0 ? '' : text.slice(start);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Resolves names to addresses. Resolutions are polled, because they can take seconds and agents must not block. Every
- * resolution ends eventually.
+ * resolution completes eventually.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 
@@ -42,7 +42,7 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
 }
 
 /**
- * Returns the error text for a name without an address. It uses the words "Unable to resolve host" and "unresolved"
+ * Returns the error message for a name without an address. It uses the words "Unable to resolve host" and "unresolved"
  * from the C and the Java driver, because users search for them.
  */
 export function unresolvedProblem(

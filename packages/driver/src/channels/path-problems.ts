@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Warnings about network faults that the operating system does not report. The sender and the receiver share these
- * texts. See docs/internals/transport.md#loss-and-flow-control.
+ * messages. See docs/internals/transport.md#loss-and-flow-control.
  */
 import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aeron/core/internal';
 import { type DroppedStream, LARGE_DATAGRAMS } from './large-datagrams-warning.ts';
 
-// This section is about MTU black holes: network paths that silently drop long datagrams.
+// This section is about MTU black holes: network paths that silently drop large datagrams.
 
 /** A datagram length that every IP path carries. With headers and encryption, it stays within 576 bytes. */
 export const SMALL_DATAGRAM_BYTES = 512;
@@ -22,7 +22,7 @@ const COMMON_MTU_LENGTHS = [1408, 1184];
 export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 
 /**
- * Creates the warning about a path that drops long datagrams.
+ * Creates the warning about a path that drops large datagrams.
  *
  * @param lostLength the length of the datagram that does not arrive, or an upper bound.
  */
@@ -51,7 +51,7 @@ export class MulticastMembership {
   /**
    * Makes the sockets join the multicast group again if necessary. Call it about once a second.
    *
-   * @returns a warning when the interface has gone, and another when the interface is back.
+   * @returns a warning when the interface disappears, and another when the interface returns.
    */
   renew(sockets: readonly DatagramSocket[]): AeronError | undefined {
     const wasMissing = this.#isMissing;

@@ -187,7 +187,7 @@ export class UdpChannelResolution {
 
   /**
    * Returns the interface's address in the endpoint's address family, because a socket has only one family. The
-   * canonical form still contains the address that the interface search has found.
+   * canonical form still contains the address that the interface search found.
    */
   #localAddress(family: SocketAddress['family'], { name, address }: FoundInterface): SocketAddress {
     if (address.family === family) {
@@ -208,8 +208,8 @@ export class UdpChannelResolution {
   }
 
   /**
-   * Returns the suffix that makes a canonical form unique, or an empty text if none is needed. Two channels with port 0
-   * get different ports, so they must not share an endpoint, unless they have the same tag.
+   * Returns the suffix that makes a canonical form unique, or an empty string if none is needed. Two channels with port
+   * 0 get different ports, so they must not share an endpoint, unless they have the same tag.
    */
   #uniqueSuffix(control: SocketAddress | undefined): string {
     const endpointPort = this.#endpoint?.target.port;
@@ -256,7 +256,7 @@ export function multicastControlAddress(data: SocketAddress): SocketAddress {
   return { family: data.family, address: formatIpAddress(bytes) + scope, port: data.port };
 }
 
-// The parameters of a UDP channel that concern its sockets. Pure; resolves no names.
+// The socket parameters of a UDP channel. This code is pure, and resolves no names.
 
 /**
  * The timestamp offset that selects the reserved value field of the frame header. It is negative, because that field
@@ -334,8 +334,8 @@ function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPath
 }
 
 /**
- * Refuses the parameter `ats` (Aeron Transport Security), as the C driver does. The Java driver ignores it, but then
- * data would be sent unencrypted without anybody noticing.
+ * Rejects the parameter `ats` (Aeron Transport Security), as the C driver does. The Java driver ignores it, but then
+ * data would silently be sent unencrypted.
  */
 function checkAtsDisabled(uri: ChannelUri): void {
   const text = uri.get('ats') ?? 'false';
@@ -347,7 +347,7 @@ function checkAtsDisabled(uri: ChannelUri): void {
   }
 }
 
-/** As in Java Aeron, unknown text means no control mode. */
+/** As in Java Aeron, an unknown value means no control mode. */
 function controlModeOf(text: string | undefined): ControlMode {
   return text === 'manual' || text === 'dynamic' || text === 'response' ? text : 'none';
 }

@@ -8,8 +8,8 @@ import type { SocketAddress } from '@aeron/core/internal';
 export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 
 /**
- * How often a subscription sends a probe on each of its paths, to keep the path open through a NAT. A NAT forgets a
- * path after 30 s or more without traffic, or when the NAT restarts.
+ * How often a subscription sends a probe on each of its paths, to keep the path open through a NAT. A NAT drops a path
+ * after 30 s or more without traffic, or when the NAT restarts.
  */
 export const PATH_PROBE_INTERVAL_NS = 1_000_000_000;
 
@@ -34,7 +34,7 @@ export interface UdpChannel {
   readonly controlText: string | undefined;
   /** The `security` parameter, or undefined if the URI has none. */
   readonly security?: ChannelSecurity | undefined;
-  /** The name of the security key of the peer that has asked for the publication. Only that peer can receive it. */
+  /** The name of the security key of the peer that requested the publication. Only that peer can receive it. */
   readonly ownerKeyName?: string | undefined;
   /** The parameter `path-id`, and the name of the only key that may open that path. */
   readonly path?: { readonly id: bigint; readonly keyName: string | undefined };

@@ -41,7 +41,7 @@ export class WildcardPortManager {
    */
   acquire(channel: Pick<UdpChannel, 'hasExplicitControl'>, bindAddress: SocketAddress): SocketAddress {
     const isPicked = bindAddress.port === 0 && this.#range !== undefined;
-    // A publication without `control` needs no port from the range, because its receivers reply to the source address
+    // A publication without `control` needs no port from the range, because its receivers respond to the source address
     // of the data.
     const isManaged = isPicked && (!this.#isSender || channel.hasExplicitControl);
     const port = isManaged ? this.#pick(this.#range) : bindAddress.port;

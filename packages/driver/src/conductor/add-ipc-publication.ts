@@ -68,7 +68,7 @@ function newPublication(
   const stream = { registrationId, sessionId, streamId, channel };
   return withCleanupOnError((keep) => {
     keep({ close: () => nativeProxy.free({ logKind: 'publication', registrationId }, log) });
-    // The client is added first, because that may fail, and nobody would remove a publication that has no client.
+    // The client is added first, because that may fail, and nothing would remove a publication that has no client.
     clients.getOrAdd(clientId);
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
     putIdentity(log.metadata, `local:${clientId}`);

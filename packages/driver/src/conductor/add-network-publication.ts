@@ -117,7 +117,7 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
 }
 
 /**
- * Resolves the host names of a channel. If a peer has asked for the publication, the lookup counts against its quota.
+ * Resolves the host names of a channel. If a peer requested the publication, the lookup counts against its quota.
  *
  * @throws ControlProtocolError while too many publications of that peer are waiting for a name lookup.
  */

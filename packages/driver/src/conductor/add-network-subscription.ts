@@ -55,7 +55,7 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, depende
     const link = new SubscriptionLink(fields, events);
     subscriptionLinks.add(link);
     addToReceiver(link, endpoint, dependencies);
-    // The client must learn of the subscription before it is told about the subscription's images.
+    // The client must be notified of the subscription before the subscription's images.
     clientProxy.send('ON_SUBSCRIPTION_READY', {
       correlationId: registrationId,
       channelStatusCounterId: endpoint.status.counterId,

@@ -88,7 +88,7 @@ export function newSession(
   return { sessionId, start: params.position ?? { initialTermId, termId: initialTermId, termOffset: 0 } };
 }
 
-/** Connects the client to the publication and answers the command. */
+/** Connects the client to the publication and responds to the command. */
 export function linkPublication(
   { correlationId, clientId, streamId, isExclusive }: AddPublicationRequest,
   publication: Publication,
@@ -107,7 +107,7 @@ export function linkPublication(
 }
 
 /**
- * Books the first memory of the log. The caller must close the booking.
+ * Reserves the log's initial memory. The caller must close the reservation.
  *
  * @param resendLength the bytes that the sender always keeps for retransmits.
  * @throws AeronError LIMIT_REACHED, STORAGE_SPACE.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The driver's record of one client. The client writes the time to its heartbeat counter. If that time is too old, or
- * the client's thread has ended, the client counts as gone, and its resources are released in the same timer tick.
+ * the client's thread has exited, the client counts as gone, and its resources are released in the same timer tick.
  *
- * The heartbeat is a wall-clock time, which may jump, so the driver measures the client's silence with the monotonic
+ * The heartbeat is a wall-clock time, which may jump, so the driver measures the client's inactivity with the monotonic
  * clock. A client in the driver's own process never times out. Conductor only.
  */
 import { clientNameInLabel, hasClientThreadExited, isClientInProcess } from '@aeron/codecs/internal';
@@ -24,10 +24,7 @@ export class AeronClient implements ManagedResource {
   readonly clientId: number;
   /** Whether the client signals wait queues for its commands, messages and progress. Java and C clients do not. */
   readonly isSignalling: boolean;
-  /**
-   * If this client does not signal its work, this watch makes the conductor poll instead. Undefined for a client that
-   * signals.
-   */
+  /** If this client sends no wake-up signals, this watch makes the conductor poll instead. Otherwise undefined. */
   readonly #polling: Watch | undefined;
   readonly #livenessTimeoutNs: number;
   /** Epoch ms, written by the client. */
@@ -36,7 +33,7 @@ export class AeronClient implements ManagedResource {
   /** The value of the heartbeat at the last check. */
   #heartbeatMs: number;
   #checkedAtNs: number;
-  /** When the client has last shown that it is alive. */
+  /** When the client was last known to be alive. */
   #aliveAtNs: number;
   #hasTimedOut = false;
   #isClosedByCommand = false;
@@ -54,12 +51,12 @@ export class AeronClient implements ManagedResource {
     this.#checkedAtNs = this.#aliveAtNs = dependencies.clock.nanoTime();
   }
 
-  /** The name that the client has added to the label of its heartbeat counter, if any. */
+  /** The name that the client added to the label of its heartbeat counter, if any. */
   get name(): string {
     return printable(clientNameInLabel(this.#dependencies.counters.getCounterLabel(this.#heartbeat.id)));
   }
 
-  /** Whether its resources must be released. */
+  /** Whether the client's resources must be released. */
   get hasTimedOut(): boolean {
     return this.#hasTimedOut;
   }
@@ -78,7 +75,7 @@ export class AeronClient implements ManagedResource {
     this.#heartbeat.set(0);
   }
 
-  /** Checks whether the client's thread still runs. @returns whether the thread has ended since the last call. */
+  /** Checks whether the client's thread still runs. @returns whether the thread has exited since the last call. */
   checkThread(): boolean {
     const { counters, resources } = this.#dependencies;
     if (this.#hasThreadExited || !hasClientThreadExited(counters, this.#heartbeat.id, resources.platform.host)) {
@@ -139,7 +136,7 @@ export class Clients extends ManagedResources<AeronClient> {
     this.#dependencies = dependencies;
   }
 
-  /** Checks the threads of all clients. @returns whether any thread has ended since the last call. */
+  /** Checks the threads of all clients. @returns whether any thread has exited since the last call. */
   checkThreads(): boolean {
     let hasEnded = false;
     for (let i = 0; i < this.items.length; i++) {
@@ -153,7 +150,7 @@ export class Clients extends ManagedResources<AeronClient> {
   }
 
   /**
-   * Returns the client, or adds it with a heartbeat counter. The client is told about that counter before it gets any
+   * Returns the client, or adds it with a heartbeat counter. The client is notified of that counter before it gets any
    * other event.
    *
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.

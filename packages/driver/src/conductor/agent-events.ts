@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Handles what sender and receiver report, one event of each per duty cycle. Tasks that have to wait continue in later
- * duty cycles and do not delay other events. Conductor only.
+ * Handles the events of the sender and the receiver, one from each per duty cycle. Tasks that have to wait continue in
+ * later duty cycles and do not delay other events. Conductor only.
  *
  * @source aeron-driver/DriverConductorProxy, aeron-driver/DriverConductor (drainCommandQueue)
  */
@@ -16,7 +16,7 @@ import { createImage } from './create-image.ts';
 import { bindResponseSession } from './receiver-interest.ts';
 import { awaitNativeResult, type Steps } from './steps.ts';
 
-/** The most events that the conductor takes from each agent in one duty cycle. */
+/** The maximum number of events that the conductor takes from each agent in one duty cycle. */
 const EVENT_LIMIT = 1;
 
 type Event<K extends ConductorCommand['kind']> = Extract<ConductorCommand, { readonly kind: K }>;
@@ -24,7 +24,7 @@ type Event<K extends ConductorCommand['kind']> = Extract<ConductorCommand, { rea
 export class AgentEvents {
   readonly #inboxes: readonly AgentInbox<ConductorCommand>[];
   readonly #dependencies: ConductorDependencies;
-  /** The tasks in progress. Their number is bounded by the number of unanswered requests from the agents. */
+  /** The tasks in progress. Their number is bounded by the number of pending requests from the agents. */
   readonly #tasks: Steps[] = [];
 
   constructor(queues: DriverQueues, dependencies: ConductorDependencies) {
@@ -170,7 +170,7 @@ export class AgentEvents {
    * repeated SETUP for that session means that the image does not exist yet.
    *
    * A SETUP for a different session comes from a restarted responder. It is accepted only once the previous responder
-   * is gone, so that nobody can displace a live responder.
+   * is gone, so that a live responder can't be displaced.
    */
   #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
     const { subscriptionLinks, receiver } = this.#dependencies;
@@ -233,8 +233,8 @@ function* resolvePath(
   receiver.send({ kind: 'path-resolved', target, address });
 }
 
-// A request to resolve a host name again. The sender and the receiver make it when they have not heard from an address
-// for a while. Conductor only.
+// A request to resolve a host name again. The sender and the receiver make it when they have received nothing from an
+// address for a while. Conductor only.
 //
 // @source aeron-driver/DriverConductor (ReResolveEndpointAddress, ReResolveControlAddress)
 

@@ -48,7 +48,7 @@ export class BaseDependencies {
   readonly clock = new CachedClock();
 
   readonly schedule: Schedule;
-  /** Serves the timer tick, the commands of clients and the events of the other agents. */
+  /** Handles the timer tick, client commands and the events of the other agents. */
   readonly job: Job;
   readonly streamWakes: StreamWakes;
   readonly timerSlackNs: number;
@@ -70,7 +70,7 @@ export class BaseDependencies {
   nextTickNs = 0;
   /** Whether `tickWithin` has scheduled the next tick earlier than usual. */
   isTickEarly = false;
-  /** The time of the last tick that found a client in this process silent for longer than its liveness timeout. */
+  /** The time of the last tick that found a client in this process inactive for longer than its liveness timeout. */
   clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
   /** @param work what the conductor's `job` runs. */
@@ -133,7 +133,7 @@ export class BaseDependencies {
     this.nextTickNs = Math.min(this.nextTickNs, this.clock.nanoTime() + Math.max(durationNs, MIN_TICK_INTERVAL_NS));
   }
 
-  /** Passes an error to the error handler. Rethrows a TERMINATED error, which ends the agent. */
+  /** Passes an error to the error handler. Rethrows a TERMINATED error, which stops the agent. */
   report(error: unknown): void {
     if (isAeronError(error, 'TERMINATED')) {
       throw error;

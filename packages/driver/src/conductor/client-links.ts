@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a client holds at the driver: its uses of publications, and its counters. Conductor only. */
+/** A client's resources in the driver: its publication links and its counters. Conductor only. */
 import type { AtomicCounter, ManagedResource } from '@aeron/core/internal';
 import type { AeronClient } from './aeron-client.ts';
 import type { ClientProxy } from './client-proxy.ts';
@@ -20,7 +20,7 @@ export class PublicationLink implements ManagedResource {
     publication.incRef(client.isSignalling);
   }
 
-  /** The link ends with its client. Clients are checked before links, so both end in the same timer tick. */
+  /** A link expires with its client. Clients are checked before links, so both expire in the same timer tick. */
   get hasReachedEndOfLife(): boolean {
     return this.client.hasTimedOut;
   }
@@ -30,7 +30,7 @@ export class PublicationLink implements ManagedResource {
   }
 }
 
-// A counter that a client has added. It is freed when the client is gone. Conductor only.
+// A counter that a client added. It is freed when the client is gone. Conductor only.
 
 /** @source aeron-driver/CounterLink */
 export class CounterLink implements ManagedResource {

@@ -16,7 +16,7 @@ import { AtomicBuffer, type BroadcastTransmitter, NO_WAIT_QUEUE, type WaitQueue 
 import type { DriverEvents } from '../status/driver-events.ts';
 import { logClientMessage } from '../status/driver-events.ts';
 
-/** Longer texts are truncated. Enough for a message with two URIs of 4095 characters. */
+/** Longer strings are truncated. Enough for a message with two URIs of 4095 characters. */
 const TEXT_MAX_LENGTH = 12 * 1024;
 const EVENT_MAX_LENGTH = TEXT_MAX_LENGTH + 1024;
 
@@ -42,8 +42,8 @@ export class ClientProxy {
   /**
    * Broadcasts one event to all clients.
    *
-   * @param fields the event's values. Text fields must be listed in the order in which they occur in the message,
-   * because each text starts where the previous one ends.
+   * @param fields the event's values. String fields must be listed in the order in which they occur in the message,
+   * because each string starts where the previous one ends.
    */
   send<Name extends EventName>(name: Name, fields: Fields<Name>): void {
     const message: Flyweight = this.#flyweights[name];

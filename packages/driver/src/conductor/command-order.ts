@@ -12,7 +12,7 @@ import { hasHostName } from './steps.ts';
 type Registries = Pick<ConductorDependencies, 'networkPublications' | 'publicationLinks' | 'subscriptionLinks'>;
 type Side = 'send' | 'receive';
 
-/** The fields that tell what a command is about, copied out of the ring buffer. */
+/** The fields that identify a command's target, copied out of the ring buffer. */
 export interface CommandTarget {
   readonly name: CommandName;
   readonly clientId: number | undefined;
@@ -24,13 +24,13 @@ export interface CommandTarget {
   readonly destinationId: number | undefined;
 }
 
-/** The names of the things that a command touches. */
+/** The names of the resources that a command touches. */
 export interface Footprint {
   /** The client, registrations and endpoints that the command adds or closes. */
   readonly changes: readonly string[];
   /** The client, registrations and endpoints that must exist while the command runs. */
   readonly uses: readonly string[];
-  /** The tags, UDP ports and addresses that the command takes or gives up. */
+  /** The tags, UDP ports and addresses that the command acquires or releases. */
   readonly addresses: ReadonlySet<string>;
   readonly destination?: Destination;
 }
@@ -59,7 +59,7 @@ export function readCommandTarget(name: CommandName, correlationId: number, mess
 
 /**
  * Whether the first step of a command does nothing but look up host names. Removing a spy destination needs no lookup,
- * because the spy is identified by the text of its channel.
+ * because the spy is identified by the channel string.
  */
 export function startsWithLookup({ name, channel }: CommandTarget): boolean {
   const isLocal =
@@ -239,7 +239,7 @@ function channelAddresses(channel: string, side: Side): string[] {
   ];
 }
 
-/** @returns undefined if the address has no port, or leaves it to the operating system. */
+/** @returns undefined if the address has no port, or lets the operating system choose it. */
 function portOf(address: string): string | undefined {
   return /:0*([1-9]\d*)(\/\d+)?$/.exec(address)?.[1];
 }

@@ -3,8 +3,8 @@
  * Takes client commands out of the ring buffer, one at a time, checks them and runs them to completion. If a command
  * fails, this class sends the error to the client. Conductor only.
  *
- * A command that waits long for a name server is deferred, and later commands overtake it. Only commands that touch the
- * same resources wait behind it. See docs/internals/transport.md#the-conductor.
+ * A command that waits too long for a name server is deferred, and later commands overtake it. Only commands that touch
+ * the same resources wait behind it. See docs/internals/transport.md#the-conductor.
  */
 
 import { commandById, ErrorCode } from '@aeron/codecs/internal';
@@ -35,7 +35,7 @@ import { AWAITS_LOOKUP, type Steps } from './steps.ts';
 
 const CORRELATION_ID_OFFSET = 8;
 const CORRELATED_LENGTH = 16;
-/** The id used to answer a message that is too short to contain a correlation id. */
+/** The id used to respond to a message that is too short to contain a correlation id. */
 const UNKNOWN_CORRELATION_ID = 0;
 
 /**
@@ -46,20 +46,20 @@ const LOOKUP_DEFER_AFTER_NS = 100 * NS_PER_MS;
 /** If a command waits longer than this for a name lookup, the wait is reported in the error log. */
 const SLOW_LOOKUP_NS = 2000 * NS_PER_MS;
 /**
- * The most commands that may be deferred. At this limit, further commands stay in the ring buffer. Peers can cause at
- * most half of this number: see `PENDING_LOOKUPS`.
+ * The maximum number of deferred commands. At this limit, further commands stay in the ring buffer. Peers can cause at
+ * most half of them: see `PENDING_LOOKUPS`.
  */
 const MAX_DEFERRED_COUNT = 4096;
 /**
  * A duty cycle takes one command, so that commands don't delay data. Under a CPU quota, cycles can be this far apart.
- * They then take several, or else the hundred counters of a member would delay its start by many seconds.
+ * Each then takes several commands, or a cluster member's hundred counters would delay its start by many seconds.
  */
 const SLOW_CYCLE_NS = 100 * NS_PER_MS;
 const COMMANDS_PER_SLOW_CYCLE = 4;
 
 interface Command extends CommandTarget {
   readonly startNs: number;
-  /** The rest of its work. */
+  /** The command's remaining steps. */
   readonly steps: Steps;
   isReported: boolean;
 }
@@ -77,7 +77,7 @@ export class CommandRunner {
   #current: Command | undefined;
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferred = new Set<DeferredCommand>();
-  /** The end of the last duty cycle, if that has begun or ended a command. */
+  /** The end of the last duty cycle, if that cycle started or completed a command. */
   #lastWorkNs: number | undefined;
 
   constructor(dependencies: ConductorDependencies, handlers = commandHandlers()) {
@@ -95,7 +95,7 @@ export class CommandRunner {
     return this.#deferred.size > 0;
   }
 
-  /** @returns the number of commands that have begun or ended. A command that only waits is not counted. */
+  /** @returns the number of commands that started or completed. A command that only waits is not counted. */
   doWork(): number {
     const { clock } = this.#dependencies;
     const isSlow = this.#lastWorkNs !== undefined && clock.nanoTime() - this.#lastWorkNs >= SLOW_CYCLE_NS;
@@ -195,7 +195,7 @@ export class CommandRunner {
 
   #stepCurrent(command: Command): number {
     const state = this.#step(command);
-    // If other commands are already deferred, the name server is known to be slow, so defer this command at once.
+    // If other commands are already deferred, the name server is known to be slow, so defer this command immediately.
     // Otherwise each command would first wait for `LOOKUP_DEFER_AFTER_NS`, and those waits would add up.
     const isSlow = state === AWAITS_LOOKUP && (this.hasDeferred || this.#ageNs(command) > LOOKUP_DEFER_AFTER_NS);
     if (isSlow) {
@@ -207,7 +207,7 @@ export class CommandRunner {
     return state === 'done' ? 1 : 0;
   }
 
-  /** Continues the deferred commands, until one of them becomes the current command. @returns how many have ended. */
+  /** Continues the deferred commands, until one of them becomes the current command. @returns how many completed. */
   #resumeDeferred(): number {
     let endedCount = 0;
     for (const command of this.#deferred) {
@@ -231,7 +231,7 @@ export class CommandRunner {
 
   /**
    * Whether a deferred command must still wait for its predecessors. A command with predecessors also waits while any
-   * receive endpoint is closing. A predecessor may have removed that endpoint, and a new use of its channel is refused
+   * receive endpoint is closing. A predecessor may have removed that endpoint, and a new use of its channel is rejected
    * until the receiver has closed the sockets.
    */
   #isHeld({ predecessors }: DeferredCommand): boolean {
@@ -283,7 +283,7 @@ export class CommandRunner {
   #reject(correlationId: number, error: unknown): void {
     const response = errorResponse(error);
     const { errorCode } = response;
-    // The client is expected to retry after a temporary refusal, so such a refusal is not logged.
+    // The client is expected to retry after a temporary rejection, so such a rejection is not logged.
     if (errorCode !== ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
       this.#dependencies.onError(toError(error));
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One row per client command: its message and the function that carries it out. The prefix of the channel decides
- * between IPC, spies and the network.
+ * One row per client command: its message and the function that executes it. The prefix of the channel decides between
+ * IPC, spies and the network.
  */
 import {
   type CommandName,
@@ -56,7 +56,7 @@ import {
 export interface CommandHandler {
   readonly flyweight: Flyweight;
   /**
-   * Carries out the command, or begins to. Before the call, the flyweight has been wrapped around a valid message. The
+   * Executes or starts the command. Before the call, the flyweight has been wrapped around a valid message. The
    * message's bytes are reused after the call.
    *
    * @param length the length of the message.
@@ -101,7 +101,7 @@ function forMedium<Request>(channel: string, { ipc, spy, network }: Media<Reques
 }
 
 function addPublication(isExclusive: boolean): CommandHandler {
-  // A publication on a spy channel takes the network path, which refuses it when the channel is resolved.
+  // A publication on a spy channel takes the network path, which rejects it when the channel is resolved.
   const media = { ipc: addIpcPublication, spy: addNetworkPublication, network: addNetworkPublication };
   return handler(new PublicationMessageFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
     forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
@@ -184,7 +184,7 @@ function nextAvailableSessionId(
 }
 
 /**
- * Asks the driver to terminate if the token is accepted. The client gets no answer, even if the token is wrong.
+ * Asks the driver to terminate if the token is accepted. The client gets no response, even if the token is wrong.
  * @source aeron-driver/DriverConductor (onTerminateDriver)
  */
 function terminateDriver({ token }: TerminateDriverFlyweight, { config, resources }: ConductorDependencies): void {
@@ -194,7 +194,7 @@ function terminateDriver({ token }: TerminateDriverFlyweight, { config, resource
   }
 }
 
-// Client commands that add and remove counters. All clients are told about them.
+// Client commands that add and remove counters. All clients are notified of them.
 
 /** The counter is freed when the client removes it or is gone. @source aeron-driver/DriverConductor (onAddCounter) */
 function addCounter(

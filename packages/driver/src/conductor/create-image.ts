@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates an image of a stream after the receiver got its SETUP frame. If the stream has no subscription, or the SETUP
- * is invalid, the conductor tells the receiver, which may ask again later. Conductor only.
+ * Creates an image of a stream after the receiver received its SETUP frame. If the stream has no subscription, or the
+ * SETUP is invalid, the conductor notifies the receiver, which may retry later. Conductor only.
  */
 import {
   computePosition,
@@ -50,7 +50,7 @@ export function* createImage(request: ImageSetup, dependencies: ConductorDepende
   try {
     image = yield* createIfSubscribed(request, dependencies);
   } catch (error) {
-    // A stream that only waits for its turn is no error. Its sender repeats the SETUP.
+    // A stream that is only waiting to be admitted is not an error. Its sender resends the SETUP.
     const isDeferred =
       error instanceof ControlProtocolError && error.errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
     if (!isDeferred && dependencies.budgets.mayWarnOfSetup(request.identity, request.sessionId)) {
@@ -168,7 +168,7 @@ function throwInvalidSetup({ streamId, sessionId, sourceAddress }: ImageSetup, p
 }
 
 // The following code creates an image once its log exists. It allocates the counters and the slot of shared state,
-// passes the image to the receiver, and tells the subscribers. Conductor only.
+// passes the image to the receiver, and notifies the subscribers. Conductor only.
 
 /** The owner id of counters that belong to no client. */
 const NO_CLIENT = -1;
@@ -211,7 +211,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       lossDetector,
     });
     if (state.reservedPosition > 0) {
-      // This tells clients not to touch all pages. The receiver reads the present end from its own state.
+      // This tells clients not to touch all pages. The receiver reads the current end from its own state.
       new SharedReservation(log.metadata).publish(state.reservedPosition, false);
     }
     const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };
@@ -287,7 +287,7 @@ function createLossDetector(
 }
 
 // Handles gaps in an image: the receiver sends a NAK, and the loss report counts each lost byte once, although a gap is
-// found repeatedly and can grow. Conductor only.
+// detected repeatedly and can grow. Conductor only.
 
 /** @source aeron-driver/PublicationImage (onGapDetected, reportLoss) */
 class ImageLossRecord implements GapRequests {

@@ -17,8 +17,8 @@ import { awaitAddresses, awaitOpen, type DestinationRequest, type Steps } from '
 // ADD_DESTINATION and REMOVE_DESTINATION: the destinations of a publication with `control-mode=manual`. Conductor only.
 
 /**
- * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender asks for it
- * to be resolved again later.
+ * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender requests its
+ * re-resolution later.
  *
  * @source aeron-driver/DriverConductor (AddSendDestinationCommand)
  */
@@ -117,8 +117,8 @@ export function* removeReceiveDestination(request: DestinationRequest, dependenc
 }
 
 /**
- * Adds or removes a `path-to` destination. The receiver asks for the host name to be resolved later, so a slow lookup
- * does not delay this command.
+ * Adds or removes a `path-to` destination. The receiver requests the name resolution later, so a slow lookup does not
+ * delay this command.
  *
  * @returns false if the channel has no `path-to`.
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's duty cycle. At timer ticks it checks clients and streams. It carries out the next request of each
- * agent and the next client command, and updates the flow control of the streams that are due. It never waits and does
- * no slow work itself. Conductor only.
+ * The conductor's duty cycle. At timer ticks it checks clients and streams. It executes the next request of each agent
+ * and the next client command, and updates the flow control of the streams that are due. It never waits and does no
+ * slow work itself. Conductor only.
  *
  * @source aeron-driver/DriverConductor
  */
@@ -58,12 +58,13 @@ export class DriverConductor implements Agent {
     dependencies.job.watch(namedWaitQueue(resources.wakeFile, 'conductor'), 'optional');
     nativeProxy.registerJob(dependencies.job);
     if (this.schedule.watches !== undefined) {
-      // A Java or C client does not wake the driver, so a sleeping driver must look for its first command now and then.
-      // Those wake-ups take most of an idle driver's CPU time, so their interval is twice the slack of the timers.
+      // A Java or C client does not wake the driver, so a sleeping driver must poll periodically for its first command.
+      // Those wake-ups take most of an idle driver's CPU time, so their interval is twice the timer slack.
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, check: () => this.#checkForCommand() };
     }
-    // The answers of other agents are handled first, so that a command waiting for them can continue in the same pass.
+    // The responses of other agents are handled first, so that a command waiting for them can continue in the same
+    // pass.
     this.#stages = [
       () => nativeProxy.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
@@ -106,7 +107,7 @@ export class DriverConductor implements Agent {
     return this.schedule.doWork();
   }
 
-  /** Releases everything that the conductor holds. The other agents have already closed. */
+  /** Releases all of the conductor's resources. The other agents have already closed. */
   onClose(): void {
     const { nativeProxy, images, networkPublications, sendEndpoints, receiveEndpoints, ipcPublications } =
       this.#dependencies;
@@ -189,8 +190,8 @@ export class DriverConductor implements Agent {
   }
 
   /**
-   * Whether the thread of any client has ended, in which case the timer tick must run at once. The check is postponed
-   * while commands are pending, so that the last commands of a client are handled first.
+   * Whether the thread of any client has exited, in which case the timer tick must run immediately. The check is
+   * postponed while commands are pending, so that the last commands of a client are handled first.
    */
   #haveClientsExited(now: CycleTime): boolean {
     if (now.ns <= this.#threadCheckDeadlineNs) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the conductor's records of send and receive channel endpoints have in common. Conductor only. */
+/** The common base of the conductor's records of send and receive channel endpoints. Conductor only. */
 
 import { ChannelEndpointStatus } from '@aeron/codecs/internal';
 import { AeronError, type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
@@ -12,7 +12,7 @@ export abstract class EndpointRecord {
   readonly channel: UdpChannel;
   readonly status: EndpointStatus;
   readonly bufferLengths: SocketBufferLengths;
-  /** Whether no stream uses it. */
+  /** Whether no stream uses the endpoint. */
   abstract readonly isUnused: boolean;
 
   constructor(channel: UdpChannel, status: AtomicCounter, dependencies: BaseDependencies) {

@@ -24,7 +24,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   readonly #endpoints = new Map<number, Endpoint>();
   readonly #canonicalFormIndex = new Map<string, Endpoint[]>();
 
-  /** @param name what error messages call an endpoint of this registry. */
+  /** @param name the name for this registry's endpoints in error messages. */
   constructor(dependencies: BaseDependencies, name: string) {
     this.dependencies = dependencies;
     this.#name = name;
@@ -33,7 +33,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   /** Asks the sender or receiver to close the endpoint's sockets. */
   protected abstract closeSockets(endpoint: Endpoint): void;
 
-  /** The address at which the channel's socket accepts contact from other hosts, or undefined if it does not listen. */
+  /** The address at which the channel's socket accepts traffic from other hosts, or undefined if it does not listen. */
   protected abstract listeningAddress(channel: UdpChannel): string | undefined;
 
   /** Whether any endpoint is still waiting for the sender or receiver to close its sockets. */
@@ -131,7 +131,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** Whether a channel needs an endpoint of its own, although an endpoint with the same addresses exists. */
+  /** Whether a channel needs a separate endpoint, although an endpoint with the same addresses exists. */
   protected needsOwnSocket(_channel: UdpChannel, _existing: UdpChannel): boolean {
     return false;
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Flow control of an image, in every duty cycle of the conductor: finds out up to where the image is complete, what is
- * missing, and how far the subscribers are, and decides on the next status message. Zeroes terms before they are
- * reused, but not the term behind the subscribers.
+ * Flow control of an image, in every duty cycle of the conductor: determines the rebuild position, the gaps and the
+ * subscriber positions, and decides on the next status message. Zeroes terms before they are reused, but not the term
+ * behind the subscribers.
  *
  *     cleaned ┐   one term     slowest      fastest       complete         highest
  *     ────────┴──────────────────┼────────────┼─────────────┼─ gap ┄┄┄┄┄┄────┼────▶ position
@@ -21,28 +21,27 @@ import type { LogReservation } from './log-reservation.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /**
- * The least progress of the subscribers that is worth an extra status message. Less progress would not free a memory
- * page.
+ * The minimum subscriber progress that justifies an extra status message. Less progress would not free a memory page.
  */
 const REPORTED_STEP_LENGTH = 4096;
 /**
- * After this time without packets, a sender counts as silent. It is unlikely to repair a gap soon, so its gaps must not
+ * After this time without packets, a sender counts as idle. It is unlikely to repair a gap soon, so its gaps must not
  * keep the driver busy with short timers.
  */
 const SENDER_IDLE_NS = 20_000_000;
-/** While a sender is silent, the interval between scans for gaps doubles, up to this maximum. */
+/** While a sender is idle, the interval between scans for gaps doubles, up to this maximum. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
 /**
  * An image may use this many bytes of memory for each byte that has arrived. Without this limit, a sender could use up
  * memory with padding and gaps, which cost it nothing to send.
  */
 const USED_TO_RECEIVED_RATIO = 4;
-/** The image of a peer that has much memory already may book this many bytes for each one that it uses. */
+/** If a peer already uses a lot of memory, its image may reserve this many bytes for each byte that it uses. */
 const RESERVED_TO_USED_RATIO = 4;
-/** An image always has a window of this length, whatever other streams use. Two frames of the maximum length fit. */
+/** The minimum window of an image, regardless of what other streams use. It fits two frames of the maximum length. */
 export const MIN_IMAGE_WINDOW_LENGTH = 128 * 1024;
 /**
- * How far the memory booking runs ahead of the highest position if the sender does not wait for this receiver, as
+ * How far the memory reservation runs ahead of the highest position if the sender does not wait for this receiver, as
  * in a multicast group.
  */
 const MULTICAST_LOOKAHEAD_BYTES = 2 * 1024 * 1024;
@@ -95,22 +94,24 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private isReportRequested = false;
   private rttChangeNumber: number;
   private readonly reservation: LogReservation | undefined;
-  /** The end of the memory booking, as last passed to the receiver. */
+  /** The end of the memory reservation, as last passed to the receiver. */
   private readonly reservedPosition = new Int64Cell();
-  /** How far the booking should be ahead of the highest position. */
+  /** How far the reservation should be ahead of the highest position. */
   private lookaheadBytes: number;
-  /** The window that congestion control wanted for the last status message. The booking may have allowed less. */
+  /**
+   * The window that congestion control requested for the last status message. The reservation may have allowed less.
+   */
   private targetWindowLength: number;
   /**
-   * `lastPacket` is the time of the last packet, by the receiver's clock. `heard` is the conductor's time at which a
-   * search for gaps last saw a new packet or other progress.
+   * `lastPacket` is the time of the last packet, by the receiver's clock. LASTCONTACT is the conductor's time at which
+   * a search for gaps last saw a new packet or other progress.
    */
   private readonly lastPacket = new Int64Cell();
   private readonly heard = new Int64Cell();
   private readonly nextScan = new Int64Cell();
   private isSenderIdle = false;
   private hasHwmMoved = false;
-  /** Whether the last update has found no gap, or has moved the complete position. */
+  /** Whether the last update found no gap, or advanced the rebuild position. */
   private hasProgressed = true;
 
   constructor(fields: ImageFlowFields) {
@@ -152,7 +153,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return this.smWindowLength;
   }
 
-  /** The furthest position that any subscriber ever had. */
+  /** The furthest position that any subscriber has reached. */
   override get consumerPosition(): number {
     return this.fastestPosition;
   }
@@ -166,7 +167,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return this.rebuildCounter.getPlain();
   }
 
-  /** Whether there are no gaps in what was received. */
+  /** Whether there are no gaps in the received data. */
   get isComplete(): boolean {
     return this.rebuildCounter.getPlain() === this.hwmPosition.get();
   }
@@ -179,8 +180,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
-    // A subscriber that is behind can move at any time without waking the conductor, so the image still counts as
-    // moving.
+    // A subscriber that lags can advance at any time without waking the conductor, so the image still counts as moving.
     this.hasMoved ||= slowest < (this.isSenderIdle ? this.complete : this.highest).value;
     this.advance(now);
     const { congestionControl, progress } = this;
@@ -238,8 +238,8 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   }
 
   /**
-   * Whether the conductor must poll this image instead of waiting to be woken. That is so while there is a gap, whose
-   * timers are short. It is also so while there is unread data and the window is small, because subscribers signal
+   * Whether the conductor must poll this image instead of waiting to be woken. This applies while there is a gap, whose
+   * timers are short. It also applies while there is unread data and the window is small, because subscribers signal
    * their progress too rarely for a window that congestion control has reduced.
    */
   needsPolling(consumedStepLength: number): boolean {
@@ -250,7 +250,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return this.complete.value < this.highest.value || (isWindowSmall && this.slowest < this.highest.value);
   }
 
-  /** Whether all subscribers have consumed what is complete. */
+  /** Whether all subscribers have consumed all data up to the rebuild position. */
   isDrained(): boolean {
     return this.haveSubscribersReached(this.rebuildCounter.getPlain());
   }
@@ -282,7 +282,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   /** Searches for gaps, starting at the position up to which the image is known to be complete. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
-    // Scan no further than the booking, because even reading an unwritten part of a sparse log allocates a page.
+    // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.
     const hwm = Math.min(this.highest.value, this.reservedPosition.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);
@@ -338,7 +338,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
       ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : maxWindowLength;
     reservation.onWritten(Math.min(this.highest.value, reservation.end));
-    // A peer with many quiet streams would spend its quota on their windows, so those grow only with their traffic.
+    // A peer with many idle streams would spend its quota on their windows, so a window grows only with its traffic.
     const busyLength = reservation.owner.isWellUnderQuota(maxWindowLength)
       ? Number.POSITIVE_INFINITY
       : RESERVED_TO_USED_RATIO * reservation.usedLength;

@@ -22,7 +22,7 @@ import {
 } from '../strategies/feedback-delay.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 
-/** The least base of the delay between two NAKs, because a channel may have `nak-delay=0`. */
+/** The minimum base delay between two NAKs, because a channel may have `nak-delay=0`. */
 const NAK_DELAY_MIN_NS = 1000;
 
 /**
@@ -66,7 +66,7 @@ export function feedbackDelay(
 }
 
 /**
- * Whether the image sends NAKs for all its gaps at once. Images in a group do not, because every receiver of the group
+ * Whether the image sends NAKs for all its gaps together. Images in a group do not, because every receiver of the group
  * would send that many NAKs.
  */
 export function requestsAllGaps({ isReliable, isGroup }: LossPolicy, config: DriverConfig): boolean {

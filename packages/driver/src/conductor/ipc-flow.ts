@@ -10,7 +10,7 @@
  */
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** A booking should last until the next timer tick, because the stream can move without waking the conductor. */
+/** A reservation should last until the next timer tick, because the stream can move without waking the conductor. */
 const LOOKAHEAD_FRACTION = 1;
 
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
@@ -30,7 +30,7 @@ export class IpcFlow extends PublisherFlow {
     return this.producers.value;
   }
 
-  /** The furthest position that any subscriber ever had. */
+  /** The furthest position that any subscriber has reached. */
   override get consumerPosition(): number {
     return this.consumedPosition;
   }
@@ -58,7 +58,7 @@ export class IpcFlow extends PublisherFlow {
       this.slowest = published;
       this.fastest = this.consumedPosition;
       this.scanSubscribers();
-      // Subscribers may have moved on since the publisher was sampled. The next duty cycle sees that.
+      // Subscribers may have advanced since the publisher was sampled. The next duty cycle sees that.
       this.consumedPosition = Math.min(this.fastest, published);
     } else if (hasConsumers) {
       this.consumedPosition = this.skipMessages(this.consumedPosition);
@@ -69,7 +69,7 @@ export class IpcFlow extends PublisherFlow {
     const window = this.reserveWindow();
     const newLimit = this.slowest + window;
     if (window < this.windowLength) {
-      // The booking ends the window, and it moves in steps of its own.
+      // The reservation limits the window, and advances in its own steps.
       this.tripLimit = this.limit.value + 1;
     }
     if (newLimit < this.tripLimit && !this.isCleaning) {
@@ -93,7 +93,8 @@ export class IpcFlow extends PublisherFlow {
   }
 
   /**
-   * Lowers the publisher limit when there are no subscribers, so that the publisher writes nothing that nobody reads.
+   * Lowers the publisher limit when there are no subscribers, so that the publisher does not write data that is never
+   * read.
    */
   private lowerLimit(): number {
     const position = this.consumedPosition;

@@ -32,8 +32,8 @@ export class IpcPublication extends Publication<IpcFlow> {
   }
 
   /**
-   * While all subscribers are untethered and resting, nobody reads the log. So the conductor has to poll it and skip
-   * the messages itself.
+   * While all subscribers are untethered and resting, no subscriber reads the log. So the conductor has to poll it and
+   * skip the messages itself.
    */
   override get needsPolling(): boolean {
     return this.flow.hasSubscribers ? this.flowNeedsPolling : this.hasConsumers;

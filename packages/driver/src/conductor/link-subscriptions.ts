@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Connects subscriptions with the streams that they match, and tells the clients about available and unavailable
+ * Connects subscriptions with the streams that they match, and notifies the clients of available and unavailable
  * images. Conductor only.
  */
 import { type AtomicCounter, toError } from '@aeron/core/internal';
@@ -71,7 +71,7 @@ export function linkAt(
   notifyAvailable(position, stream, link, dependencies);
 }
 
-/** Tells all subscriptions of the stream that it has ended. They stay linked, so that they can read the rest. */
+/** Notifies all subscriptions of the stream that it has ended. They stay linked, so that they can read the rest. */
 export function notifyAllUnavailable(stream: Subscribable, dependencies: StreamDependencies): void {
   for (const link of linksOf(stream, dependencies)) {
     notifyUnavailable(stream, link, dependencies);

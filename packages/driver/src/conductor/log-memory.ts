@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the memory of a log close to the size of its backlog, by giving unneeded pages back to the file system. A fast
+ * Keeps the memory of a log close to the size of its backlog, by releasing unneeded pages to the file system. A fast
  * stream keeps its pages, because a page fault costs ten times as much as writing the page. See
  * docs/internals/transport.md#memory-of-logs. Conductor only.
  *
- *     given back ┐     not needed     needed          written     reach
+ *     released   ┐     not needed     needed          written     reach
  *     ───────────┴──────────────────────┼────────────────┼──────────┼────▶ position
  *
  * The log is a ring. After a whole lap, the oldest pages are the ones that the writer uses next. The writer must
- * therefore be stopped while those pages are given back.
+ * therefore be paused while those pages are released.
  */
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
@@ -16,43 +16,42 @@ import type { LogReservation } from './log-reservation.ts';
 
 /** A stream above this rate counts as fast, and keeps its pages. At this rate, page faults take 1.5 % of a core. */
 const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
-/** A stream also counts as fast if it fills this many terms per second, because a short log soon reuses its pages. */
+/** A stream also counts as fast if it fills this many terms per second, because a small log soon reuses its pages. */
 const FAST_TERMS_PER_SECOND = 2;
-/** A slow stream above this rate gives back pages between the timer ticks too. */
+/** A slow stream above this rate releases pages between the timer ticks too. */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_INTERVAL_NS = 50_000_000;
-/** The shortest interval over which a rate is measured. Timer ticks can come earlier than that. */
+/** The minimum interval over which a rate is measured. Timer ticks can come earlier than that. */
 const MIN_RATE_INTERVAL_NS = 500_000_000;
 /**
- * The most bytes of log memory that one duty cycle gives back to the operating system. Giving back this much takes
- * about a millisecond.
+ * The maximum bytes of log memory that one duty cycle releases to the operating system. This takes about a millisecond.
  */
 const STEP_LENGTH = 4 * 1024 * 1024;
-/** The most logs that one duty cycle checks, because even a single page costs a system call. */
+/** The maximum number of logs that one duty cycle checks, because even a single page costs a system call. */
 const LOGS_PER_STEP = 256;
 /**
- * The pages within this distance ahead of the writer are never given back. They are kept for messages that have passed
+ * The pages within this distance ahead of the writer are never released. They are kept for messages that have passed
  * the check of the publisher limit, but have not claimed their space yet.
  */
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * Before pages within this distance ahead of the writer are given back, the publishers are stopped for
+ * Before pages within this distance ahead of the writer are released, the publishers are paused for
  * `PUBLISHER_PAUSE_NS`. A message may have passed the check of the publisher limit without having claimed its space
  * yet. During one step, such messages could be written this far ahead.
  */
 const GUARD_DISTANCE_BYTES = 8 * 1024 * 1024;
 const PUBLISHER_PAUSE_NS = 5_000_000;
 
-/** What the flow control of a stream knows of its log. */
+/** The usage of a log, as tracked by the stream's flow control. */
 export interface LogUsage {
-  /** Nobody can read below this position any more, now or later. */
+  /** No reader will ever read below this position again. */
   neededPosition(): number;
   /** The end of what was written or claimed. */
   writtenPosition(): number;
   /** Nothing is written at or beyond this position until the conductor allows it. */
   maxWritablePosition(): number;
-  /** Called after the pages of a range were given back. The range reads as zeros now, so it needs no cleaning. */
+  /** Called after the pages of a range were released. The range reads as zeros now, so it needs no cleaning. */
   onDiscarded(start: number, end: number): void;
 }
 
@@ -64,15 +63,15 @@ export interface LogMemoryFields {
   /** Shows how many bytes the log uses. */
   readonly counter: AtomicCounter;
   /**
-   * Gives back pages that the writer can reach. `start` and `end` are the positions that the writer would write to
-   * those pages on its next lap.
+   * Releases pages that the writer can reach. `start` and `end` are the positions that the writer would write to those
+   * pages on its next lap.
    *
-   * @returns false if nothing was done, and the call should be repeated later.
+   * @returns false if nothing was done, and the call should be retried later.
    */
   readonly discardAhead: (start: number, end: number) => boolean;
-  /** Stops the publishers, or lets them go on. Absent if the driver itself is the writer. */
+  /** Pauses or resumes the publishers. Absent if the driver itself is the writer. */
   readonly pausePublishers?: (isHeld: boolean) => void;
-  /** Called with the first error. After that error, no more pages of this log are given back. */
+  /** Called with the first error. After that error, no more pages of this log are released. */
   readonly onError: ErrorHandler;
 }
 
@@ -86,9 +85,7 @@ export class LogMemory {
   #canDiscard: boolean;
   #pauseEndNs: number | undefined;
   #hasFailed = false;
-  /**
-   * The pages below this position were given back, or were kept for the next time that the log wraps around to them.
-   */
+  /** The pages below this position were released, or were kept for the next time that the log wraps around to them. */
   #usedStart: number;
   /** The end of the pages that were left for the next lap. */
   #marginEnd = 0;
@@ -109,18 +106,18 @@ export class LogMemory {
     this.#show(this.#ratePosition);
   }
 
-  /** Whether the log has unneeded pages that `step` could give back. A fast stream keeps such pages. */
+  /** Whether the log has unneeded pages that `step` could release. A fast stream keeps such pages. */
   get hasSparePages(): boolean {
     const { use } = this.#fields;
     return this.#canDiscard && !this.#hasFailed && this.#alignDownToPage(use.neededPosition()) > this.#usedStart;
   }
 
-  /** Whether the publishers have been stopped until the next call of `step`. */
+  /** Whether the publishers are paused until the next call of `step`. */
   get arePublishersPaused(): boolean {
     return this.#pauseEndNs !== undefined;
   }
 
-  /** Gives back the next pages, if the stream is slow or short of memory. @returns their length in bytes. */
+  /** Releases the next pages, if the stream is slow or memory-starved. @returns their length in bytes. */
   step(nowNs: number): number {
     if (this.#hasFailed) {
       return 0;
@@ -190,7 +187,7 @@ export class LogMemory {
     } else if (log.discard(start, end)) {
       use.onDiscarded(start, end);
     } else {
-      // The pages can't be given back. The cleaner keeps writing zeros instead, so the log will occupy all its pages.
+      // The pages can't be released. The cleaner keeps writing zeros instead, so the log will occupy all its pages.
       this.#canDiscard = false;
       this.isBusy = false;
       return 0;
@@ -202,8 +199,8 @@ export class LogMemory {
   #show(written: number): void {
     const { log, counter, isSparse, reservation, pausePublishers } = this.#fields;
     const ringLength = this.#ringLength;
-    // For an image, count nothing beyond the booking: padding and heartbeats can move its position there without
-    // touching a page. A publisher, in contrast, can really write one message beyond the booking.
+    // For an image, count nothing beyond the reservation: padding and heartbeats can move its position there without
+    // touching a page. A publisher, in contrast, can really write one message beyond the reservation.
     const touched = pausePublishers === undefined ? Math.min(written, reservation?.end ?? written) : written;
     const usedEnd = Math.max(this.#alignUpToPage(touched), this.#marginEnd);
     const usedLength = usedEnd - this.#usedStart;
@@ -222,13 +219,13 @@ export class LogMemory {
 }
 
 /**
- * Manages the pages of all logs of a driver. Every timer tick checks each log. One duty cycle gives back only about
+ * Manages the pages of all logs of a driver. Every timer tick checks each log. One duty cycle releases only about
  * `STEP_LENGTH` bytes.
  */
 export class LogMemoryManager {
   readonly #pageLength: number;
   readonly #all = new Set<LogMemory>();
-  /** The logs that may have pages to give back. */
+  /** The logs that may have pages to release. */
   readonly #due = new Set<LogMemory>();
   readonly #busy = new Set<LogMemory>();
   readonly #onDue: () => void;
@@ -273,7 +270,7 @@ export class LogMemoryManager {
     return this.#busy.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
   }
 
-  /** @returns 1 if it has given pages back, else 0. */
+  /** @returns 1 if it released pages, else 0. */
   doWork(now: CycleTime): number {
     if (this.#busy.size > 0 && now.ns > this.#busyDeadlineNs) {
       this.#busyDeadlineNs = now.ns + BUSY_INTERVAL_NS;

@@ -123,7 +123,7 @@ export class SubscriptionLink implements ManagedResource {
     return isSameTag || (this.matchesSession(sessionId) && endpoint.matchesSpyChannel(spied));
   }
 
-  /** The link ends with its client. Clients are checked before links, so both end in the same timer tick. */
+  /** A link expires with its client. Clients are checked before links, so both expire in the same timer tick. */
   get hasReachedEndOfLife(): boolean {
     return this.client.hasTimedOut;
   }
