@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * What `aeron-view` and `aeron-stat --explain` say about a system. Pure, and runs in browsers too. No promise of
- * stability.
- */
+/** The diagnostics of `aeron-view` and `aeron-stat --explain`. Pure, and also runs in browsers. Not a stable API. */
 export * from './observe/clusters.ts';
 export type * from './observe/driver-state.ts';
 export {

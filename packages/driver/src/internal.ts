@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The entry point for sister packages; no promise of stability. It does not load the driver's agents. */
+/** The entry point for sibling packages; not a stable API. It does not load the driver's agents. */
 
 export { type HostAndPort, parseHostAndPort } from './channels/address-resolution.ts';
 export * from './config/driver-config.ts';

@@ -103,8 +103,8 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    */
   private targetWindowLength: number;
   /**
-   * `lastPacket` is the time of the last packet, by the receiver's clock. LASTCONTACT is the conductor's time at which
-   * a search for gaps last saw a new packet or other progress.
+   * `lastPacket` is the time of the last packet, by the receiver's clock. `heard` is the conductor's time at which a
+   * search for gaps last saw a new packet or other progress.
    */
   private readonly lastPacket = new Int64Cell();
   private readonly heard = new Int64Cell();

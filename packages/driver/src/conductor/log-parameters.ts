@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Pure functions that compute the log metadata of publications and images. The tools and clients of both this project
- * and Java Aeron read that metadata.
+ * Pure functions that compute the log metadata of publications and images. Tools and clients read that metadata, both
+ * in this implementation and in Java Aeron.
  */
 
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The memory that is booked for one log. A sparse log may be written only up to the end of its booking, and that end
- * moves only as far as the owner's quota and the budget allow. Conductor only.
+ * The memory reserved for one log. A sparse log may be written only up to the end of its reservation, and that end
+ * advances only as far as the owner's quota and the budget allow. Conductor only.
  *
- *     given back ┐         written       end
+ *     released   ┐         written       end
  *     ───────────┴────────────┼───────────┼────▶ position
  *                ├─── used ───┘           │
- *                └──────── booked ────────┘
+ *                └─────── reserved ───────┘
  */
 
 import { PARTITION_COUNT } from '@aeron/codecs/internal';
@@ -14,13 +14,13 @@ import { assert } from '@aeron/core/internal';
 import { assertPartsFit, type MemoryBudget, type MemoryLengths, type ReservationPurpose } from './memory-budget.ts';
 
 /**
- * A booking is extended by more than is needed, so that it is extended less often. The extra is a quarter of the used
- * length, up to this maximum.
+ * A reservation is extended by more than is needed, so that it is extended less often. The extra is a quarter of the
+ * used length, up to this maximum.
  */
 const MAX_EXTRA_LENGTH = 1024 * 1024;
-/** A booking that does not fit is tried again with less, down to this length. */
+/** A reservation that does not fit is retried with a smaller size, down to this length. */
 const MIN_STEP_LENGTH = 128 * 1024;
-/** The conductor, the sender or the receiver, and a client each map a log, with page tables of their own. */
+/** The conductor, the sender or the receiver, and a client each map a log, with separate page tables. */
 const MAPPING_COUNT = 3;
 const PAGE_TABLE_ENTRY_LENGTH = 8;
 const NO_MEMORY: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 };
@@ -28,19 +28,21 @@ const NO_MEMORY: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 
 export interface LogRequirements {
   readonly termLength: number;
   readonly isSparse: boolean;
-  /** What the stream needs in order to move at all. That much stays booked, so it never waits for other streams. */
+  /** The minimum that the stream needs to make progress. It stays reserved, so the stream never waits for others. */
   readonly minWindowLength: number;
 }
 
-/** Why a log needs more memory: to be faster, for a long message behind unread ones, or for a long message alone. */
+/**
+ * Why a log needs more memory: for throughput, for a large message behind unread ones, or for a large message alone.
+ */
 export type ReservationReason = 'growth' | 'backlog' | 'message';
 
-/** Whoever a log is charged to: a peer, or the clients of the driver. */
+/** The owner that a log is charged to: a peer, or the clients of the driver. */
 export interface LogOwner {
   readonly isTrusted: boolean;
-  /** Whether more was written for this owner than it may book. */
+  /** Whether more was written for this owner than its quota allows. */
   isOverQuota(): boolean;
-  /** Whether the owner would still have only a small part of its quota with `length` more bytes. */
+  /** Whether the owner would still use only a small part of its quota with `length` more bytes. */
   isWellUnderQuota(length: number): boolean;
   /** Whether the owner's quota allows `length` more bytes. */
   mayReserve(length: number, reason: ReservationReason): boolean;
@@ -48,9 +50,9 @@ export interface LogOwner {
   reserve(length: number): void;
   /** Reserves memory for page tables. A negative length releases it. */
   reservePageTables(length: number): void;
-  /** Called when the stream begins to be slowed down. */
+  /** Called when the stream starts to be throttled for lack of memory. */
   onStarved(): void;
-  /** Called when a publisher has waited for a while for the memory of a message with this length. */
+  /** Called when a publisher has waited a long time for the memory for a message of this length. */
   onLongWait(length: number): void;
   close(): void;
 }
@@ -59,7 +61,7 @@ export interface LogReservationFields extends LogRequirements {
   /** The length of the file. */
   readonly logLength: number;
   readonly pageLength: number;
-  /** The length of one page table, which is that of the machine's pages. */
+  /** The size of one page table, which equals the machine's page size. */
   readonly pageTableLength: number;
   readonly owner: LogOwner;
   readonly budget: MemoryBudget;
@@ -67,35 +69,35 @@ export interface LogReservationFields extends LogRequirements {
 
 export class LogReservation {
   /**
-   * The page tables that the mappings of the log need once it has been written all through. They are no part of the
-   * file system, and the kernel keeps them until the log is unmapped, even if all pages were given back.
+   * The size of the page tables that the log's mappings need once the whole log has been written. They are not part of
+   * the file system, and the kernel keeps them until the log is unmapped, even if all pages were released.
    */
   pageTablesLength: number;
   /** The log may be written below this position. */
   end = Number.POSITIVE_INFINITY;
-  /** Whether the stream has less room than it needs. */
+  /** Whether the stream has less memory than it needs. */
   isShort = false;
-  /** Called each time that the stream gets less room than it needs. */
+  /** Called each time that the stream gets less memory than it needs. */
   onStarved: () => void = () => undefined;
-  /** Called when a stream that is short of memory has given pages back. */
+  /** Called when a memory-starved stream has released pages. */
   onPagesReleased: () => void = () => undefined;
   readonly owner: LogOwner;
   readonly #budget: MemoryBudget;
   readonly #pageLength: number;
   readonly #pageTableLength: number;
   readonly #ringLength: number;
-  /** The metadata, and the page at the end of the booking, which subscribers read. */
+  /** The metadata, and the page at the end of the reservation, which subscribers read. */
   readonly #otherLength: number;
   #minLength: number;
-  /** The booked bytes of the terms. */
+  /** The reserved bytes of the terms. */
   #length: number;
   /** The used bytes of the terms. */
   #usedLength: number;
-  /** The end of the last message for which more memory was booked, until the next call of `shrink`. */
+  /** The end of the last message for which more memory was reserved, until the next call of `shrink`. */
   #messageEnd = 0;
   #charged = NO_MEMORY;
   #firstPosition = 0;
-  /** The pages below this position were given back. */
+  /** The pages below this position were released. */
   #start = 0;
   #canReleasePages = true;
   #isClosed = false;
@@ -123,18 +125,18 @@ export class LogReservation {
     return this.#usedLength;
   }
 
-  /** The bytes that the log may book without having shown that it needs them. */
+  /** The bytes that the log may reserve without a demonstrated need. */
   get fairShareBytes(): number {
     const { fairShareBytes, spareFairShareBytes } = this.#budget;
     return this.owner.isTrusted ? Math.min(fairShareBytes, this.#charged.ahead + spareFairShareBytes) : 0;
   }
 
-  /** Whether the log must give back pages even if its stream is fast, because it or another log needs the memory. */
+  /** Whether the log must release pages even if its stream is fast, because it or another log needs the memory. */
   get mustReleasePages(): boolean {
     return this.isShort || (this.#budget.isShort && this.#length > this.#budget.fairShareBytes);
   }
 
-  /** Whether a message that is written beyond the end of the booking would add to a debt of the owner. */
+  /** Whether a message that is written beyond the end of the reservation would put the owner further over its quota. */
   get isOverQuota(): boolean {
     return this.#minLength < this.#ringLength && this.owner.isOverQuota();
   }
@@ -144,14 +146,14 @@ export class LogReservation {
     return Math.max(Math.min(this.#messageEnd - this.#start - this.#usedLength, unusedLength), 0);
   }
 
-  /** Books the least window, or the whole log if it is not sparse. The caller has checked that it fits. */
+  /** Reserves the minimum window, or the whole log if it is not sparse. The caller has checked that it fits. */
   open(): void {
     this.#budget.logCount++;
     this.owner.reservePageTables(this.pageTablesLength);
     this.#charge();
   }
 
-  /** Starts the booking at `position`. From now on, the log is written only up to the end of the booking. */
+  /** Starts the reservation at `position`. From now on, the log is written only up to the end of the reservation. */
   begin(position: number): void {
     if (this.#minLength < this.#ringLength) {
       this.#start = position - (position % this.#pageLength);
@@ -161,11 +163,11 @@ export class LogReservation {
   }
 
   /**
-   * Moves the end of the booking forward, as far as the limits allow.
+   * Moves the end of the reservation forward, as far as the limits allow.
    *
-   * @param neededEnd the position that the booking must reach, or else the stream is slowed down.
-   * @param targetEnd the position that the booking should reach if there is enough memory.
-   * @param maxLength the most bytes by which the log may grow beyond its least window.
+   * @param neededEnd the position that the reservation must reach, or else the stream is throttled.
+   * @param targetEnd the position that the reservation should reach if there is enough memory.
+   * @param maxLength the maximum number of bytes by which the log may grow beyond its minimum window.
    */
   extend(neededEnd: number, targetEnd: number, maxLength: number): void {
     const extraLength = Math.min(this.#usedLength / 4, MAX_EXTRA_LENGTH);
@@ -173,14 +175,14 @@ export class LogReservation {
     const maxEnd = isUnbounded ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
     const bestEnd = Math.min(Math.max(neededEnd, targetEnd) + extraLength, maxEnd);
     if (!this.#tryMoveEndBetween(Math.min(neededEnd, maxEnd), bestEnd)) {
-      // The booked length would be too much. It covers a message that has passed the end, and would admit the next.
+      // The reserved length would be too large: it covers a message that overshot the end, and would admit the next.
       this.#tryMoveEnd(this.#start + this.#minLength, 'growth');
     }
     this.#setStarved(this.end < neededEnd);
   }
 
   /**
-   * Books all of a message that ends at `position`, or nothing.
+   * Reserves memory for the whole message that ends at `position`, or nothing.
    *
    * @param hasBacklog whether earlier messages are unread. They will free memory, so this one gets no precedence.
    * @returns whether the message may be written.
@@ -200,14 +202,14 @@ export class LogReservation {
 
   /** Moves the end back to `position`. The caller must lower the publisher limit, and `reconcile` frees the memory. */
   shrink(position: number): void {
-    // Its publisher may have given the message up, and then it must not hold up the requests of others.
+    // The publisher may have abandoned the message, which then must not block other requests.
     this.#messageEnd = 0;
     if (this.end !== Number.POSITIVE_INFINITY) {
       this.end = Math.min(this.end, this.#alignUpToPage(position));
     }
   }
 
-  /** Raises the least window of a stream that can't move on with what it has. It ranks with a new stream. */
+  /** Raises the minimum window of a stream that can't otherwise progress. This has the priority of a new stream. */
   raiseMinimum(): void {
     for (let more = Math.max(this.#length, MAX_EXTRA_LENGTH); more >= MIN_STEP_LENGTH; more /= 2) {
       if (this.owner.isTrusted && this.#budget.fits(more, 'stream')) {
@@ -220,7 +222,8 @@ export class LogReservation {
   }
 
   /**
-   * Counts the pages below `position` as used. A Java or C publisher may have written beyond the end of the booking.
+   * Counts the pages below `position` as used. A Java or C publisher may have written beyond the end of the
+   * reservation.
    */
   onWritten(position: number): void {
     const length = Math.min(this.#alignUpToPage(position) - this.#start, this.#ringLength);
@@ -230,10 +233,10 @@ export class LogReservation {
   }
 
   /**
-   * Adjusts the booking to the memory that the log uses now.
+   * Adjusts the reservation to the memory that the log uses now.
    *
-   * @param start the position below which the pages were given back.
-   * @param usedEnd the end of the used pages, which may lie beyond the end of the booking.
+   * @param start the position below which the pages were released.
+   * @param usedEnd the end of the used pages, which may lie beyond the end of the reservation.
    */
   reconcile(start: number, usedEnd: number, canReleasePages: boolean): void {
     if (this.end !== Number.POSITIVE_INFINITY) {
@@ -314,7 +317,7 @@ export class LogReservation {
 
   #mayGrow(length: number, more: number, reason: ReservationReason): boolean {
     if (!this.#canReleasePages) {
-      // A refusal stops the stream for good, so only the budget is asked.
+      // A rejection stops the stream permanently, so only the budget is checked.
       return this.#budget.fits(more, this.owner.isTrusted ? 'message' : 'peerStream');
     }
     if (reason !== 'growth' && !this.#budget.acceptsRequest(more)) {
@@ -338,7 +341,7 @@ export class LogReservation {
     return isTrusted ? 'growth' : 'peerGrowth';
   }
 
-  /** Passes the present lengths on to the owner and the budget. */
+  /** Charges the current lengths to the owner and the budget. */
   #charge(): void {
     const lengths = this.#isClosed
       ? NO_MEMORY

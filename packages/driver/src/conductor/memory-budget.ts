@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The shared memory that the logs of a driver may take. A byte of it is free, or booked for one log, and it is used
+ * The shared memory that a driver's logs may use. Each byte is either free or reserved for one log, and counts as used
  * once that log has written it. See docs/internals/transport.md#memory-of-logs. Conductor only.
  */
 import { allowedSpace } from '@aeron/codecs/internal';
@@ -17,9 +17,9 @@ import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
 /**
- * The fraction of the budget that may be booked afterwards, by the purpose of a booking. So a shortage first slows down
- * the streams that have booked most, and refuses new streams last. No peer can book anything above `errorReply`. The
- * rest above `stream` is for messages that Java and C publishers write without asking.
+ * The fraction of the budget that may be reserved in total after a reservation, by its purpose. So a shortage first
+ * throttles the streams with the largest reservations, and rejects new streams last. No peer can reserve above
+ * `errorReply`. The rest above `stream` is for messages that Java and C publishers write without a reservation.
  */
 const LIMIT_BY_PURPOSE = {
   peerGrowth: 21 / 32,
@@ -27,7 +27,7 @@ const LIMIT_BY_PURPOSE = {
   fairShareGrowth: 24 / 32,
   peerMessage: 25 / 32,
   peerStream: 26 / 32,
-  /** A server can still tell a client why it is refused, on a stream with the shortest terms. */
+  /** A server can still tell a client why it is rejected, on a stream with the minimum term length. */
   errorReply: 27 / 32,
   message: 29 / 32,
   stream: 30 / 32,
@@ -35,37 +35,37 @@ const LIMIT_BY_PURPOSE = {
 /** The fraction of the budget that is divided evenly among the logs, so that a burst finds its window open. */
 const FAIR_SHARE_FRACTION = 1 / 8;
 /**
- * Other drivers on the same file system see only what is used, so each must leave room for what the others have booked.
- * Logs may book these fractions of the unused memory ahead of their need, and for messages that are not written yet.
+ * Other drivers on the same file system see only used memory, so each must leave space for the others' reservations.
+ * Logs may reserve these fractions of the unused memory as lookahead, and for messages that are not written yet.
  */
 const AHEAD_FRACTION = 1 / 4;
 const REQUESTED_FRACTION = 1 / 8;
 /**
- * What others take shrinks the budget, but not the room above each level, or several drivers would together leave none.
- * That holds up to this length, so that a large disk that is nearly full remains usable.
+ * External usage shrinks the budget, but not the headroom above each level, or several drivers would together leave
+ * none. This applies up to this length, so that a large disk that is nearly full remains usable.
  */
 const MAX_SHARED_LENGTH = 512 * 1024 * 1024;
-/** A measurement is repeated after this time, or after this fraction of the budget was booked. */
+/** A measurement is repeated after this time, or after this fraction of the budget was reserved. */
 const MEASUREMENT_LIFETIME_NS = 100 * NS_PER_MS;
 const MEASUREMENT_FRACTION = 1 / 64;
-/** A publisher that waits for memory asks again within this time. */
+/** A publisher that waits for memory repeats its request within this time. */
 const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
 
 /**
- * Shared memory and the page tables of peers together may take half of a container's memory limit, because the heap may
- * take the other half. A smaller container gives them up to two thirds, so that 2 GiB hold 1,200 sessions.
+ * Shared memory and the page tables of peers together may use half of a container's memory limit, because the heap may
+ * use the other half. A smaller container gives them up to two thirds, so that 2 GiB fit 1,200 sessions.
  */
 const CONTAINER_SHARE = { fraction: 1 / 2, smallFraction: 2 / 3, smallLength: 1365 * 1024 * 1024 };
 
 export type ReservationPurpose = keyof typeof LIMIT_BY_PURPOSE;
 
-/** The bytes of one log, or of all. The others are parts of `reserved`. */
+/** The byte counts of one log, or of all logs. The other fields are parts of `reserved`. */
 export interface MemoryLengths {
   readonly reserved: number;
   readonly used: number;
-  /** What is booked beyond the least window, only so that a stream need not wait for the conductor. */
+  /** The bytes reserved beyond the minimum window, only so that a stream need not wait for the conductor. */
   readonly ahead: number;
-  /** What is booked for long messages that are not written yet. */
+  /** The bytes reserved for large messages that are not written yet. */
   readonly requested: number;
 }
 
@@ -78,7 +78,7 @@ export function assertPartsFit({ reserved, used, ahead, requested }: MemoryLengt
 type Resources = Pick<DriverResources, 'config' | 'platform'>;
 
 export class MemoryBudget {
-  /** The length of the budget if nothing else takes shared memory. A file system or a limit can change its size. */
+  /** The budget if nothing else uses shared memory. It can change when a file system or a limit is resized. */
   maxLength: number;
   logCount = 0;
   /** The page tables that are reserved for peers. They shrink the budget in a container. */
@@ -87,7 +87,7 @@ export class MemoryBudget {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #total = { reserved: 0, used: 0, ahead: 0, requested: 0 };
   #spaceLength = Number.POSITIVE_INFINITY;
-  /** What the logs and their page tables may take together. */
+  /** The maximum size of the logs and their page tables together. */
   #containerLength = Number.POSITIVE_INFINITY;
   #measuredAtNs = Number.NEGATIVE_INFINITY;
   #reservedSinceMeasurement = 0;
@@ -107,24 +107,25 @@ export class MemoryBudget {
     return Math.min(this.#spaceLength, this.#containerLength - this.pageTablesLength);
   }
 
-  /** The bytes that a log may book without having shown that it needs them. */
+  /** The bytes that a log may reserve without a demonstrated need. */
   get fairShareBytes(): number {
     return Math.floor((this.#length * FAIR_SHARE_FRACTION) / this.logCount);
   }
 
-  /** What is left of the part that is divided evenly. Older logs give up their larger parts only at a timer tick. */
+  /** The unclaimed part of the evenly divided memory. Older logs release their larger shares only at a timer tick. */
   get spareFairShareBytes(): number {
     return Math.max(Math.floor(this.#length * FAIR_SHARE_FRACTION) - this.#total.ahead, 0);
   }
 
-  /** Whether the logs that have booked more than `fairShareBytes` must give pages back. */
+  /** Whether the logs that have reserved more than `fairShareBytes` must release pages. */
   get isShort(): boolean {
     const isAwaited = this.#clock.nanoTime() - this.#messageRejectedAtNs < REQUEST_LIFETIME_NS;
     return isAwaited || this.#total.reserved > this.#levelOf('growth');
   }
 
   /**
-   * Whether more is booked than any purpose allows. Only a publisher that does not ask, or another program, does that.
+   * Whether more is reserved than any purpose allows. Only a publisher that writes without a reservation, or another
+   * process, can cause this.
    */
   get isExceeded(): boolean {
     return this.#total.reserved > this.#levelOf('stream');
@@ -150,13 +151,13 @@ export class MemoryBudget {
     return isFitting;
   }
 
-  /** Whether the memory for another long message may be booked before the earlier ones are written. */
+  /** Whether the memory for another large message may be reserved before the earlier ones are written. */
   acceptsRequest(length: number): boolean {
     const { used, requested } = this.#total;
     return requested === 0 || requested + length <= (this.#length - used) * REQUESTED_FRACTION;
   }
 
-  /** @returns why a new log that needs `length` bytes and these page tables is refused, or undefined if it fits. */
+  /** @returns why a new log that needs `length` bytes and these page tables is rejected, or undefined if it fits. */
   rejection(length: number, purpose: ReservationPurpose, pageTablesLength = 0): MessageText | undefined {
     this.measure();
     this.pageTablesLength += pageTablesLength;
@@ -180,8 +181,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Asks the operating system how much is free. The budget shrinks by what others take, such as other programs, the
-   * heaps in a container, and closed logs that a client has not unmapped yet.
+   * Queries the operating system for the free memory. External usage shrinks the budget: for example other processes,
+   * the heaps in a container, and closed logs that a client has not unmapped yet.
    */
   measure(): void {
     assertPartsFit(this.#total);
@@ -200,9 +201,7 @@ export class MemoryBudget {
     }
   }
 
-  /**
-   * Names what limits the budget. It has no values that keep changing, because the error log stores each distinct text.
-   */
+  /** Describes what limits the budget. It omits changing values, because the error log stores each distinct message. */
   get describeLimit(): MessageText {
     const { config, platform } = this.#resources;
     const directory = config.aeronDirectoryName;

@@ -75,7 +75,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   /**
-   * Without receivers, the sender's position follows the spies. Spies signal their progress only now and then, so the
+   * Without receivers, the sender's position follows the spies. Spies signal their progress only occasionally, so the
    * conductor must poll them.
    */
   override get needsPolling(): boolean {
@@ -122,8 +122,8 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   /**
-   * Whether the publication may stop lingering. It lingers longer while a request for receipts is unanswered, because
-   * the publisher needs the sender for that answer, however short the linger time is.
+   * Whether the publication may stop lingering. It lingers longer while a receipt request is pending, because the
+   * publisher needs the sender for the response, however short the linger time is.
    */
   protected override isLingerOver(nowNs: number): boolean {
     if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.completedRequestCount) {
@@ -157,7 +157,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     dependencies.sessionIds.remove(sessionId, streamId, endpoint.channel.canonicalForm);
   }
 
-  /** Unlinks the spies and begins to linger. Receivers can still ask for retransmits during that time. */
+  /** Unlinks the spies and starts to linger. Receivers can still request retransmits during that time. */
   #startLinger(nowNs: number): void {
     const { dependencies } = this;
     notifyAllUnavailable(this, dependencies);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Charges each log to its owner, and limits what the driver spends on peers: images, and the publications that peers
- * have asked for. See docs/internals/transport.md#limits-for-peers. Conductor only.
+ * Charges each log to its owner, and limits the resources that the driver spends on peers: images, and the publications
+ * that peers requested. See docs/internals/transport.md#limits-for-peers. Conductor only.
  */
 import {
   computeLogLength,
@@ -25,23 +25,23 @@ const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_BUDGET_FRACTION = 1 / 2;
 /** A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
-/** A log with a longer term does not fit an ordinary arena, so mapping it can cause a full garbage collection. */
+/** A log with a larger term does not fit an ordinary arena, so mapping it can cause a full garbage collection. */
 const LARGE_TERM_LENGTH = 128 * 1024 * 1024;
-/** The fraction of its quota that a peer may have booked afterwards. The rest is kept for its new streams. */
+/** The fraction of its quota that a peer may hold after a reservation. The rest is kept for its new streams. */
 const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
   growth: 1 / 2,
   backlog: 1 / 2,
   message: 15 / 16,
 };
-/** The images of a peer within this fraction of its quota get their whole window before they need it. */
+/** While a peer uses less than this fraction of its quota, its images get their whole window in advance. */
 const LOW_USAGE_FRACTION = 1 / 16;
-/** That ends when all peers together have this fraction of the budget, because an attacker may have many addresses. */
+/** No windows are granted in advance once all peers use this fraction of the budget: attackers have many addresses. */
 const LOW_TOTAL_USAGE_FRACTION = 7 / 8;
-/** Other streams leave this much of a quota, so that a server can tell the peer on a short stream why it is refused. */
+/** Other streams leave this much of a quota free, so that a server can send a rejection reason on a small stream. */
 const ERROR_REPLY_BYTES = 256 * 1024;
 /**
- * The page tables of all peers may take half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least an eighth of
- * all. One peer may take most of that, so that 2 GiB hold 1,200 sessions from one address. Beyond `length` they get
+ * The page tables of all peers may use half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least an eighth of the
+ * total. One peer may use most of that, so that 2 GiB fit 1,200 sessions from one address. Beyond `length` they get
  * only a quarter of the memory, because they shrink the memory budget.
  */
 const PAGE_TABLES = {
@@ -102,11 +102,11 @@ export class PeerBudgets {
   }
 
   /**
-   * Books a stream of a peer before its log is created, with all that it needs to keep flowing. The caller must close
-   * the booking.
+   * Reserves the minimum memory that a peer's stream needs to make progress, before its log is created. The caller must
+   * close the reservation.
    *
-   * @throws AeronError LIMIT_REACHED. ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the stream must wait
-   * for its turn. Clients and senders then ask again.
+   * @throws AeronError LIMIT_REACHED. ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the stream must wait to
+   * be admitted. Clients and senders then retry.
    */
   admit(identity: string, logKind: LogKind, wish: LogRequirements): LogReservation {
     const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
@@ -135,7 +135,7 @@ export class PeerBudgets {
   }
 
   /**
-   * As `admit`, for a publication that no peer has asked for.
+   * As `admit`, for a publication that no peer requested.
    *
    * @throws AeronError STORAGE_SPACE.
    */
@@ -226,14 +226,14 @@ export class PeerBudgets {
     this.#resources.onError(new AeronError(code, message, { category: 'WARN' }));
   }
 
-  /** Whether the driver may log one more error that this peer has caused, or answer it with an error frame. */
+  /** Whether the driver may log one more error caused by this peer, or respond with an error frame. */
   mayWarn(identity: string): boolean {
     return this.#warnings.consume(identity, this.#nowMs);
   }
 
   /**
-   * As `mayWarn`, for a SETUP frame. A sender repeats that ten times a second, which would soon use up the warnings of
-   * its peer. Its next stream would then not be told why it is rejected.
+   * As `mayWarn`, for a SETUP frame. A sender resends it ten times a second, which would soon exhaust the peer's
+   * warning quota. The peer's next stream would then get no reason for its rejection.
    */
   mayWarnOfSetup(identity: string, sessionId: number): boolean {
     const last = this.#lastSetupWarning;
@@ -249,8 +249,8 @@ export class PeerBudgets {
    * Counts a command against the peer's limit of pending name lookups. Only the number of lookups is limited, so the
    * time that the name server takes is not charged to the peer.
    *
-   * @returns a function to call when the lookup has ended.
-   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the limit is reached. Clients then ask again.
+   * @returns a function to call when the lookup completes.
+   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the limit is reached. Clients then retry.
    */
   startLookup(identity: string): () => void {
     const rejection = this.#lookups.tryAcquire(identity);
@@ -265,8 +265,8 @@ export class PeerBudgets {
   }
 
   /**
-   * Throws LIMIT_REACHED if there is a refusal. The error object is reused, because a peer repeats a refused request,
-   * and capturing a new stack each time would cost more than the rest of the handling.
+   * Throws LIMIT_REACHED if there is a rejection. The error object is reused, because a peer retries a rejected
+   * request, and capturing a new stack each time would cost more than the rest of the handling.
    */
   #throwIfRejected(rejection: MessageText | undefined): void {
     if (rejection !== undefined) {

@@ -13,7 +13,7 @@ import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** A booking needs only a short lead, because the sender wakes the conductor as the stream moves. */
+/** A reservation needs only a short lookahead, because the sender wakes the conductor as the stream advances. */
 const LOOKAHEAD_FRACTION = 1 / 8;
 
 export interface PublicationFlowFields extends PublisherFlowFields {
@@ -110,7 +110,10 @@ export class PublicationFlow extends PublisherFlow {
     }
   }
 
-  /** Lowers the publisher limit when there are no receivers, so that the publisher writes nothing that nobody gets. */
+  /**
+   * Lowers the publisher limit when there are no receivers, so that the publisher writes no data that is never
+   * received.
+   */
   private lowerLimit(): number {
     const sent = this.sent.value;
     if (this.limit.value <= sent) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's half of an image: its life cycle and its subscribers. The receiver's half is
+ * The conductor's half of an image: its lifecycle and its subscribers. The receiver's half is
  * receiver/receiver-image.ts. They share the log, counters and one slot of state (shared/shared-image-state.ts).
  * Conductor only.
  *
@@ -214,7 +214,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#job.wake();
   }
 
-  /** Updates flow control, and reacts to the state changes that the receiver has reported. */
+  /** Updates flow control, and reacts to the state changes that the receiver reported. */
   track(now: CycleTime): number {
     const workCount = this.#updateFlow();
     this.#applyReceiverState(now);
@@ -225,7 +225,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#updateFlow();
     this.#job.wake();
     if (this.#shared.isRejected) {
-      // The image lingers for many seconds, and other streams may need its memory meanwhile.
+      // The image lingers for many seconds, and other streams may need its memory in the meantime.
       this.#reservation.finish(this.#flow.writtenPosition());
     }
     const isKeyRevoked = this.#dependencies.revokedClients.has(this.#identity);
@@ -293,7 +293,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   /**
-   * Lets a draining image begin to linger once it is drained or revoked.
+   * Moves a draining image to LINGER once it is drained or revoked.
    *
    * @param isKeyRevoked whether the sender's security key was revoked. If so, the subscribers lose the unread data,
    * because waiting for them to process it could take minutes.
@@ -336,7 +336,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   /**
    * Whether another live image exists for the same session. If so, that image ends the session's cool-down when it
-   * begins to linger, and this image must not.
+   * starts to linger, and this image must not.
    */
   #isReplaced(): boolean {
     const { endpoint, sessionId, streamId } = this;
@@ -370,7 +370,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 const STUCK_GAP_NS = 3_000_000_000;
 /**
  * After this time without packets, a gap does not count as stuck. A network path that drops everything is a different
- * fault, which ends the image.
+ * fault, which closes the image.
  */
 const SENDER_IDLE_NS = 1_500_000_000;
 

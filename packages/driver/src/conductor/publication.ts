@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What IPC and network publications have in common: the life cycle, the checks at timer ticks, and the publisher's
- * limit. Conductor only.
+ * The common base of IPC and network publications: the lifecycle, the checks at timer ticks, and the publisher's limit.
+ * Conductor only.
  *
  *     ACTIVE ──last publisher closed──▶ DRAINING ──everything consumed──▶ LINGER ──▶ DONE
  *        └──────────────── revoked, or corrupt log ─────────────────────────▲
@@ -152,7 +152,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   abstract readonly isAcceptingSubscriptions: boolean;
   abstract readonly needsPolling: boolean;
   abstract matchesSubscription(link: SubscriptionLink): boolean;
-  /** Whether anybody gets what is published. */
+  /** Whether the published data has any consumer. */
   protected abstract readonly hasConsumers: boolean;
   protected abstract onDrainingTick(nowNs: number): void;
   protected abstract isLingerOver(nowNs: number): boolean;
@@ -295,7 +295,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.subscribers.checkSlow(nowNs);
     this.setConnected(this.hasConsumers);
     const published = this.flow.samplePublisherPosition();
-    // An exclusive publication has one publisher, which never leaves a claim behind that blocks others.
+    // An exclusive publication has one publisher, which never abandons a claim that blocks others.
     const mayUnblock = !this.isExclusive && !this.dependencies.isClientPaused(nowNs);
     if (mayUnblock && this.blockedCheck.unblockIfStuck(published, this.flow.consumerPosition, nowNs)) {
       this.onUnblocked();

@@ -22,7 +22,10 @@ import type { LogReservation } from './log-reservation.ts';
 import { ReservationLookahead } from './reservation-lookahead.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
-/** The most bytes that one update zeroes, which takes about a millisecond. A consumer can pass half a term at once. */
+/**
+ * The maximum number of bytes that one update zeroes, which takes about a millisecond. A consumer can pass half a term
+ * in one step.
+ */
 const CLEAN_STEP_LENGTH = 4 * 1024 * 1024;
 
 export interface PublisherFlowFields {
@@ -39,9 +42,11 @@ export interface PublisherFlowFields {
 /** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
 export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   override readonly windowLength: number;
-  /** Whether a Java or C client may publish, which writes a long message without asking for its memory. */
+  /** Whether a Java or C client may publish, which writes a large message without requesting memory for it. */
   hasJavaOrCPublishers = false;
-  /** Set when a publisher's request for memory has ended. The caller must wake the publishers, and clear this. */
+  /**
+   * Set when a publisher's request for memory has completed. The caller must wake the publishers, and clear this flag.
+   */
   hasCompletedRequest = false;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;
@@ -53,10 +58,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   private readonly publisherLimit: AtomicCounter;
   private readonly lookahead: ReservationLookahead | undefined;
   private isPaused = false;
-  /** Whether the last call of `cleanBehind` has left a whole step or more. */
+  /** Whether the last call of `cleanBehind` left at least a whole step to zero. */
   protected isCleaning = false;
 
-  /** @param lookaheadFraction the part of the recent traffic that is booked ahead of the publisher. */
+  /** @param lookaheadFraction the part of the recent traffic that is reserved ahead of the publisher. */
   constructor(fields: PublisherFlowFields, lookaheadFraction: number) {
     super();
     const { log, initialTermId, windowLength, publisherPosition, publisherLimit, reservation } = fields;
@@ -75,7 +80,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
       reservation && new ReservationLookahead({ reservation, log, position: start, windowLength, lookaheadFraction });
   }
 
-  /** Whether the log is being zeroed, or a moving stream waits for memory. Nobody signals the next step of either. */
+  /** Whether the log is being zeroed, or an active stream waits for memory. Nothing signals the next step of either. */
   get needsPolling(): boolean {
     const { lookahead } = this;
     return (
@@ -111,7 +116,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
 
   /**
    * Returns the end of the term that holds the limit or the publishers' position, whichever is further. Any number of
-   * publishers can overshoot the limit at once, but none of them writes beyond its term.
+   * publishers can overshoot the limit concurrently, but none of them writes beyond its term.
    */
   maxWritablePosition(): number {
     return (Math.floor(Math.max(this.limit.value, this.producers.value) / this.termLength) + 1) * this.termLength;
@@ -130,7 +135,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   }
 
   /**
-   * @cold Gives back pages in front of the publishers, which are back pressured meanwhile.
+   * @cold Releases pages ahead of the publishers, which are back pressured in the meantime.
    * @returns false if the publishers have moved since the last sample. Then nothing was done.
    * @throws AeronError LOG_BUFFER_CORRUPT if a message was written into the range despite the back pressure.
    */
@@ -191,7 +196,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   }
 
   /**
-   * Books memory ahead of the publisher, and lowers the publisher limit if it lies beyond the booked memory.
+   * Reserves memory ahead of the publisher, and lowers the publisher limit if it lies beyond the reserved memory.
    *
    * @returns how far the publisher may be ahead of the slowest consumer.
    */

@@ -123,7 +123,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
 
   /**
    * Returns the address that shows which network can reach the channel. This is normally the `endpoint` parameter. A
-   * channel without that parameter gets a UDP port that only its publisher learns, so the publisher's address is
+   * channel without that parameter gets a UDP port that only its publisher knows, so the publisher's address is
    * returned instead.
    */
   protected override listeningAddress(channel: UdpChannel): string | undefined {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the receiver which streams of an endpoint have subscriptions. A response subscription counts from the time when
- * it knows its session. Conductor only.
+ * Tells the receiver which streams of an endpoint have subscriptions. A response subscription counts once its session
+ * is known. Conductor only.
  *
  * @source aeron-driver/DriverConductor (addNetworkSubscriptionToReceiver, cleanupSubscriptionLink)
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the booking of a log ahead of its publishers, by a distance that follows their recent traffic. So a busy stream
- * has its whole window, and an idle one books little. A publisher asks for the memory of a message that is longer than
- * that distance. Conductor only.
+ * Keeps a log's reservation ahead of its publishers, by a lookahead that follows their recent traffic. So a busy stream
+ * has its whole window, and an idle stream reserves little. A publisher must request the memory for a message that is
+ * larger than the lookahead. Conductor only.
  */
 import {
   computeFragmentedFrameLength,
@@ -14,12 +14,12 @@ import {
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogReservation } from './log-reservation.ts';
 
-/** The publishers of a stream may always be this far ahead of its consumers, whatever other streams use. */
+/** The publishers of a stream may always be this far ahead of its consumers, regardless of what other streams use. */
 const MIN_WINDOW_LENGTH = 64 * 1024;
-/** The shortest period over which traffic is counted. Timer ticks can come earlier than that. */
+/** The minimum period over which traffic is counted. Timer ticks can come earlier than that. */
 const MIN_PERIOD_NS = 500_000_000;
 
-/** The least window, and one frame that begins at its end. */
+/** The minimum window, plus one frame that starts at its end. */
 export function minLookaheadBytes(windowLength: number, mtuLength: number): number {
   return Math.min(windowLength, MIN_WINDOW_LENGTH) + mtuLength;
 }
@@ -29,32 +29,34 @@ export interface ReservationLookaheadFields {
   readonly log: Pick<MappedLog, 'metadata' | 'termLength'>;
   readonly position: number;
   readonly windowLength: number;
-  /** The part of the recent traffic that is booked ahead. */
+  /** The part of the recent traffic that is reserved ahead. */
   readonly lookaheadFraction: number;
 }
 
 export class ReservationLookahead {
   readonly reservation: LogReservation;
-  /** How far the booking should be ahead of the publishers. */
+  /** How far the reservation should be ahead of the publishers. */
   length: number;
   /** The position of the publishers at the start of the previous period. */
   recentPosition: number;
   readonly minLength: number;
-  /** The publisher limit stays this far below the end of the booking, because any frame may begin below the limit. */
+  /**
+   * The publisher limit stays this far below the end of the reservation, because any frame may start below the limit.
+   */
   readonly mtuLength: number;
-  /** Whether one message can be longer than the least window. */
+  /** Whether one message can be larger than the minimum window. */
   readonly hasLongMessages: boolean;
   readonly #shared: SharedReservation;
   readonly #termLength: number;
-  /** With this lead, no message that the publisher limit admits has to ask. */
+  /** With this lookahead, no message within the publisher limit needs a memory request. */
   readonly #maxLength: number;
   readonly #lookaheadFraction: number;
   #periodPosition: number;
   #periodEndNs = Number.NEGATIVE_INFINITY;
-  /** The end of the last message that was booked on request. */
+  /** The end of the last message whose memory was reserved on request. */
   #messageEnd = 0;
   #hasGranted = false;
-  /** The number of successive periods that have ended with a request that did not fit. */
+  /** The number of consecutive periods that ended with a request that did not fit. */
   #rejectedPeriodCount = 0;
 
   constructor({ reservation, log, position, windowLength, lookaheadFraction }: ReservationLookaheadFields) {
@@ -81,7 +83,7 @@ export class ReservationLookahead {
   }
 
   /**
-   * Books memory ahead of the publishers, as far as the limits allow.
+   * Reserves memory ahead of the publishers, as far as the limits allow.
    *
    * @returns whether a request was granted, so that its publisher must be woken.
    */
@@ -107,9 +109,9 @@ export class ReservationLookahead {
   }
 
   /**
-   * Gives up the part of the booking that the recent traffic does not justify.
+   * Releases the part of the reservation that the recent traffic does not justify.
    *
-   * @returns whether a request was dropped, so that its publisher must be woken. One that still waits then asks again.
+   * @returns whether a request was dropped, so that its publisher must be woken. If still waiting, it retries.
    */
   onTick(published: number, consumed: number, nowNs: number): boolean {
     if (nowNs < this.#periodEndNs) {
@@ -118,7 +120,7 @@ export class ReservationLookahead {
     const { reservation } = this;
     const isStuck = published === this.recentPosition && consumed >= reservation.end - this.mtuLength;
     if (reservation.isShort && isStuck) {
-      // All was sent, and yet no pages come free. The sender keeps them for retransmits until the stream moves on.
+      // Everything was sent, but no pages are freed: the sender keeps them for retransmits until the stream advances.
       reservation.raiseMinimum();
     }
     this.#periodEndNs = nowNs + MIN_PERIOD_NS;

@@ -83,7 +83,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
 
   /**
    * Channels get separate sockets if their security modes or their owner keys differ. The reason is that a client can
-   * name any address for its replies. Cluster members must still be able to publish to that address, and to answer
+   * name any address for its replies. Cluster members must still be able to publish to that address, and to respond to
    * another client there.
    */
   protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {

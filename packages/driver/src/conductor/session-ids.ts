@@ -22,7 +22,7 @@ export class SessionIds {
   /** @param firstSessionId a random int32. */
   constructor(reserved: ReservedSessionIds, firstSessionId: number) {
     this.#reserved = reserved;
-    // A start within the reserved range keeps its distance from the range's beginning. If all such drivers began just
+    // A start within the reserved range keeps its distance from the range's start. If all such drivers started just
     // after a large range, they would use the same ids, and a receiver would mix up their streams.
     const { low, high } = reserved;
     const first = firstSessionId | 0;

@@ -11,7 +11,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Longer than the liveness timeouts, so that a client that has crashed or hangs is reported as that instead. */
+/** Longer than the liveness timeouts, so that a client that has crashed or hangs is reported as such instead. */
 const STALL_WARNING_NS = 30e9;
 
 interface Stall {
@@ -32,14 +32,14 @@ export class StalledSubscribers {
     this.#describe = describe;
   }
 
-  /** @param limitPosition a subscriber up to this position holds up the stream. */
+  /** @param limitPosition a subscriber up to this position blocks the stream. */
   check(counter: AtomicCounter, limitPosition: number, nowNs: number): void {
     const position = counter.get();
     const stall = this.#stalls.get(counter);
     if (position > limitPosition) {
       this.remove(counter);
     } else if (stall?.logEnd !== undefined) {
-      // A subscriber that reads a little and stays behind is still the same problem.
+      // A subscriber that reads a little and keeps lagging is still the same problem.
     } else if (stall?.position !== position) {
       this.#stalls.set(counter, { position, sinceNs: nowNs });
     } else if (nowNs - stall.sinceNs >= STALL_WARNING_NS) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Work of the conductor that waits for other agents, written as a generator function. `yield` ends the duty cycle; the
- * function continues in the next one. `finally` blocks release what it holds, also when it is abandoned.
+ * Conductor work that waits for other agents, written as a generator function. `yield` ends the duty cycle; the
+ * function continues in the next one. `finally` blocks release its resources, even when it is abandoned.
  *
  *     function* addSomething(channel: string, dependencies: ConductorDependencies): Steps {
  *       const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, false));
@@ -11,8 +11,8 @@
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
 
 /**
- * Yielded while a command waits for a name server. The command has changed nothing yet, so other commands may run
- * meanwhile.
+ * Yielded while a command waits for a name server. The command has changed nothing yet, so other commands may run in
+ * the meantime.
  */
 export const AWAITS_LOOKUP = 'awaits-name';
 
@@ -39,7 +39,7 @@ export function awaitAddresses<Result>(channel: string, request: NativeRequest<R
 export function* awaitNativeResult<Result>(request: NativeRequest<Result>, wait?: typeof AWAITS_LOOKUP): Steps<Result> {
   try {
     if (wait !== undefined) {
-      // Yield at least once, even if the answer is ready, so that the command runner can hold the command back here.
+      // Yield at least once, even if the response is ready, so that the command runner can defer the command here.
       yield wait;
     }
     for (;;) {

@@ -45,7 +45,7 @@ export function removePublication(
 }
 
 /**
- * Removes a subscription and all its destinations. The client closes the images by itself.
+ * Removes a subscription and all its destinations. The client closes the images itself.
  *
  * @source aeron-driver/DriverConductor (onRemoveSubscription)
  */
@@ -143,8 +143,8 @@ export function* addSpyLink(request: Request, dependencies: ConductorDependencie
 }
 
 /**
- * Adds the subscription link, and answers the command at once, because the client must learn of the subscription before
- * it is told about any image.
+ * Adds the subscription link, and responds to the command immediately, because the client must be notified of the
+ * subscription before any of its images.
  */
 function addLink(
   request: Request,

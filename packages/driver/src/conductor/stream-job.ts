@@ -22,16 +22,16 @@ export const IDLE_POLL_INTERVAL_NS = 4_000_000;
  * With many streams, they are refreshed only at the timer tick.
  */
 const REFRESH_INTERVAL_NS = 100_000_000;
-/** How often an image is updated while it has a gap and its sender is silent. */
+/** How often an image is updated while it has a gap and its sender is idle. */
 const GAP_INTERVAL_NS = 10_000_000;
 
 /** A publication or an image. */
 export interface TrackedStream {
   /** Slot of the state that is shared with sender or receiver; -1 for IPC. */
   readonly stateIndex: number;
-  /** Whether the last update has found progress. */
+  /** Whether the last update found progress. */
   readonly hasMoved: boolean;
-  /** Whether the stream must be polled, because it may soon have work that nobody will signal. */
+  /** Whether the stream must be polled, because it may soon have work that nothing will signal. */
   readonly needsPolling: boolean;
   /** Whether data is missing. */
   readonly hasGap?: boolean;

@@ -71,7 +71,7 @@ export class StreamSubscribers {
     this.#close(position);
   }
 
-  /** Deals with the subscribers that stay in the oldest quarter of the window. Call it at each tick. */
+  /** Handles the subscribers that stay in the oldest quarter of the window. Call it at each tick. */
   checkSlow(nowNs: number): void {
     const { usableWindowLength, endPosition } = this.#flow;
     for (const [position, link] of this.#positions) {
@@ -164,7 +164,7 @@ export interface UntetheredStream<L extends UntetheredLink, P extends Untethered
   notifyUnavailable(link: L): void;
   /** Flow control ignores the position from now on. */
   stopFlowControl(position: P): void;
-  /** The subscription loses the stream for good. */
+  /** The subscription loses the stream permanently. */
   release(link: L, position: P): void;
   /** The stream sets a new position, and the client gets the image again. */
   rejoin(link: L, position: P): void;
@@ -241,7 +241,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   /**
    * Replaces `check` while the stream drains. During that time, no further subscription loses its image, and none gets
    * it back. Subscriptions that have already lost their image will not read the rest, so they still time out and stop
-   * holding up the stream.
+   * blocking the stream.
    */
   checkDraining(nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {
@@ -251,7 +251,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     }
   }
 
-  /** Forgets all subscriptions, without closing their position counters. */
+  /** Removes all subscriptions, without closing their position counters. */
   clear(): void {
     this.#subscriptions = [];
   }
@@ -291,7 +291,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   }
 }
 
-/** Whether the timeout of the current state is over. */
+/** Whether the timeout of the current state has expired. */
 function hasTimedOut({ state, timeouts, timeOfLastUpdateNs }: Untethered<unknown, unknown>, nowNs: number): boolean {
   return timeOfLastUpdateNs + timeouts[TIMEOUT_BY_STATE[state.current]] - nowNs <= 0;
 }

@@ -35,7 +35,7 @@ export abstract class SubscribedFlow {
   /** Where a new subscriber starts. */
   abstract joinPosition(): number;
 
-  /** The part of the window for which there is memory. A subscriber that is this far behind holds up the stream. */
+  /** The part of the window for which there is memory. A subscriber that is this far behind blocks the stream. */
   get usableWindowLength(): number {
     return this.windowLength;
   }

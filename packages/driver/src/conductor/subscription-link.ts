@@ -113,7 +113,7 @@ export class SubscriptionLink implements ManagedResource {
     );
   }
 
-  /** Whether this link is a spy that wants the given network publication. */
+  /** Whether this link is a spy that matches the given network publication. */
   matchesPublication(endpoint: SendEndpointRecord, streamId: number, sessionId: number): boolean {
     const spied = this.spiedChannel;
     if (spied === undefined || this.streamId !== streamId) {
@@ -140,7 +140,7 @@ export class SubscriptionLink implements ManagedResource {
     this.#positions.set(subscribable, position);
   }
 
-  /** Forgets the stream. The stream itself closes the position counter. */
+  /** Removes the stream. The stream itself closes the position counter. */
   unlink(subscribable: Subscribable): void {
     this.#positions.delete(subscribable);
   }

@@ -6,8 +6,8 @@ import { type ErrorHandler, toError } from '@aeron/core/internal';
 export type TrackResource = <R extends { close(): void }>(resource: R) => R;
 
 /**
- * Creates something that consists of several resources. If `create` throws, the resources that it has passed to `keep`
- * are closed, the last one first.
+ * Creates an object that consists of several resources. If `create` throws, the resources passed to `keep` are closed
+ * in reverse order.
  *
  *     withCleanupOnError((keep) => {
  *       const counter = keep(counters.newCounter(…));
@@ -29,7 +29,7 @@ export function withCleanupOnError<T>(create: (keep: TrackResource) => T): T {
   }
 }
 
-/** Closes all resources, also if one of them fails. */
+/** Closes all resources, even if one of them fails. */
 export function closeEach(resources: readonly { close(): void }[], onError: ErrorHandler): void {
   for (const resource of resources) {
     try {

@@ -21,11 +21,11 @@ const LOSS_ARGUMENTS = [
 
 export interface AdjustedConfig {
   readonly config: DriverConfig;
-  /** One text for each setting value that was changed, skipped or ignored. */
+  /** One message for each setting value that was changed, skipped or ignored. */
   readonly warnings: readonly string[];
 }
 
-/** Removes malformed bootstrap neighbors, and names the settings that have no effect. */
+/** Removes malformed bootstrap neighbors, and reports the settings that have no effect. */
 export function adjustSettings(config: DriverConfig): AdjustedConfig {
   const warnings = [...ignoredSettingNotices(driverSettings, config), ...unusedLossWarnings(config)];
   const resolverBootstrapNeighbor = config.resolverBootstrapNeighbor.filter((neighbor) => {
@@ -39,7 +39,8 @@ export function adjustSettings(config: DriverConfig): AdjustedConfig {
 }
 
 /**
- * Warns of loss settings that have no effect. Otherwise a test that asks for loss would pass without testing anything.
+ * Warns of loss settings that have no effect. Otherwise a test that configures loss would pass without testing
+ * anything.
  */
 function unusedLossWarnings(config: DriverConfig): string[] {
   const { rows } = driverSettings;

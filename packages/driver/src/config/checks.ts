@@ -35,12 +35,12 @@ export function powerOfTwoPlus(trailerLength: number): (value: number) => string
     isPowerOfTwo(value - trailerLength) ? undefined : `must be a power of two plus a trailer of ${trailerLength} bytes`;
 }
 
-/** An empty text means no tag. */
+/** An empty string means no tag. */
 export function groupTagBytes(value: string): string | undefined {
   return value === '' || /^[0-9a-f]{16}$/i.test(value) ? undefined : 'must be 16 hexadecimal digits';
 }
 
-/** The format is `low high`. An empty text or `0 0` means no range. */
+/** The format is `low high`. An empty string or `0 0` means no range. */
 export function portRangeProblem(value: string): string | undefined {
   if (value === '') {
     return undefined;

@@ -15,7 +15,7 @@ import {
 } from '@aeron/core/internal';
 import { powerOfTwo, powerOfTwoPlus } from './checks.ts';
 
-// Settings for the driver's directory, its life cycle and diagnostics.
+// Settings for the driver's directory, its lifecycle and diagnostics.
 
 export const directorySettings = settingsTable(
   {

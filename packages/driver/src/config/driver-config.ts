@@ -196,7 +196,7 @@ interface ScalingPlatform {
   readonly files: SpaceSource;
 }
 
-/** One setting, with the default value that it gets with little shared memory. */
+/** One setting, with the default value that it gets when shared memory is scarce. */
 interface ScaledDefault {
   readonly key:
     | 'publicationTermBufferLength'
@@ -208,25 +208,24 @@ interface ScaledDefault {
 }
 
 /**
- * The defaults that take at most a fraction of the memory. With these terms, about three fast streams can keep all
- * their pages. 768 MiB change nothing.
+ * The defaults that are limited to a fraction of the memory. With these term lengths, about three fast streams can keep
+ * all their pages. With 768 MiB, no default changes.
  */
 const TERM_FRACTION = 1 / 12;
 const COUNTER_VALUES_FRACTION = 1 / 96;
 const WARNING_FRACTION = 1 / 4;
-/** The least length of the counter values. It has room for 8,192 counters, and makes the CnC file 11 MiB long. */
+/** The minimum length of the counter values buffer. It fits 8,192 counters, and makes the CnC file 11 MiB. */
 const MIN_COUNTER_VALUES_LENGTH = 2 ** 20;
 const KIB = 1024;
 
 /**
- * The defaults that differ from the usual ones. They depend only on the allowed space, and none shrinks when it grows.
- * The counters grow in small steps, because a jump of the CnC file would leave less memory for the logs.
+ * The defaults that differ from the usual ones. They depend only on the allowed space, and none shrinks as the space
+ * grows. The counters grow in small steps, because a jump in the CnC file's size would leave less memory for the logs.
  */
 function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isSparse: boolean): ScaledDefault[] {
   const space = allowedSpace(files, directory);
   const usual = resolveSettings(driverSettings, {});
-  // A log that keeps all its pages is allocated at once, so that a lack of memory refuses it and does not stop it
-  // later.
+  // A log that keeps all its pages is allocated up front, so that low memory rejects it instead of stalling it later.
   const wholeTermLength = isSparse && host.canFreePages ? undefined : scaledTermLength(space);
   const termLength = wholeTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
   const fractionOfSpace = (fraction: number): number => Math.floor((space * fraction) / KIB) * KIB;

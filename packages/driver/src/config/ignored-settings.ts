@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings of the Java and C drivers that have no effect here. A driver that is given one says so at its start. */
+/** Settings of the Java and C drivers that have no effect here. The driver reports any that are set at startup. */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
 const NO_PINNING = 'Node cannot pin threads to cores; taskset pins the process';

@@ -155,7 +155,7 @@ function generators(
 }
 
 function interceptor(name: string, config: LossConfig, randomInt32: RandomInt32): LossGenerator {
-  // The C driver also takes the name of the function that loads an interceptor.
+  // The C driver also accepts the name of the function that loads an interceptor.
   switch (/^aeron_udp_channel_interceptor_(\w+)_load$/.exec(name)?.[1]?.replaceAll('_', '-') ?? name) {
     case 'loss': {
       const values = parseArgs(name, config.lossArgs, ['rate', 'seed', 'recv-msg-mask']);

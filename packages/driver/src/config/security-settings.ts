@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings for who may talk to the driver, and for how many resources a peer can make the driver use. */
+/** Settings for who may communicate with the driver, and for how many resources a peer can make the driver use. */
 
 import { PRIVATE_KEY_PREFIX } from '@aeron/codecs/internal';
 import {
@@ -77,7 +77,7 @@ export function publishedPortsProblem({
     : `expected two ports as outside:inside: aeron.security.published.ports=${wrong}`;
 }
 
-// Settings that limit the resources that peers can make the driver use. `LIMITS` says what happens at each limit.
+// Settings that limit the resources that peers can make the driver use. `LIMITS` describes what happens at each limit.
 
 export const peerSettings = settingsTable(
   {

@@ -29,7 +29,7 @@ export interface SocketBufferProbe {
 }
 
 /**
- * Asks the operating system for its socket buffer limits, and checks the settings against them.
+ * Queries the operating system for its socket buffer limits, and checks the settings against them.
  *
  * @returns the limits, as lengths comparable to those in the settings; 0 if unknown.
  * @throws ConfigurationError if the MTU does not fit into the send buffer, or the initial window into the receive

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reports the health of the programs `aeronmd` and `aeron-archive`. An archive keeps its counters in the CnC file of
+ * Reports the health of the processes `aeronmd` and `aeron-archive`. An archive keeps its counters in the CnC file of
  * its driver.
  */
 import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
@@ -63,7 +63,7 @@ function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: numbe
   const storageLevels = readCounters(counters, STORAGE_LOW.typeId, (id) =>
     isOwn(counters.getCounterKey(id)) ? counters.getCounterValue(id) : undefined,
   );
-  // The driver frees the counters of an archive that has ended.
+  // The driver frees the counters of an archive that has stopped.
   if (storageLevels.length === 0) {
     return unhealthy('the archive is not running');
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the health server in a thread of its own, so that requests take no time from a service or a driver. The thread
+ * Runs the health server in a dedicated thread, so that requests take no time from a service or a driver. The thread
  * that started the server writes a heartbeat to show that it is not stuck. See
  * docs/internals/transport.md#observability.
  */
@@ -39,7 +39,7 @@ export interface HealthEndpoint {
   close(): Promise<void>;
 }
 
-/** The serializable data with which the health thread starts. `info` tells the thread what to watch. */
+/** The serializable data with which the health thread starts. `info` tells the thread what to monitor. */
 interface HealthThreadSpec<Info> {
   readonly endpoint: string;
   readonly aeronDirectoryName: string;
@@ -102,7 +102,8 @@ export async function serveProbes<Info>(
 }
 
 /**
- * The main function of the health thread. It posts one message: null if it listens, or else the reason why it can't.
+ * The main function of the health thread. It posts one message: null if it is listening, or else the reason why it
+ * can't.
  */
 export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthTarget): Promise<void> {
   const context = nodeThreadContext();
@@ -158,6 +159,6 @@ function lowerPriority(): void {
       setPriority(NICENESS);
     }
   } catch {
-    // The process has a lower priority already, or a sandbox forbids the call. The endpoint works all the same.
+    // The process has a lower priority already, or a sandbox forbids the call. The endpoint still works.
   }
 }

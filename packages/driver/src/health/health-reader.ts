@@ -19,7 +19,7 @@ export interface Health {
   readonly isHealthy: boolean;
   readonly isReady: boolean;
   readonly problem?: string;
-  /** A lack of disk space. It does not affect readiness, because clients must reach the server to delete data. */
+  /** Low disk space. It does not affect readiness, because clients must reach the server to delete data. */
   readonly warning?: string;
 }
 
@@ -151,7 +151,7 @@ interface Value {
   readonly labels: CounterLabels;
 }
 
-/** What a registry gets from each metric of the driver. */
+/** The data that a registry collects from each driver metric. */
 interface Collected {
   readonly name: string;
   readonly help: string;

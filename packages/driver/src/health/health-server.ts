@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers the probes of container engines, and the scrapes of Prometheus. Anybody may connect, so each connection gets
- * one answer and a bounded amount of work, and a new connection is always accepted. Node's HTTP server is not used,
- * because it would parse every pipelined request. See docs/internals/transport.md#observability.
+ * Serves container health probes and Prometheus scrapes. Any host may connect, so each connection gets one response and
+ * a bounded amount of work, and a new connection is always accepted. Node's HTTP server is not used, because it would
+ * parse every pipelined request. See docs/internals/transport.md#observability.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -26,7 +26,7 @@ const STATUS = {
 const TEXT = 'text/plain';
 
 export const MAX_CONNECTIONS = 256;
-/** The time limit for a whole connection, however slowly the peer sends or reads. */
+/** The timeout for a whole connection, however slowly the peer sends or reads. */
 const CONNECTION_TIMEOUT_MS = 10_000;
 const MAX_HEAD_LENGTH = 8192;
 /**
@@ -35,13 +35,10 @@ const MAX_HEAD_LENGTH = 8192;
  */
 const MAX_READ_COUNT = 32;
 /**
- * How many new connections the kernel queues, if `somaxconn` allows it. It is large, because a full queue would drop
- * the connection of a probe.
+ * The listen backlog, if `somaxconn` allows it. It is large, because a full queue would drop the connection of a probe.
  */
 const BACKLOG = 4096;
-/**
- * How long one reading of the health is reused. A reading scans all counters, so probes that arrive together share it.
- */
+/** How long a health check result is cached. A check scans all counters, so probes that arrive together share it. */
 const HEALTH_CACHE_TTL_MS = 10;
 /**
  * After collecting the metrics, the server pauses for this multiple of the time taken before it collects them again.
@@ -96,7 +93,7 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
       withFields`failed to listen for health probes: healthEndpoint=${endpoint}: ${toError(error).message}`,
     );
   }
-  // After the start, an error is one connection that could not be accepted. Its prober sees that, and asks again.
+  // After startup, an error means that one connection could not be accepted. The prober notices, and retries.
   server.on('error', () => undefined).unref();
   return {
     port: (server.address() as AddressInfo).port,
@@ -108,7 +105,7 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
   };
 }
 
-/** Reads the head of an HTTP request, and nothing after it. A peer that exceeds a limit gets no answer. */
+/** Reads the head of an HTTP request, and nothing after it. A peer that exceeds a limit gets no response. */
 function readHead(socket: Socket, onHead: (head: string) => void): void {
   let head = '';
   let readCount = 0;
@@ -142,7 +139,7 @@ class Connections {
     this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Set<Socket>()).add(socket));
     this.#count++;
     const timer = setTimeout(() => socket.destroy(), CONNECTION_TIMEOUT_MS).unref();
-    // Ignore connection errors. They concern only the peer, and logging them would let a stranger fill the log.
+    // Ignore connection errors. They concern only the peer, and logging them would let an attacker fill the log.
     socket.unref().on('error', () => undefined);
     socket.on('close', () => {
       clearTimeout(timer);
@@ -168,7 +165,7 @@ class Connections {
   }
 }
 
-/** Produces the answers, with a bounded amount of work however many requests arrive. */
+/** Produces the responses, with a bounded amount of work however many requests arrive. */
 class ResponseProvider {
   readonly #source: HealthSource;
   #health: Health | undefined;

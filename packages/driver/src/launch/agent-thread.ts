@@ -29,7 +29,7 @@ import { findDriverEvents } from '../status/driver-events.ts';
 import { type AgentRole, createAgent } from './assembled-driver.ts';
 import { agentThreadModule } from './driver-thread-module.ts';
 
-/** What all agent threads of a driver share. */
+/** The data shared by all agent threads of a driver. */
 export interface SharedThreadData {
   readonly config: DriverConfig;
   readonly queues: DriverQueueMemory;
@@ -135,7 +135,7 @@ export function startThreadAgents(
     platform,
     'owner',
   );
-  // Unmap explicitly. A mapping outlives its thread, and would keep the shared memory in use until the process ends.
+  // Unmap explicitly. A mapping outlives its thread, and would keep the shared memory in use until the process exits.
   const unmap = (): void => {
     resources.wakeFile?.close();
     cnc.close();

@@ -3,8 +3,8 @@
  * Creates a driver in the calling thread: files, counters, error handling, and the agents of this thread.
  * launch/start-driver.ts decides which thread that is, and runs the agents.
  *
- * The version in the CnC file is written last, because it tells clients that the driver is ready. The heartbeat shows
- * the end of the driver only after all agents have closed.
+ * The version in the CnC file is written last, because it tells clients that the driver is ready. The heartbeat marks
+ * the driver as stopped only after all agents have closed.
  *
  * @source aeron-driver/MediaDriver
  */
@@ -150,7 +150,8 @@ export class AssembledDriver {
   }
 
   /**
-   * Tells clients that the driver has ended, and releases the files. Call it after all agents have closed. Idempotent.
+   * Tells clients that the driver has stopped, and releases the files. Call it after all agents have closed.
+   * Idempotent.
    */
   close(): void {
     if (this.#isClosed) {

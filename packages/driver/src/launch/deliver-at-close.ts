@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Before an orderly close, a driver waits until its receivers have received, and its own subscribers have read, what
- * was published. This code inspects the driver's files from outside, so it works in every threading mode. See
+ * Before a graceful shutdown, a driver waits until its receivers have received, and its own subscribers have read, all
+ * published data. This code inspects the driver's files from outside, so it works in every threading mode. See
  * docs/internals/transport.md#delivery-at-close.
  */
 import {
@@ -39,7 +39,7 @@ interface Stream {
 }
 
 /**
- * @param hasEnded whether the driver has ended meanwhile.
+ * @param hasEnded whether the driver has stopped in the meantime.
  * @returns an error for each stream that was not delivered in time.
  */
 export async function deliverAtClose(
@@ -130,7 +130,7 @@ function undeliveredStreams(streams: readonly Stream[], counters: CountersReader
       late.set(stream, `a subscriber has not read the last ${unreadLength} bytes of a stream`);
     } else if (receipts.isSupported && receipts.isDeliveredAtClose && receipts.stateAt(position) !== 'delivered') {
       // `isDeliveredAtClose` is checked again, because a stream can end during the wait. The sender then clears that
-      // flag, and answers no more requests for receipts.
+      // flag, and no longer responds to receipt requests.
       late.set(stream, 'a receiver has not acknowledged the end of a stream');
     }
   }

@@ -57,7 +57,7 @@ export interface DriverDependencies {
    * `suppliersModule`.
    */
   readonly suppliers?: DriverSuppliers;
-  /** Receives the log records, and all errors. By default, warnings go to standard error. */
+  /** Receives the log messages, and all errors. By default, warnings go to standard error. */
   readonly logger?: Logger | undefined;
   /**
    * Runs the driver in the calling thread instead of a new one. If the other agents have their own threads, only the
@@ -67,7 +67,7 @@ export interface DriverDependencies {
    * milliseconds at a time, and uses less CPU when idle.
    */
   readonly callingThread?: ThreadSharing;
-  /** Settings from a properties file. Options and the environment have priority. */
+  /** Settings from a properties file. Options and the environment take precedence. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Replaces the environment of the process. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
@@ -146,9 +146,9 @@ const BUNDLED =
   'its thread modules are missing from the bundle: mark @aeron/* as external (Next.js: serverExternalPackages)';
 
 /**
- * Whether the driver must run in the caller's event loop, because a bundle lacks the module of the driver's thread.
+ * Whether the driver must run in the caller's event loop, because the driver thread's module is missing from a bundle.
  *
- * @throws ConfigurationError if that module is missing, and the settings ask for several threads.
+ * @throws ConfigurationError if that module is missing, and the settings require several threads.
  */
 function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDependencies): boolean {
   const needsThread = hasAgentThreads(config) || (config.threadingMode === 'SHARED' && callingThread === undefined);
@@ -169,7 +169,7 @@ function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies
   return nodePlatform(isHost ? cooperativePlatformOptions(config) : platformOptions(config));
 }
 
-/** Refuses options that are code if another thread would need them, because code can't be sent to a thread. */
+/** Rejects options that are code if another thread would need them, because code can't be sent to a thread. */
 function checkTransferable(config: DriverConfig, dependencies: DriverDependencies): void {
   const { threadingMode } = config;
   const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
@@ -194,8 +194,9 @@ export function createHooks(
   const { errorHandler, logger: target = quietLogger(config), onTerminationRequested = close } = dependencies;
   const logger = new ComponentLogger('driver', target, platform.clock);
   const logAndHandle = logger.errorHandlerFor(dependencies);
-  // Aeron's drivers keep the errors of streams off standard error, and its tests demand that. The exceptions are errors
-  // that nobody would look for in the error log: a key revocation without effect, and messages lost at the close.
+  // Aeron's drivers keep the errors of streams off standard error, and its tests require that. The exceptions are
+  // errors that no user would look for in the error log: a key revocation without effect, and messages lost at
+  // shutdown.
   const isLogged = (error: Error): boolean =>
     standardOptionsOf(target) === undefined ||
     (isAeronError(error) && error.code.startsWith('SECURITY')) ||

@@ -32,7 +32,7 @@ import { deliverAtClose } from './deliver-at-close.ts';
 import { createHooks, type MediaDriverOptions, resolveLaunchConfig } from './media-driver-options.ts';
 import { type RunningDriver, startDriver } from './start-driver.ts';
 
-/** A media driver that this process has launched. */
+/** A media driver that this process launched. */
 export class MediaDriver implements AsyncDisposable {
   /** The resolved settings. */
   readonly config: DriverConfig;
@@ -107,7 +107,7 @@ export class MediaDriver implements AsyncDisposable {
 
   /**
    * Launches a driver for this application only. Unless the options, the environment or the properties set a directory,
-   * the driver gets a directory of its own, which is deleted when the driver closes or the program exits. If a signal
+   * the driver gets a private directory, which is deleted when the driver closes or the process exits. If a signal
    * kills the process, the next driver that starts deletes the directory.
    *
    * @throws AeronError as `launch`.
@@ -161,13 +161,13 @@ export class MediaDriver implements AsyncDisposable {
     return this;
   }
 
-  /** Lets the process exit while the driver is open. The driver then ends with it. */
+  /** Lets the process exit while the driver is open. The driver then stops with the process. */
   unref(): this {
     this.#running.server.setKeepAlive(false);
     return this;
   }
 
-  /** Text for logs: directory, threading mode and state. */
+  /** A string for logs: directory, threading mode and state. */
   toString(): string {
     const { aeronDirectoryName, threadingMode } = this.config;
     return `MediaDriver{aeronDirectory=${aeronDirectoryName} threadingMode=${threadingMode} isClosed=${this.isClosed}}`;
@@ -178,13 +178,13 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings say so.
+   * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings require it.
    * Idempotent.
    *
    * First it waits up to `closeTimeoutNs` until everything published has reached the receivers, and has been read by
    * the driver's own subscribers. The error handler gets NOT_DELIVERED for each stream that is still undelivered then.
    *
-   * @throws the error with which the driver has failed, as `closed` does.
+   * @throws the error that the driver failed with, as `closed` does.
    */
   close(): Promise<void> {
     const { server, invoker } = this.#running;
@@ -210,8 +210,7 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Closes the driver because of an error outside of it. As `close`, but the driver also records the error in its error
-   * log.
+   * Closes the driver because of an external error. As `close`, but the driver also records the error in its error log.
    *
    * @returns a promise that rejects with the error, as `closed` does.
    * @internal
@@ -237,8 +236,8 @@ async function startIn(
       cancelOnExit();
       directory.release(hasStarted);
     } catch (error) {
-      // Windows can't delete a file while a client maps it. The driver has ended successfully all the same, so this is
-      // only a warning.
+      // Windows can't delete a file while a client maps it. The driver still stopped successfully, so this is only a
+      // warning.
       const details = withFields`aeron.dir=${setup.config.aeronDirectoryName}`;
       setup.hooks.logger.log('CLEANUP_FAILED', withFields`failed to delete: ${details}: ${toError(error).message}`);
     }

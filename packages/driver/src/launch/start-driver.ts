@@ -37,7 +37,7 @@ export interface DriverThreadData {
   readonly socketBufferLimits: SocketBufferLimits;
 }
 
-/** Messages from the driver's thread to its owner. Errors and log records have their own channels. */
+/** Messages from the driver's thread to its owner. Errors and log messages have their own channels. */
 export type DriverThreadMessage = { readonly kind: 'termination-requested' };
 
 const SHARED_NAMES = { classic: 'aeron-driver', new: 'aeron-md-shd' } as const;

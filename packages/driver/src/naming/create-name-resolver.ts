@@ -27,7 +27,7 @@ export interface NameResolverConfig
 /**
  * Creates the name resolver of an application that resolves names itself.
  *
- * @param hosts a resolver that asks the operating system.
+ * @param hosts a resolver that queries the operating system.
  */
 export type NameResolverSupplier = (hosts: NameResolver) => NameResolver & Partial<NameResolverAgent>;
 

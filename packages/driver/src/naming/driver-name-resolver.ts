@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Exchanges names with other drivers, so that channels can contain the names of drivers. Each driver sends its own name
- * and address to its neighbors, and forwards the names of others. Silent drivers are removed. Native-resource agent;
+ * and address to its neighbors, and forwards the names of others. Inactive drivers are removed. Native-resource agent;
  * never waits.
  *
  *     every 10 ms  receive names, remove old ones
  *     every 1 s    own name ─────▶ bootstrap neighbors and neighbors
  *     every 2 s    all names ────▶ neighbors
- *     every 10 s   resolve the names of silent bootstrap neighbors again
+ *     every 10 s   resolve the names of inactive bootstrap neighbors again
  */
 import {
   formatAddressAndPort,
@@ -243,7 +243,9 @@ export class DriverNameResolver implements NameResolverAgent {
     return { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
   }
 
-  /** Drivers often share one list of bootstrap neighbors. With keys, a socket does not answer its own handshakes. */
+  /**
+   * Drivers often share one list of bootstrap neighbors. With keys, a socket does not respond to its own handshakes.
+   */
   #isOwn({ address, port }: SocketAddress): boolean {
     const local = this.#localAddress();
     if (port !== local.port) {
@@ -264,7 +266,7 @@ function resolvedAddress(bytes: Uint8Array): ResolvedAddress {
 }
 
 // A driver to contact first, whose host name is in the settings. The name is resolved at start, and again whenever that
-// driver is silent.
+// driver is inactive.
 
 class BootstrapNeighbor {
   /** `host:port`, from the settings. */
@@ -313,7 +315,10 @@ class BootstrapNeighbor {
 // The drivers with which this driver exchanges names. Their number is limited, because any host can send names. Runs in
 // the native-resource agent.
 
-/** The most neighbors in the table. Each one costs traffic, because it gets all known names every few seconds. */
+/**
+ * The maximum number of neighbors in the table. Each one costs traffic, because it gets all known names every few
+ * seconds.
+ */
 export const MAX_NEIGHBORS = 256;
 
 interface Neighbor {
@@ -348,7 +353,7 @@ export class NeighborTable {
   /**
    * Records activity of a neighbor. Call this for each received name.
    *
-   * @param isSelf whether the neighbor sent its own name. A name that another driver has forwarded does not renew the
+   * @param isSelf whether the neighbor sent its own name. A name that another driver forwarded does not renew the
    * neighbor's timeout.
    * @returns false if the table is full.
    */
@@ -368,7 +373,7 @@ export class NeighborTable {
     return true;
   }
 
-  /** Removes silent drivers. @returns how many. */
+  /** Removes inactive drivers. @returns the number removed. */
   expire(nowNs: number): number {
     const before = this.size;
     for (const [key, { address, timeOfLastActivityNs }] of this.#neighbors) {
@@ -391,7 +396,7 @@ function neighborKey({ address, port }: SocketAddress): string {
 // names. A full cache ignores new names, so that an attacker can't displace known ones. Runs in the native-resource
 // agent.
 
-/** The most entries in the cache. A name with an IPv4 and an IPv6 address counts twice. */
+/** The maximum number of entries in the cache. A name with an IPv4 and an IPv6 address counts twice. */
 export const MAX_CACHE_ENTRIES = 1024;
 
 export interface CacheEntry {
@@ -445,7 +450,7 @@ export class ResolverCache {
     return true;
   }
 
-  /** Removes old names. @returns how many. */
+  /** Removes expired names. @returns the number removed. */
   expire(nowNs: number): number {
     const before = this.size;
     for (const [key, { timeOfLastActivityNs }] of this.#entries) {

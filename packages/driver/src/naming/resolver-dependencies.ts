@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the name resolvers are created with. */
+/** The dependencies of the name resolvers. */
 
 import type { Clock, Datagrams, Dns, ErrorHandler } from '@aeron/core/internal';
 import type { NameResolver } from '../channels/name-resolver.ts';

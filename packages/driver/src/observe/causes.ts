@@ -6,7 +6,7 @@ import type { FindingCode } from './finding-codes.ts';
 import type { Flow } from './flows.ts';
 import { streamPurposeOf } from './stream-purpose.ts';
 
-/** The findings that say that a cluster has an incident. */
+/** The findings that indicate a cluster incident. */
 const INCIDENT_INDICATORS: readonly FindingCode[] = [
   'NOT_READY',
   'MEMBER_DISK_FULL',
@@ -20,8 +20,8 @@ const INCIDENT_INDICATORS: readonly FindingCode[] = [
 const UNREACHABLE = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
 
 /**
- * The signs that can follow from any other sign, and from those before them. Every sign that is not listed is a cause.
- * If there is no cause, the first of these stands for it.
+ * The indicators that can result from any other indicator, including those earlier in this list. Every unlisted
+ * indicator is a cause. If there is no cause, the first of these is treated as the cause.
  */
 const SYMPTOMS = [
   ...UNREACHABLE,
@@ -34,8 +34,7 @@ const SYMPTOMS = [
 ];
 
 /**
- * The faults that another fault of the same member explains: a repair, and a thread that hangs, whose problem has no
- * code.
+ * The faults that another fault of the same member explains: a repair, and a hung thread, whose problem has no code.
  */
 const GENERIC_FAULTS = ['REPAIR_NEEDED', 'NOT_READY'];
 
@@ -49,7 +48,7 @@ const KEY_ERRORS = [
   'SECURITY_KEY_MISMATCH',
 ];
 
-/** What an incident of a cluster can cause in the drivers of its members, besides errors and stalled streams. */
+/** The side effects of a cluster incident in its members' drivers, besides errors and stalled streams. */
 const SIDE_EFFECTS: readonly FindingCode[] = ['ERROR_LOGGED', 'CLIENT_TIMEOUTS', 'SHORT_SENDS', 'SLOW_CYCLE'];
 
 const HEADLINE_LENGTH = 400;
@@ -63,7 +62,7 @@ export function loggedErrorCode({ text }: LoggedError): string | undefined {
   return /^[\w.]+ \[(\w+)\]: /.exec(text)?.[1];
 }
 
-/** The error with which a server of a stopped driver has exited. A restart within the process is no such error. */
+/** The error with which a server of a stopped driver exited. A restart within the process does not count. */
 export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
   return errors.find(({ text }) => /^[^\n]*: FATAL - /.test(text) && !text.includes('[CLUSTER_RESTART]'));
 }
@@ -91,7 +90,7 @@ export function groupByCause(
   flows: readonly Flow[],
 ): Finding[] {
   const internalKeys = new Set(flows.filter((flow) => streamPurposeOf(flow) !== undefined).map(({ key }) => key));
-  // An exception in the application's service is no effect of an incident.
+  // An exception in the application's service is not a symptom of an incident.
   const isRelated = ({ code, flowKey, reportedCode }: Finding): boolean =>
     flowKey === undefined
       ? INCIDENT_INDICATORS.includes(code) || (SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
@@ -137,7 +136,9 @@ function findRootCauses(related: readonly Finding[]): Finding[] {
   return logged.length > 0 ? logged : firstOf(SYMPTOMS, indicators);
 }
 
-/** A symptom goes to the cause of its own kind, or else to a cause on its own driver, or else to the first cause. */
+/**
+ * A symptom is assigned to the cause of its own kind, or else to a cause on its own driver, or else to the first cause.
+ */
 function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): Finding[] {
   const causeOf = (symptom: Finding): Finding | undefined =>
     causes.find((cause) => findingKind(cause) === findingKind(symptom)) ??
@@ -154,7 +155,7 @@ function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): 
   );
 }
 
-/** A cause is as urgent as the most urgent sign that it explains. */
+/** A cause is as urgent as the most urgent indicator that it explains. */
 function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
   const indicators = [cause, ...symptoms.filter(({ code }) => INCIDENT_INDICATORS.includes(code))];
   const severity =

@@ -8,7 +8,7 @@ import { formatCount, formatDuration } from './format.ts';
 
 /**
  * A consumer without an instance counts as stuck once a message is overdue by this long. The time is long enough for
- * the consumer's program to restart.
+ * the consumer's process to restart.
  */
 const ABANDONED_MS = 10_000;
 /**
@@ -16,7 +16,7 @@ const ABANDONED_MS = 10_000;
  * default deadline of a handler.
  */
 const STUCK_MS = 60_000;
-/** A consumer counts as behind once a message is overdue by this long, as in the alert AeronConsumerBehind. */
+/** A consumer counts as lagging once a message is overdue by this long, as in the alert AeronConsumerBehind. */
 const BEHIND_MS = 300_000;
 
 export interface ClusterNode {
@@ -25,7 +25,7 @@ export interface ClusterNode {
 }
 
 export interface Cluster {
-  /** Identifies the cluster. It contains no spaces, and stays the same while members come and go. */
+  /** Identifies the cluster. It contains no spaces, and stays the same while members join and leave. */
   readonly key: string;
   readonly nodes: readonly ClusterNode[];
   /**
@@ -36,7 +36,7 @@ export interface Cluster {
 }
 
 /**
- * Groups the members into clusters. Most clusters have the cluster id 0, so the incarnation id tells them apart.
+ * Groups the members into clusters. Most clusters have the cluster id 0, so the incarnation id distinguishes them.
  *
  * Java members have no incarnation id. If two Java members have the same member id, it is unknown which members belong
  * together, and each is shown alone.
@@ -78,10 +78,10 @@ function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undef
     .sort((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
-/** A follower answers several times a second. */
+/** A follower responds several times a second. */
 const UNREACHABLE_AFTER_MS = 3000;
 
-/** The members that a leader does not hear. */
+/** The members that a leader has no contact with. */
 export function unreachableFollowers({ followers }: MemberState): MemberState['followers'] {
   return followers.filter(({ lastContactMs }) => lastContactMs >= UNREACHABLE_AFTER_MS);
 }

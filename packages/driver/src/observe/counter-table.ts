@@ -79,7 +79,7 @@ export class CounterTable {
   readonly all: CopiedCounter[] = [];
   readonly #byType = new Map<number, CopiedCounter[]>();
 
-  /** @param copy reads memory that nobody else changes. */
+  /** @param copy reads memory that no other thread or process changes. */
   constructor(copy: CountersReader) {
     for (let id = copy.nextAllocated(0); id !== NULL_COUNTER_ID; id = copy.nextAllocated(id + 1)) {
       const counter = new CopiedCounter(id, copy);

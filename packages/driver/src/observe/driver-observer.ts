@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Samples one driver's directory. It opens the files anew each time, so it follows restarts and holds on to nothing.
+ * Samples one driver's directory. It opens the files for each sample, so it follows restarts and keeps nothing open.
  */
 import {
   ARCHIVE_COUNTERS,

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * The state of a driver at one moment, with the archives and cluster members that use it. Plain data, which survives
+ * The state of a driver at one moment, with the archives and cluster members that use it. Plain data, serializable as
  * JSON.
  */
 import type { FindingCode } from './finding-codes.ts';
 
 export interface MetricReading {
   readonly value: number;
-  /** Growth per second since the sample before. */
+  /** Growth per second since the previous sample. */
   readonly rate: number;
 }
 
 export interface CountReading extends MetricReading {
-  /** How much the count has grown recently. It goes back to 0 whenever the count stays unchanged for 30 s. */
+  /** How much the count has grown recently. It resets to 0 whenever the count stays unchanged for 30 s. */
   readonly recent: number;
 }
 
@@ -30,13 +30,13 @@ export interface SubscriberState {
   readonly isTethered: boolean;
   readonly consumed: MetricReading;
   readonly backlogBytes: number;
-  /** For how long it has had data to read, and read none. */
+  /** How long the subscriber has had data available without reading any. */
   readonly stalledMs: number;
-  /** For how long its backlog has filled the receiver window. 0 unless it reads an image. */
+  /** How long the subscriber's backlog has filled the receiver window. 0 unless it reads an image. */
   readonly windowFullMs: number;
 }
 
-/** What publications and images have in common. */
+/** The state common to publications and images. */
 export interface StreamState {
   /** Registration id. */
   readonly id: number;
@@ -46,7 +46,7 @@ export interface StreamState {
   /** The position up to which the stream was published or, for an image, received without gaps. */
   readonly position: MetricReading;
   readonly naks: CountReading;
-  /** Memory that its log holds. Null if the driver does not tell, as with the Java and C drivers. */
+  /** Memory that its log holds. Null if the driver does not report it, as with the Java and C drivers. */
   readonly memoryBytes: number | null;
   readonly subscribers: readonly SubscriberState[];
 }
@@ -56,16 +56,16 @@ export interface PublicationState extends StreamState {
   readonly limit: number;
   /** Null for IPC. */
   readonly sender: { readonly sent: MetricReading; readonly limit: number; readonly backPressure: CountReading } | null;
-  /** For how long the publication's window has been full in every sample. */
+  /** How long the publication's window has been full in every sample. */
   readonly backPressuredMs: number;
-  /** For how long the publisher has stood still at its limit. */
+  /** How long the publisher has been stalled at its limit. */
   readonly blockedMs: number;
   readonly unconnectedMs: number;
 }
 
 export interface ImageState extends StreamState {
   readonly highWaterMark: number;
-  /** For how long the same gap has been open. */
+  /** How long the same gap has been open. */
   readonly gapMs: number;
   readonly lostBytes: CountReading;
 }
@@ -80,7 +80,7 @@ export interface AgentState {
 export interface LoggedError {
   readonly source: string;
   readonly count: number;
-  /** Time since it last happened. */
+  /** Time since the last occurrence. */
   readonly ageMs: number;
   readonly text: string;
   readonly advice: string;
@@ -126,13 +126,13 @@ export interface MemberState {
   readonly commit: MetricReading;
   /** Null while the member records no log. */
   readonly appendPosition: number | null;
-  /** For how long the commit position has stood still while appended entries were waiting to be committed. */
+  /** How long the commit position has been stalled while appended entries were waiting to be committed. */
   readonly uncommittedMs: number;
-  /** Why the member says that it is not ready. */
+  /** The reasons that the member reports for not being ready. */
   readonly problems: readonly string[];
-  /** Whether it has less free disk space than its storage reserve. Such a member may still be ready. */
+  /** Whether the member has less free disk space than its storage reserve. Such a member may still be ready. */
   readonly isDiskLow: boolean;
-  /** The other members, and for how long this one has not heard them. Only a leader has them, and no Java member. */
+  /** The other members, with the time since the last contact. Only leaders report them, and Java members never do. */
   readonly followers: readonly { readonly memberId: number; readonly lastContactMs: number }[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
@@ -153,9 +153,9 @@ export interface ConsumerState {
   readonly name: string;
   readonly lagMessages: number;
   readonly lagMs: number;
-  /** For how long a message has been due. Intended waits, such as delays and retries, do not count. */
+  /** How long a message has been due. Intended waits, such as delays and retries, do not count. */
   readonly overdueMs: number;
-  /** For how long it has had messages, and finished none. */
+  /** How long the consumer has had pending messages without completing any. */
   readonly idleMs: number;
   readonly done: MetricReading;
   readonly instanceCount: number;
@@ -172,7 +172,7 @@ export interface DriverState {
   readonly machine: string;
   readonly directory: string;
   readonly status: 'running' | 'stopped' | 'unreadable';
-  /** Why it is unreadable. */
+  /** Why the driver's state is unreadable. */
   readonly problem: string;
   readonly pid: number;
   readonly version: string;
@@ -200,7 +200,7 @@ export const MIN_DURATION_MS = 2000;
 export const RECENT_MS = 30_000;
 
 export interface Diagnosis {
-  /** A stable identifier of the problem, for programs to match on. */
+  /** A stable identifier of the problem, for scripts to match on. */
   readonly code: FindingCode;
   readonly severity: Severity;
   readonly text: string;
@@ -215,6 +215,6 @@ export interface Finding extends Diagnosis {
   readonly driverId: string;
   /** Present if it is about one stream. */
   readonly flowKey?: string;
-  /** The findings that this one explains, or that repeat it. They have no symptoms of their own. */
+  /** The findings that this one explains, or that duplicate it. They have no symptoms of their own. */
   readonly symptoms?: readonly Finding[];
 }

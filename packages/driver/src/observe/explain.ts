@@ -40,7 +40,7 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
   return groupByCause(findings, clusters, flows).sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-// What is wrong with a driver, or with an archive or a cluster member that uses it.
+// Diagnoses problems of a driver, or of an archive or a cluster member that uses it.
 
 /**
  * Less free memory than this gives a warning. It is the log size of one IPC publication with the default term length.
@@ -50,7 +50,7 @@ const LOW_DISK_BYTES = 1024 ** 3;
 const DISK_FULL_SOON_MS = 600_000;
 const LONG_ELECTION_MS = 30_000;
 
-/** Members keep serving if no majority outvotes them. Such an error must not hide behind other warnings. */
+/** Members keep serving if no majority disagrees with them. Such an error must not be hidden by other warnings. */
 const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DIVERGED'];
 
 /** What to do about the problem of a member, by its code. The recovery guide has the details. */
@@ -206,14 +206,14 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
   }
 }
 
-// What is wrong with one stream.
+// Diagnoses problems of one stream.
 
 /**
- * If a stalled subscriber's backlog is below this length, the finding is a notice and not a warning. Programs often
+ * If a stalled subscriber's backlog is below this length, the finding is a notice and not a warning. Applications often
  * leave a few replies unread until they need them.
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
-/** Any network loses a packet now and then. Fewer NAKs than this are a notice, and not a warning. */
+/** Any network loses an occasional packet. Fewer NAKs than this are a notice, and not a warning. */
 const NAK_THRESHOLD = 10;
 const SLOW_ADVICE = 'Read faster. If missing messages is acceptable, subscribe with tether=false.';
 const POLL_ADVICE =
@@ -257,8 +257,8 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
 }
 
 /**
- * Diagnoses a network path that drops long datagrams, from a warning in the error log of the sending or the receiving
- * driver. The warning counts only while the stream still asks for lost data, because the path may have been repaired
+ * Diagnoses a network path that drops large datagrams, from a warning in the error log of the sending or the receiving
+ * driver. The warning counts only while the stream still requests lost data, because the path may have been repaired
  * after the warning was logged.
  */
 function largeDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
@@ -296,7 +296,7 @@ function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
   };
 }
 
-/** What a receiving driver knows by itself. Whether the publisher waits depends on its flow control. */
+/** Uses only the receiving driver's state. Whether the publisher waits depends on the publisher's flow control. */
 function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
   const { backlogBytes, stalledMs } = reader.subscriber;
   const unseen = flow.publication === undefined ? "The publisher's driver was not observed. " : '';

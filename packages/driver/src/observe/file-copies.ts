@@ -24,7 +24,7 @@ export function withFile<T>(files: Files, path: string, read: (file: OpenFile) =
   }
 }
 
-/** What lies beyond the end of the file reads as zeros. */
+/** Bytes beyond the end of the file read as zeros. */
 export function readFileRange(file: OpenFile, offset: number, length: number): AtomicBuffer {
   const bytes = new Uint8Array(length);
   file.read(offset, bytes, 0, length);

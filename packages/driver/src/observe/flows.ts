@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Joins each publication with its images in all known drivers, and finds the subscriber that holds it back. */
+/** Joins each publication with its images in all known drivers, and finds the subscriber that back pressures it. */
 import type { DriverState, ImageState, PublicationState, StreamState, SubscriberState } from './driver-state.ts';
 import { channelParameter, formatCount } from './format.ts';
 
@@ -59,8 +59,8 @@ export function buildFlows(drivers: readonly DriverState[]): Flow[] {
 
 /**
  * Returns two keys for matching an image with its publication. The exact key includes the endpoint, because two streams
- * can have the same session id if users have chosen it. The loose key omits the endpoint, because the two sides can
- * spell the endpoint differently.
+ * can have the same session id if users chose it. The loose key omits the endpoint, because the two sides can spell the
+ * endpoint differently.
  */
 function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
   const loose = `${streamId} ${sessionId}`;
@@ -100,14 +100,14 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
     const isComparable = driver === sending || sender.sent.rate === 0;
     return isComparable ? backlogBytes >= (sender.limit - consumed.value) / 2 : windowFullMs > 0;
   });
-  // Prefer tethered subscribers. An untethered one that was left behind has the lowest position, but blocks nobody.
+  // Prefer tethered subscribers. An untethered one that was left behind has the lowest position, but blocks nothing.
   return slowReaders.sort(
     ({ subscriber: a }, { subscriber: b }) =>
       Number(b.isTethered) - Number(a.isTethered) || a.consumed.value - b.consumed.value,
   )[0];
 }
 
-/** Says which ends of the streams are on drivers that were not observed. Undefined if all ends were seen. */
+/** Describes which ends of the streams are on drivers that were not observed. Undefined if all ends were seen. */
 export function describeUnobservedEnds(flows: readonly Flow[]): string | undefined {
   const unseen = {
     publishers: flows.filter(({ publication }) => publication === undefined),

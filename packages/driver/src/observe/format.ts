@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Quantities and names as people read them. */
+/** Formats quantities and names for display. */
 import type { ClientState, DriverState, MemberState } from './driver-state.ts';
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];

@@ -9,7 +9,7 @@ export const STUCK_MS = 5000;
 /**
  * Returns a problem for each agent whose heartbeat has stopped.
  *
- * @param typeId the type of the heartbeat counters. Their labels begin with the name of the agent.
+ * @param typeId the type of the heartbeat counters. Their labels start with the name of the agent.
  * @param isWatched selects the counters by their keys.
  */
 export function stuckAgents(
@@ -31,7 +31,7 @@ export function findStuckAgents(
   heartbeats: readonly (readonly [string | undefined, number])[],
   nowMs: number,
 ): string[] {
-  // The counter of a killed agent stays for some seconds beside that of its successor, so only the newest time counts.
+  // The counter of a killed agent stays for some seconds next to its successor's, so only the newest time counts.
   const newest = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
   return [...newest]
     .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_MS)

@@ -126,7 +126,7 @@ function isCncFile(path: string): boolean {
   return path.endsWith('/cnc.dat');
 }
 
-// Finds the files by which drivers, archives and clusters show themselves: `cnc.dat` and the mark files.
+// Finds the files that identify drivers, archives and clusters: `cnc.dat` and the mark files.
 
 const AERON_FILE = /\/(cnc|archive-mark|cluster-mark|cluster-mark-service-\d+)\.dat$/;
 const SEARCH_DEPTH = 3;

@@ -17,7 +17,7 @@ import { type DriverSample, SERVERS_MAX } from './sample.ts';
 
 /** The length of the catalog's header, and also of the header of each catalog entry. */
 const CATALOG_PREFIX_LENGTH = 32;
-/** The most bytes of a catalog that are read, which is enough for about 60,000 recordings. */
+/** The maximum number of catalog bytes to read, which is enough for about 60,000 recordings. */
 const CATALOG_LENGTH_MAX = 16 * 1024 * 1024;
 const LATEST_RECORDINGS = 50;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads what the counters of a stream do not tell from the metadata of its log. */
+/** Reads stream details that the counters do not provide from the log's metadata. */
 import {
   IMAGES_DIRECTORY,
   LOG_METADATA_BLOCK_LENGTH,

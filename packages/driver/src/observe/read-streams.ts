@@ -16,9 +16,9 @@ import type { ImageLengths } from './read-logs.ts';
 import type { DriverSample } from './sample.ts';
 
 /**
- * The window of a moving stream counts as full if at most this fraction of it is free. The publisher limit moves in
+ * The window of a flowing stream counts as full if at most this fraction of it is free. The publisher limit moves in
  * steps, which over UDP exceed a quarter of a window. Just after a step, even a back-pressured publisher has that much
- * room.
+ * free space.
  */
 const MOVING_WINDOW_SLACK = 0.4;
 /** Assumed if the driver does not store the receiver window in the log, as before Aeron 1.47. */
@@ -38,7 +38,7 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
     const readers = subscribers.get(id) ?? [];
     const sender = senders.get(id);
     const consumers = sender === undefined ? readers : [sender, ...readers];
-    // The driver copies the publisher's position only now and then, so consumers can seem to be ahead of it.
+    // The driver copies the publisher's position only periodically, so consumers can seem to be ahead of it.
     const published = consumers.reduce(
       (front, { value }) => Math.max(front, value),
       Math.max(counter.value, positions.get(id) ?? 0),
@@ -115,7 +115,7 @@ export function readImages(
   });
 }
 
-/** Takes the channel from a counter's label, which has more room for the channel than the counter's key has. */
+/** Takes the channel from a counter's label, which fits more of the channel than the counter's key. */
 export function channelFromLabel(label: string): string {
   return /aeron(?:-spy)?:\S*/.exec(label)?.[0] ?? '';
 }
@@ -149,7 +149,7 @@ function readSubscriber(
   const id = counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
   const { value } = counter;
   const consumed = trends.reading(`consumed ${sourceId} ${id}`, value);
-  // The sender learns of a subscriber's progress in steps, so the window of one that reads is never quite full.
+  // The sender sees a subscriber's progress in steps, so the window of an active subscriber is never quite full.
   const fullLength = window && Math.max(window.length / 2, consumed.rate > 0 ? 0 : window.length - window.mtuLength);
   return {
     id,

@@ -9,7 +9,7 @@ import type { MarkFileInfo } from './read-mark-files.ts';
 import type { Trends } from './trends.ts';
 
 /**
- * The most archives, and the most members, that are read from one driver. Each costs a scan of other counters, so the
+ * The maximum number of archives, and of members, to read from one driver. Each costs a scan of other counters, so the
  * limit protects against a corrupt file that lists thousands.
  */
 export const SERVERS_MAX = 32;

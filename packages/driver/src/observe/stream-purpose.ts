@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells the streams that clusters and archives need for themselves from those of the user. */
+/** Distinguishes the internal streams of clusters and archives from the user's streams. */
 import type { Flow } from './flows.ts';
 import { channelParameter } from './format.ts';
 
@@ -19,10 +19,10 @@ export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
 const SERVICE_STREAM_IDS = [102, 103, 106];
 const ARCHIVE_REQUEST_STREAM_ID = 10;
 const RECORDING_EVENTS_STREAM_ID = 30;
-/** A client that shares its driver picks a random egress stream id from here on. */
+/** A client that shares its driver picks a random egress stream id starting at this value. */
 const FIRST_RANDOM_STREAM_ID = 2 ** 30;
 
-// The client names that our servers and Java's give themselves.
+// The client names of the servers, in this implementation and in Java Aeron.
 const MODULE = /^(consensus-module|cluster-backup)\b/;
 const SERVICE = /^clustered-service\b/;
 const ARCHIVE = /^archive($| archiveId=)/;
@@ -32,7 +32,7 @@ export function streamPurposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;
   const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
   const hasModule = names.some((name) => MODULE.test(name));
-  // The driver of Java Aeron 1.47 does not say who owns a publication, so the module may be the unknown publisher.
+  // The driver of Java Aeron 1.47 does not report a publication's owner, so the module may be the unknown publisher.
   const isServiceStream = SERVICE_STREAM_IDS.includes(source.streamId) || publication?.client.id === 0;
   const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE.test(name)));
   const known = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);

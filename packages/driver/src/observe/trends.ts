@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Remembers the values of one sample until the next sample, to derive rates and durations. A key that a sample does not
- * use is forgotten.
+ * Keeps the values of one sample until the next sample, to derive rates and durations. A key that a sample does not use
+ * is discarded.
  */
 import type { CountReading, MetricReading } from './driver-state.ts';
 import { RECENT_MS } from './driver-state.ts';
@@ -38,7 +38,7 @@ export class Trends {
     return { value, rate: Math.round((growth * 100_000) / Math.max(this.#elapsedMs, 1)) / 100, recent };
   }
 
-  /** Returns for how long the condition `key` has been true in every sample. The time restarts when `value` changes. */
+  /** Returns how long the condition `key` has been true in every sample. The time restarts when `value` changes. */
   conditionDurationMs(key: string, isTrue: boolean, value = 0): number {
     if (!isTrue) {
       return 0;

@@ -2,8 +2,8 @@
 /**
  * Dispatches the packets of a receive channel endpoint to the images of its streams, and creates new images: a data
  * packet of an unknown session triggers a SETUP request, and a SETUP triggers a request to the conductor for an image.
- * Anybody can send packets, so the number of remembered sessions is bounded. Runs in the receiver. A packet of an
- * active session allocates nothing.
+ * Any host can send packets, so the number of tracked sessions is bounded. Runs in the receiver. A packet of an active
+ * session allocates nothing.
  *
  * @hot
  */
@@ -26,11 +26,11 @@ import { StreamInterest } from './stream-interest.ts';
 /** Time after which a SETUP that did not arrive is requested again. */
 const PENDING_SETUP_TIMEOUT_NS = 1_000_000_000;
 /**
- * Maximum number of images per stream that are being created for one peer. Further SETUPs are ignored; senders repeat
+ * Maximum number of images per stream that are being created for one peer. Further SETUPs are ignored; senders resend
  * them.
  */
 export const MAX_CREATIONS_IN_PROGRESS = 128;
-/** The same for all peers together. It is higher, so that one peer can't keep the others from getting an image. */
+/** The maximum number of images being created for all peers. It is higher, so that one peer can't starve the others. */
 const MAX_CREATIONS_OF_ALL_PEERS = 2 * MAX_CREATIONS_IN_PROGRESS;
 
 /** Minimum interval between two session limit errors of a stream, because SETUPs may arrive in a flood. */
@@ -50,7 +50,7 @@ export interface DispatcherDependencies {
   elicitSetup(datagram: ReceivedDatagram, streamId: number, sessionId: number): void;
   /** Requests an image from the conductor. @returns false if the queue to the conductor is full. */
   createImage(datagram: ReceivedDatagram, setup: SetupFlyweight): boolean;
-  /** Returns a round-trip measurement to the publication that started it. */
+  /** Returns a round-trip measurement to the publication that initiated it. */
   replyToRttMeasurement(datagram: ReceivedDatagram): void;
 }
 
@@ -173,7 +173,7 @@ export class DataPacketDispatcher {
     image.deactivate();
   }
 
-  /** @returns who has sent the SETUP of an image that is being created. */
+  /** @returns the peer that sent the SETUP of an image that is being created. */
   requesterOf(streamId: number, sessionId: number): string | undefined {
     const session = this.#interests.get(streamId)?.sessions.get(sessionId);
     return session?.state === 'INIT_IN_PROGRESS' ? session.identity : undefined;
@@ -239,7 +239,7 @@ export class DataPacketDispatcher {
     }
   }
 
-  /** Handles a round-trip measurement. A request from a publication is answered, and a reply is passed to its image. */
+  /** Handles a round-trip measurement. It replies to a publication's request, and passes a reply to its image. */
   onRttMeasurement(datagram: ReceivedDatagram): void {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.getInt32(offset + RTT_MEASUREMENT_STREAM_ID_OFFSET));
@@ -255,7 +255,7 @@ export class DataPacketDispatcher {
     }
   }
 
-  /** Removes pending SETUPs that timed out. @returns how many. */
+  /** Removes pending SETUPs that timed out. @returns the number removed. */
   expirePendingSetups(now: CycleTime): number {
     const pending = this.#pendingSetups;
     let count = 0;

@@ -55,7 +55,7 @@ export class ImageConnection {
    *
    * If such frames come from another address for some time, and nothing comes from the control address, then the sender
    * has moved, or a router in between has changed its address. Feedback then goes to the new address. While the sender
-   * keeps sending from its old address, nobody else can take its place.
+   * keeps sending from its old address, no other host can take over the stream.
    *
    * @cold
    */

@@ -34,8 +34,8 @@ const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
 const SMS_PER_LIVENESS_TIMEOUT = 10;
 /**
- * How often the interval between status messages may double. The interval thus grows to at most eight times the
- * configured one, and stays short if the settings ask for a short one.
+ * How many times the interval between status messages may double. The interval thus grows to at most eight times the
+ * configured one, and stays short if the settings specify a short one.
  */
 const MAX_BACKOFF_DOUBLINGS = 3;
 
@@ -55,7 +55,7 @@ export class ImageFeedback {
   readonly #job: Job;
   readonly #startPosition: number = 0;
   #lastSmChange: number;
-  /** How often the last status message has been repeated. */
+  /** How many times the last status message has been repeated. */
   #repeatCount = 0;
   #lastLossChange: number;
   #lastRttRequest: number;
@@ -83,7 +83,7 @@ export class ImageFeedback {
     this.#lastSmChange = NO_CHANGE;
     this.#lastLossChange = NO_CHANGE;
     this.#lastRttRequest = NO_CHANGE;
-    this.smDeadlineNs = PAST_DEADLINE_NS; // send the first status message at once, because it opens the window
+    this.smDeadlineNs = PAST_DEADLINE_NS; // send the first status message immediately, because it opens the window
     this.#isSmEnabled = true;
     this.#rejectionReason = undefined;
     this.#responseSessionId = undefined;
@@ -133,9 +133,9 @@ export class ImageFeedback {
   }
 
   /**
-   * Sends a receipt: a status message whose position covers all that was received, whether or not it was consumed. The
-   * window ends at the same position as in the last status message, so flow control is unaffected. Only this project's
-   * senders ask for receipts: see sender/receipt-round.ts.
+   * Sends a receipt: a status message whose position covers all received data, whether or not it was consumed. The
+   * window ends at the same position as in the last status message, so flow control is unaffected. Only this
+   * implementation's senders request receipts: see sender/receipt-round.ts.
    *
    * @cold
    */
@@ -355,8 +355,8 @@ export class ImageFeedback {
   }
 }
 
-// Anybody can send a SETUP with a forged source address. An image therefore limits its feedback to an address until
-// that address has proved that it receives our frames, as QUIC does. The proof is a handshake, or the answer to a
+// An attacker can send a SETUP with a forged source address. An image therefore limits its feedback to an address until
+// that address has proved that it receives our frames, as QUIC does. The proof is a handshake, or the reply to a
 // round-trip measurement. Runs in the receiver.
 
 const { perPeer: FEEDBACK_RATIO } = LIMITS.FEEDBACK;

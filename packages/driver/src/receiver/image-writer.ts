@@ -39,9 +39,9 @@ export class ImageWriter {
   }
 
   /**
-   * Inserts the frames of a validated packet that overlap nothing.
+   * Inserts the frames of a validated packet that overlap no existing data.
    *
-   * @param covered the number of term bytes that the packet covers, including padding that does not travel.
+   * @param covered the number of term bytes that the packet covers, including padding that is not transmitted.
    */
   insert(datagram: ReceivedDatagram, termCount: number, termOffset: number, covered: number): void {
     const term = this.#log.terms[indexByTermCount(termCount)];
@@ -77,7 +77,8 @@ export class ImageWriter {
     if (missing.tryFill(position, covered)) {
       insertFrames(term, termOffset, buffer, offset, length);
     } else if (missing.overlaps(position, covered)) {
-      // A retransmission, or the packet of another destination, can be cut at other frame boundaries than the original.
+      // A retransmission, or the packet of another destination, can be split at different frame boundaries than the
+      // original.
       for (let at = 0; at < length; ) {
         const alignedLength = alignFrame(buffer.view.getInt32(offset + at + DATA_HEADER_FRAME_LENGTH_OFFSET, true));
         if (missing.tryFill(position, alignedLength)) {

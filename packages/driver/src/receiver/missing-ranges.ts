@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Records which parts of an image have not been written yet, so that each byte is written at most once. The term can't
- * tell: a payload may contain zeros, and padding consists of them. See docs/internals/transport.md#immutable-frames.
- * Runs in the receiver.
+ * Records which parts of an image have not been written yet, so that each byte is written at most once. The term does
+ * not reveal this: a payload may contain zeros, and padding consists of them. See
+ * docs/internals/transport.md#immutable-frames. Runs in the receiver.
  *
  *     ████████░░░░░██████░░░████░░░░░░░░░░░░▶ position
  *             └gap┘      └gap┘  └ end
@@ -109,7 +109,7 @@ export class MissingRanges {
     return low;
   }
 
-  /** Moves the gaps from `index` on up by one place. The place at `index` keeps its values. */
+  /** Moves the gaps from `index` on up by one slot. The slot at `index` keeps its values. */
   #tryInsertGap(index: number): boolean {
     if (this.#count === MAX_GAP_COUNT) {
       return false;

@@ -5,7 +5,7 @@
  *
  * ```
  *   | DATA | DATA | DATA |        several frames of one term, back to back, filling the datagram
- *   | DATA | PAD .. . . .         the last may be padding, of which only the header travels
+ *   | DATA | PAD .. . . .         the last may be padding, of which only the header is sent
  *   | length 0 |                  a heartbeat: a header alone
  * ```
  *

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps open the network paths by which senders reach the subscriptions that have a `path-id`. To do so, it sends a
- * probe to each target of those subscriptions at intervals. The sender's half is sender/reply-paths.ts. Runs in the
- * receiver. See ADR 276.
+ * Keeps network paths open, so that senders can reach the subscriptions that have a `path-id`. To do so, it
+ * periodically sends a probe to each target of those subscriptions. The sender's half is sender/reply-paths.ts. Runs in
+ * the receiver. See ADR 276.
  */
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 import { isSameSocketAddress } from '../channels/ip-addresses.ts';
@@ -23,7 +23,7 @@ interface Target {
   /** The endpoints that probe this target, each with the time of its last probe. */
   readonly endpoints: Map<ReceiveChannelEndpoint, number>;
   address: SocketAddress | undefined;
-  /** When the last lookup of the name ended. Infinity while a lookup is in progress. */
+  /** When the last lookup of the name completed. Infinity while a lookup is in progress. */
   resolvedNs: number;
 }
 
@@ -82,8 +82,8 @@ export class PathKeepalive {
   }
 
   /**
-   * Sends a probe and starts a name lookup, if they are due. The name is looked up at intervals, because probes get no
-   * answer, so nothing else reveals that its address has changed.
+   * Sends a probe and starts a name lookup, if they are due. The name is looked up periodically, because probes get no
+   * response, so nothing else reveals that its address has changed.
    */
   #serve(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
     const { name, address, endpoints } = target;

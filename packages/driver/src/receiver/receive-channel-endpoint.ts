@@ -46,8 +46,8 @@ import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencie
  */
 const MIN_LENGTH_PER_POLL = 128 * 1024;
 /**
- * A refused stream counts as this many new streams. Its sender repeats the SETUP, and each repetition costs a round
- * trip to the conductor.
+ * A rejected stream counts as this many new streams. Its sender resends the SETUP, and each retry costs a round trip to
+ * the conductor.
  */
 const REJECTED_STREAM_COST = 8;
 
@@ -224,7 +224,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     return this.#dependencies.newStreams.consume(datagram.identity, this.now.ns / NS_PER_MS);
   }
 
-  /** Called if the conductor has made no image for a SETUP. @cold */
+  /** Called if the conductor created no image for a SETUP. @cold */
   onSetupRejected(streamId: number, sessionId: number, rejection: SetupRejection | undefined): void {
     const { newStreams } = this.#dependencies;
     const identity = this.dispatcher.requesterOf(streamId, sessionId);
@@ -366,8 +366,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   };
 
   /**
-   * Handles a run of up to 64 datagrams as one packet. Such runs arrive under load. The handler returns false while the
-   * event log or a loss generator is active, because these must see each datagram.
+   * Handles a batch of up to 64 datagrams as one packet. Such batches arrive under load. The handler returns false
+   * while the event log or a loss generator is active, because these must see each datagram.
    */
   readonly #onBatch: DatagramBatchHandler = (bytes, offset, length, address, port, transportIndex, segmentLength) => {
     const datagram = this.#datagram;

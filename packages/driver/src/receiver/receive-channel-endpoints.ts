@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All receive channel endpoints: opens and closes their sockets and tells the conductor. Runs in the receiver. The
+ * All receive channel endpoints: opens and closes their sockets and notifies the conductor. Runs in the receiver. The
  * conductor's half is conductor/receive-endpoint-registry.ts.
  */
 
@@ -108,7 +108,7 @@ export class ReceiveChannelEndpoints {
         this.#images.onDestinationRemoved(endpoint, transport);
       }
     } finally {
-      // Answer even after an error, because the conductor runs no other command until it has this answer.
+      // Respond even after an error, because the conductor runs no other command until it has this response.
       this.#dependencies.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
     }
   }
@@ -135,7 +135,7 @@ export class ReceiveChannelEndpoints {
     }
   }
 
-  /** Requests a new name resolution for silent senders. */
+  /** Requests a new name resolution for inactive senders. */
   checkReResolutions(nowNs: number): void {
     for (const { dispatcher, endpointId, transports } of this.#endpoints) {
       const { isMissingStream } = dispatcher;
@@ -152,7 +152,7 @@ export class ReceiveChannelEndpoints {
     }
   }
 
-  /** Closes everything when the agent ends. */
+  /** Closes everything when the agent stops. */
   closeAll(): void {
     for (const endpoint of this.#endpoints.splice(0)) {
       endpoint.transports.closeAll();
