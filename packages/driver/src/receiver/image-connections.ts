@@ -11,7 +11,7 @@ import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 /** A time before any other. */
 const NEVER_NS = -Number.MAX_SAFE_INTEGER;
 
-/** How long a sender's address must be silent before the image follows the sender to a new address. */
+/** How long a sender's address must be inactive before the image follows the sender to a new address. */
 const SENDER_TIMEOUT_NS = 1_000_000_000;
 
 /** The transports of an endpoint, by index. */

@@ -22,7 +22,7 @@ import type { Frame } from './receive-channel-endpoint.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
 import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts';
 
-/** A deadline that has always passed. */
+/** A deadline that is always in the past. */
 const PAST_DEADLINE_NS = -1;
 /** The time between two probes, which ask the sender's address to prove that it receives our frames. */
 const PROBE_INTERVAL_NS = 200_000_000;

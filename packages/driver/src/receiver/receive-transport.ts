@@ -54,7 +54,7 @@ export class ReceiveTransport {
   readonly secureSocket: SecureSocket | undefined;
   /** Current address of the `control` parameter; undefined without one. */
   explicitControl: SocketAddress | undefined;
-  /** Whether its opening has been reported. */
+  /** Whether the socket was already reported as open. */
   isOpen = false;
   lastActivityNs = 0;
   lastResolutionNs: number;

@@ -59,7 +59,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
   readonly #highest = new Int64Cell();
-  /** The booked position, as it was last read. */
+  /** The reserved position, as it was last read. */
   readonly #reservedPosition = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
@@ -116,7 +116,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Tells subscribers and conductor of the packets of this pass, and sends the control frames that are due.
+   * Notifies the subscribers and the conductor of this pass's packets, and sends the control frames that are due.
    *
    * @returns work count.
    */
@@ -141,7 +141,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       return 0;
     }
     if (!this.isConnected(now)) {
-      feedback.updateActiveTransportCount(now); // subscribers that are still reading learn that the sender has gone
+      feedback.updateActiveTransportCount(now); // subscribers that are still reading can see that the sender has gone
       this.#onDisconnected(this);
       return 1;
     }
@@ -212,7 +212,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#timestamp?.writeTo(buffer, offset, length);
         this.#dependencies.writer.insert(datagram, termCount, termOffset, covered);
       } else {
-        // Drop the packet. It becomes a gap, which is requested again once the memory booking has been extended.
+        // Drop the packet. It becomes a gap, which is requested again once the memory reservation has been extended.
         counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
@@ -225,8 +225,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Whether inserting several datagrams as one packet has the same effect as inserting them one by one. That is so if
-   * all frames are valid, fit the window, and begin at the highest position, beyond which the term is empty.
+   * Whether inserting several datagrams as one packet has the same effect as inserting them one by one. This is the
+   * case if all frames are valid, fit the window, and start at the highest position, beyond which the term is empty.
    */
   canInsertAsOnePacket({ buffer, offset, length }: ReceivedDatagram): boolean {
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
@@ -277,7 +277,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.feedback.updateActiveTransportCount(this.endpoint.now);
   }
 
-  /** Stops the image from taking packets, and tells the sender not to wait for it, even if the image has a gap. */
+  /** Stops the image from accepting packets, and tells the sender not to wait for it, even if the image has a gap. */
   deactivate(): void {
     const { state } = this.#dependencies;
     if (!this.#isDeactivated) {
@@ -288,8 +288,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Gives pages that no packet has reached yet back to the file system. Only the receiver can do that safely, because
-   * it is the agent that writes to these pages.
+   * Releases pages that no packet has reached yet to the file system. Only the receiver can do that safely, because it
+   * is the agent that writes to these pages.
    *
    * @cold
    */

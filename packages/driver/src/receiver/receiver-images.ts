@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The images of the receiver. An image is added after the conductor has created the conductor's half of that image. The
- * image is removed when packets stop or when the conductor asks for the removal. The conductor is always told about the
+ * image is removed when packets stop or when the conductor requests it. The conductor is always notified of the
  * removal. Runs in the receiver.
  */
 import type { ReceiverCommand, ReceiverImageSpec } from '../shared/agent-commands.ts';
@@ -30,7 +30,7 @@ export class ReceiverImages {
     this.#dependencies = dependencies;
   }
 
-  /** @param endpoint undefined if it was closed meanwhile. */
+  /** @param endpoint undefined if it was closed in the meantime. */
   add(spec: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint | undefined): void {
     if (endpoint === undefined) {
       this.#reportAddFailure(spec);
@@ -95,7 +95,7 @@ export class ReceiverImages {
     this.#releaseIf((image) => image.endpoint === endpoint);
   }
 
-  /** Releases all logs when the agent ends. */
+  /** Releases all logs when the agent stops. */
   close(): void {
     for (const image of this.#images.splice(0)) {
       image.feedback.sendLastStatusMessage();

@@ -6,7 +6,7 @@
  * ```
  *             data, wanted                     SETUP, wanted
  *   (unknown) -----------> PENDING_SETUP_FRAME -------------> INIT_IN_PROGRESS -----> ACTIVE
- *       |                        | 1 s                              | refused            | no packets
+ *       |                        | 1 s                              | rejected           | no packets
  *       | not wanted             v                                  v                    v
  *       +-> NO_INTEREST      (unknown)                          (unknown)          ON_COOL_DOWN -> (unknown)
  * ```
@@ -42,7 +42,7 @@ export const SESSION_ACTIONS: Readonly<
 /** The allowed transitions. Any session can also be removed. */
 export const SESSION_TRANSITIONS: Readonly<Record<SessionStateOrUnknown, readonly SessionState[]>> = {
   // UNKNOWN can become ACTIVE, because the conductor may finish an image after its session was removed. That happens if
-  // a subscription was closed and added again meanwhile.
+  // a subscription was closed and added again in the meantime.
   UNKNOWN: ['PENDING_SETUP_FRAME', 'INIT_IN_PROGRESS', 'NO_INTEREST', 'ACTIVE'],
   PENDING_SETUP_FRAME: ['INIT_IN_PROGRESS', 'ACTIVE'],
   INIT_IN_PROGRESS: ['ACTIVE'],
@@ -81,7 +81,7 @@ export class DispatcherSession<Image> {
   image: Image | undefined = undefined;
   /** When a pending SETUP times out. */
   deadlineNs = 0;
-  /** Who has sent the SETUP, in state INIT_IN_PROGRESS. */
+  /** The peer that sent the SETUP, in state INIT_IN_PROGRESS. */
   identity = '';
 
   constructor(sessionId: number) {

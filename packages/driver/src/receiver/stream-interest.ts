@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The subscriptions to one stream of a receive channel endpoint, and its known sessions. The number of sessions without
- * an image is bounded, because anybody can send packets with invented session ids. Runs in the receiver.
+ * an image is bounded, because any host can send packets with arbitrary session ids. Runs in the receiver.
  */
 import { DispatcherSession, type SessionState } from './session-states.ts';
 
-/**
- * Maximum number of remembered sessions that no subscription wants. Forgetting one is harmless, since this is a cache.
- */
+/** Maximum number of tracked sessions that no subscription wants. Evicting one is harmless, since this is a cache. */
 export const MAX_UNWANTED_SESSIONS = 1024;
 /**
- * Maximum number of sessions in cool-down. Any further session skips the cool-down, and may get a new image at once.
+ * Maximum number of sessions in cool-down. Any further session skips the cool-down, and may get a new image
+ * immediately.
  */
 export const MAX_COOL_DOWN_SESSIONS = 16_384;
 
@@ -71,7 +70,7 @@ export class StreamInterest<Image> {
 
   /**
    * Moves a session to a state.
-   * @param identity who has sent the SETUP, for the state INIT_IN_PROGRESS.
+   * @param identity the peer that sent the SETUP, for the state INIT_IN_PROGRESS.
    * @returns the session, or undefined if that state already has its maximum number of sessions.
    */
   enter(sessionId: number, state: SessionState, identity = ''): DispatcherSession<Image> | undefined {

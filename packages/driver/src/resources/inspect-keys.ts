@@ -27,9 +27,9 @@ export interface KeyInspection {
   readonly replicaCount: number;
   readonly clientCount: number;
   /**
-   * Finds out which key answers at an address. It makes a handshake and sends no data.
+   * Finds out which key responds at an address. It performs a handshake and sends no data.
    *
-   * @returns name and fingerprint of the member that answers; undefined if none does.
+   * @returns name and fingerprint of the responding member; undefined if no member responds.
    */
   keyAt(address: SocketAddress): Promise<string | undefined>;
 }
@@ -62,7 +62,7 @@ async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Pro
   const sharedKeys = new SharedKeys();
   sharedKeys.write(keys);
   const counters = mapCounters(() => ({ increment: () => 0, set: () => undefined }));
-  // Errors are ignored, because they would say nothing beyond this function's result.
+  // Errors are ignored, because they would add nothing to this function's result.
   const security = new TransportSecurity({
     platform,
     sharedKeys,

@@ -82,7 +82,7 @@ export class LogFileStore {
     }
   }
 
-  /** Deletes the file in the background, because freeing its pages takes long. */
+  /** Deletes the file in the background, because freeing its pages is slow. */
   startDelete(log: LogId): FileSync {
     return this.#files.startDelete(logFilePath(this.#settings.aeronDirectoryName, log));
   }
@@ -91,7 +91,7 @@ export class LogFileStore {
     return this.#files.kind(logFilePath(this.#settings.aeronDirectoryName, log)) !== 'none';
   }
 
-  /** Deletes the file at once, if that is possible. */
+  /** Deletes the file immediately, if that is possible. */
   delete(log: LogId): void {
     try {
       this.#files.deleteFile(logFilePath(this.#settings.aeronDirectoryName, log));

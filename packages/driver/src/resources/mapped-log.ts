@@ -41,7 +41,7 @@ export class MappedLog {
   }
 
   /**
-   * Gives the pages between two positions of one term back to the file system. See `MappedFile.discard`.
+   * Releases the pages between two positions of one term to the file system. See `MappedFile.discard`.
    *
    * @returns false if the file system does not support holes in files.
    */

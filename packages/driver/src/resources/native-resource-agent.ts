@@ -106,7 +106,7 @@ export class NativeResourceAgent implements Agent {
     return workCount;
   }
 
-  /** Executes the remaining commands and retries all deletions, so that no files stay behind. */
+  /** Executes the remaining commands and retries all deletions, so that no files are left behind. */
   onClose(): void {
     while (this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
       this.#responses.flush();
@@ -208,7 +208,7 @@ export class NativeResourceAgent implements Agent {
       return 0; // return early, because `splice` would allocate an array in each pass
     }
     for (const { log, deletion } of this.#toFree.splice(0, this.#freeLimit)) {
-      // The state alone is not enough, because it changes only when the event loop turns.
+      // The state alone is not enough, because it changes only between event loop iterations.
       if (deletion.state === 'done' || !this.#dependencies.store.exists(log)) {
         continue;
       }

@@ -53,7 +53,7 @@ export class NativeResourceProxy {
   readonly #resources: ProxyResources;
   readonly #outbox: AgentOutbox<NativeResourceCommand>;
   readonly #responses: AgentInbox<NativeResourceResponse>;
-  /** Deletes files after the agent has ended. */
+  /** Deletes files after the agent has stopped. */
   readonly #store: LogFileStore;
   readonly #pending = new Map<number, Pending>();
   #nextRequestId = 1;
@@ -72,13 +72,13 @@ export class NativeResourceProxy {
     return this.#outbox.isApplyingBackPressure;
   }
 
-  /** Wakes the job for each answer, and also when commands that found the queue full must be sent again. */
+  /** Wakes the job for each response, and also when commands that found the queue full must be sent again. */
   registerJob(job: Job): void {
     this.#responses.registerJob(job);
     this.#outbox.registerRetryJob(job);
   }
 
-  /** Sends waiting commands and reads answers. @returns the number of answers. */
+  /** Sends waiting commands and reads responses. @returns the number of responses. */
   doWork(): number {
     this.#outbox.flush();
     return this.#responses.drain(this.#onResponse, RESPONSE_LIMIT);

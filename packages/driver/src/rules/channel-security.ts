@@ -18,14 +18,14 @@ export function securityOf({ security }: Pick<UdpChannel, 'security'>, config: C
 }
 
 /**
- * The scope within which session ids must be unique. Channels for clients have a scope of their own, because a client
- * can choose the session id of its replies, and must not take an id that the members need.
+ * The scope within which session ids must be unique. Channels for clients have a separate scope, because a client can
+ * choose the session id of its replies, and must not take an id that the members need.
  */
 export function sessionScopeOf({ canonicalForm, security }: UdpChannel): string {
   return security === 'clients' ? `${canonicalForm} for clients` : canonicalForm;
 }
 
-/** The longest frame that still fits into `mtuLength` after it is encrypted. */
+/** The largest frame that still fits into `mtuLength` after it is encrypted. */
 export function securedMtuLength(mtuLength: number): number {
   return Math.max(2 * FRAME_ALIGNMENT, mtuLength - SECURITY_OVERHEAD);
 }

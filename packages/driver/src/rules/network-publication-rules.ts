@@ -74,7 +74,7 @@ export function checkSendTimestampOffset(channel: UdpChannel, existing: UdpChann
 type SpiesOption = Pick<PublicationParams, 'spiesSimulateConnection'>;
 
 /**
- * Checks that a client which shares a publication asks for the same `ssc` (spies simulate connection). The values are
+ * Checks that a client which shares a publication specifies the same `ssc` (spies simulate connection). The values are
  * compared even if the URI does not contain `ssc`.
  *
  * @throws AeronError AERON.

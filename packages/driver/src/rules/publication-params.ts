@@ -46,7 +46,7 @@ export interface PublicationParams {
   readonly maxResend: number;
   readonly signalEos: boolean;
   readonly isSparse: boolean;
-  /** Identity of the peer that has asked for the publication. */
+  /** Identity of the peer that requested the publication. */
   readonly owner?: string | undefined;
   readonly spiesSimulateConnection: boolean;
   readonly isResponse: boolean;

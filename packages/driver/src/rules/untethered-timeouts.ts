@@ -9,9 +9,9 @@ import type { DriverConfig } from '../config/driver-config.ts';
 export interface UntetheredTimeouts {
   /** How long a subscriber may lag at the limit of the window before it loses its image. */
   readonly windowLimitNs: number;
-  /** How long the subscriber still holds back the stream after it has lost its image. */
+  /** How long the subscriber still back pressures the stream after it has lost its image. */
   readonly lingerNs: number;
-  /** How long the subscriber rests after the linger time, before it may rejoin. */
+  /** How long the subscriber stays in RESTING after the linger time, before it may rejoin. */
   readonly restingNs: number;
 }
 

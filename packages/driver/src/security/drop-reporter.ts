@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the reasons for dropped datagrams to the error log. Strangers cause these entries, so their number and rate
- * are bounded.
+ * Writes the reasons for dropped datagrams to the error log. Unauthenticated peers cause these entries, so their number
+ * and rate are bounded.
  */
 import { AeronError, type MessageText, plainText, withFields } from '@aeron/core/internal';
 
 /**
  * The minimum time before a message is logged again. It is shorter than the time for which aeron-view shows an error,
- * so a lasting problem stays visible.
+ * so a persistent problem stays visible.
  */
 const REPEAT_INTERVAL_MS = 20_000;
 const MIN_LOG_INTERVAL_MS = 1000;
-/** The most distinct messages that one subject may log. The error log keeps each text for ever. */
+/** The maximum number of distinct messages per subject. The error log keeps each message indefinitely. */
 const MAX_DISTINCT_MESSAGES = 16;
 const WATCHED_PEERS_MAX = 64;
-/** A peer makes 12 attempts in this time, so that a lossy network hardly drops all that are for this driver's key. */
+/** A peer makes 12 attempts in this time, so a lossy network is unlikely to drop all those for this driver's key. */
 const KEY_MISMATCH_WINDOW_MS = 6000;
-/** Fewer initiations in that time are stray datagrams, and say nothing about the keys of a peer. */
+/** Fewer initiations in that time are stray datagrams, and reveal nothing about the keys of a peer. */
 const MIN_KEY_MISMATCHES = 4;
 
 const DROP_REASONS = {
@@ -62,7 +62,7 @@ export class DropReporter {
   /**
    * Logs a problem, within the limits on number and rate.
    *
-   * @param details `name=value` pairs. They must omit the UDP ports of peers, which change and would make each text
+   * @param details `name=value` pairs. They must omit the UDP ports of peers, which change and would make each message
    * distinct.
    */
   report(subject: DropReason, nowMs: number, details: MessageText): void {
@@ -78,7 +78,7 @@ export class DropReporter {
     }
   }
 
-  /** Whether these details were logged. That is true of a bounded number. */
+  /** Whether these details were logged. Only a bounded number of details is ever logged. */
   hasReported(subject: DropReason, details: string): boolean {
     return this.#reasons.get(subject)?.texts.has(details) === true;
   }

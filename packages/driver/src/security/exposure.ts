@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks for sockets that strangers could use to send and receive. Depending on the settings, the driver warns about
- * such a socket or refuses to open it.
+ * Checks for sockets that unauthenticated peers could use to send and receive. Depending on the settings, the driver
+ * warns about such a socket or refuses to open it.
  */
 
 import { type ComponentLogger, isLoopback, joinMessages, type MessageText, withFields } from '@aeron/core/internal';

@@ -74,8 +74,8 @@ export class TokenBucket {
 }
 
 /**
- * The rate limits for one class of source addresses, such as strangers or connected peers. They apply to the work that
- * precedes a handshake.
+ * The rate limits for one class of source addresses, such as unknown peers or connected peers. They apply to the work
+ * that precedes a handshake.
  */
 class RateLimitClass {
   readonly checks = new TokenBucket(CHECK_RATE);
@@ -87,11 +87,11 @@ class RateLimitClass {
   }
 }
 
-/** What one address and UDP port has used in the current `WINDOW_MS` period. */
+/** The usage of one address and UDP port in the current `WINDOW_MS` period. */
 interface Source {
   checkCount: number;
   cookieReplyCount: number;
-  /** Its cookie, once that has been computed. */
+  /** The source's cookie, once it is computed. */
   cookie: Uint8Array | undefined;
 }
 
@@ -140,7 +140,8 @@ export class FloodGuard {
   }
 
   /**
-   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up the lane's budget.
+   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up the budget of its
+   * class.
    */
   mayCheck(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     if (this.#turn !== Math.floor(nowMs / WINDOW_MS)) {
@@ -157,7 +158,7 @@ export class FloodGuard {
     return true;
   }
 
-  /** Whether an initiation that was just checked may be answered with a cookie. */
+  /** Whether an initiation that was just checked may get a cookie reply. */
   maySendCookie(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     const source = this.#sources.get(sourceName(address, port));
     if (
@@ -179,7 +180,7 @@ export class FloodGuard {
     this.#open.charge(FAILED_HANDSHAKE_COST - 1);
   }
 
-  /** Decides what to do with an initiation. @param initiation a datagram whose mac1 has been found valid. */
+  /** Decides what to do with an initiation. @param initiation a datagram whose mac1 is valid. */
   admit(
     initiation: Uint8Array,
     limitClass: RateLimitClass,

@@ -20,7 +20,7 @@ export function hasMac(crypto: Cryptography, key: Uint8Array, message: Uint8Arra
   return crypto.isEqual(expected, message.subarray(offset, offset + MAC_LENGTH));
 }
 
-/** Decrypts the cookie in a reply. @returns undefined unless the peer has made the reply for this initiation. */
+/** Decrypts the cookie in a reply. @returns undefined unless the peer created the reply for this initiation. */
 export function readCookie(
   crypto: Cryptography,
   peer: PeerKey,

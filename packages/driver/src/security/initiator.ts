@@ -4,7 +4,7 @@
  * each key that may be at that address, the likeliest first. The receiver recognises initiations for other keys by
  * their mac1, and drops them.
  *
- * A silent peer may just be slow, and new initiations would add to its work. So a retry resends the earlier
+ * An unresponsive peer may just be slow, and new initiations would add to its work. So a retry resends the earlier
  * initiations, and a response to any of them is accepted.
  */
 import { withFields } from '@aeron/core/internal';
@@ -43,7 +43,7 @@ import {
 /** While the key of a peer is known, only every n-th attempt also tries the other keys. */
 const FULL_ATTEMPT_INTERVAL = 3;
 /**
- * The most responses and cookies that are examined for one initiation. It bounds the work that forged replies can
+ * The maximum number of responses and cookies examined for one initiation. It bounds the work that forged replies can
  * cause.
  */
 const REPLIES_MAX = 8;
@@ -177,8 +177,8 @@ export class HandshakeInitiator {
   }
 
   /**
-   * Whether a client has chosen the link's host, and the client's key has not yet answered from there. The host may
-   * then belong to somebody else.
+   * Whether a client chose the link's host, and the client's key has not yet responded from there. The host may then
+   * belong to a third party.
    */
   #isUnverified(link: Link): boolean {
     const { dependencies, policy } = this.#table;
@@ -201,12 +201,11 @@ export class HandshakeInitiator {
       peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');
     const isKnown = lastPeer !== undefined && all.includes(lastPeer);
     // Once the peer's key is known, only outbound links also try other keys. On an inbound link, the peer starts a new
-    // handshake by itself if its key changes.
+    // handshake automatically if its key changes.
     const triesAllKeys = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
     link.candidates = isKnown && !triesAllKeys ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
-    // An unanswered handshake is reported, because it may mean that the keys are set up wrongly. The exception is a
-    // peer whose key is known to work, such as a client that has asked for replies. Such a peer has probably just
-    // exited.
+    // A handshake without a response is reported, because it may mean that the keys are misconfigured. The exception is
+    // a peer whose key is known to work, such as a client that requested replies. Such a peer has probably just exited.
     const hasVerifiedKeys = lastPeer !== undefined || policy.keyName !== undefined;
     const shouldReport = !hasVerifiedKeys && !link.wasReported && !link.mayBeUnreachable;
     const limitMs = dependencies.keyring.isServer ? SERVER_NO_RESPONSE_REPORT_MS : NO_RESPONSE_REPORT_MS;

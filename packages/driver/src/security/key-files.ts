@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads key file and peers file: at the start, and then in the native-resource agent, which may block. */
+/** Reads the key file and the peers file: at startup, and then in the native-resource agent, which may block. */
 
 import {
   describeCluster,
@@ -27,7 +27,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Room for about 15,000 keys. */
+/** Enough for about 15,000 keys. */
 export const KEY_FILE_LENGTH_MAX = 1024 * 1024;
 
 export interface KeyPaths {
@@ -40,7 +40,7 @@ export interface Keys extends KeyFile {
   readonly peers: readonly PeerEntry[];
 }
 
-/** @throws ConfigurationError if a file is missing, malformed, or open to other users. */
+/** @throws ConfigurationError if a file is missing, malformed, or accessible to other users. */
 export function readKeys(files: Files, paths: KeyPaths): Keys {
   const own = readPrivateKey(files, paths.securityKeyFile);
   const { peers, problems } = parsePeers(readPeersText(files, paths.securityPeersFile));
@@ -121,7 +121,7 @@ export class KeyFileWatch {
     problems.push(...detectReplacedFiles(files, 'aeron.security.key.file', securityKeyFile));
     problems.push(...detectReplacedFiles(files, 'aeron.security.peers.file', securityPeersFile));
     let { peers } = before;
-    // Read the peers file twice, because it is edited in place. If the two texts differ, an edit is in progress, and
+    // Read the peers file twice, because it is edited in place. If the two reads differ, an edit is in progress, and
     // the change is left for the next check.
     if (text !== undefined && text !== this.#peersText && text === readPeers()) {
       const parsed = parsePeers(text);
@@ -150,7 +150,7 @@ export class KeyFileWatch {
     }
   }
 
-  /** Refuses the key of another cluster, because it would move the clients of this driver to that cluster. */
+  /** Rejects the key of another cluster, because it would move the clients of this driver to that cluster. */
   #readPrivateKey(): string {
     const path = this.#paths.securityKeyFile;
     const { privateKey, cluster } = readPrivateKey(this.#platform.files, path);

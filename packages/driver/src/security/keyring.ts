@@ -12,7 +12,7 @@ export type Audience = 'members' | 'replicas' | 'clients' | 'replies';
 
 export interface SocketPolicy {
   readonly audience: Audience;
-  /** Whether it is the socket of publications. */
+  /** Whether the socket is used by publications. */
   readonly isPublisher: boolean;
   /**
    * If a peer has chosen the socket's address, this is the name of that peer's key. No other key may use the socket.
@@ -33,10 +33,10 @@ function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): 
     : undefined;
 }
 
-/** The most revoked keys that are remembered, so that a refusal can name the key. */
+/** The maximum number of revoked keys to keep, so that a rejection can name the key. */
 const REVOKED_MAX = 1024;
 
-/** A public key that is trusted, or was. */
+/** A public key that is or was trusted. */
 export class PeerKey {
   readonly publicKey: Uint8Array;
   /** A short id taken from the key, for the hints about which key is at a host. It is not unique. */
@@ -49,7 +49,7 @@ export class PeerKey {
   hosts: readonly string[] = [];
   isRevoked = false;
   sessionCount = 0;
-  /** How often this agent has logged that the key was accepted. */
+  /** How many times this agent has logged that the key was accepted. */
   noticeCount = 0;
   readonly #crypto: Cryptography;
   #macKey: Uint8Array | undefined;
@@ -96,7 +96,7 @@ export class Keyring {
   /** The driver's own key, if the peers file does not list it. */
   #unlisted: PeerKey | undefined;
   /**
-   * The keys of the members and replicas. They have a list of their own, so that searching them does not mean scanning
+   * The keys of the members and replicas. They have a separate list, so that searching them does not mean scanning
    * thousands of client keys.
    */
   #servers: readonly PeerKey[] = [];
@@ -157,7 +157,7 @@ export class Keyring {
     return this.#peers.get(key) ?? this.#revoked.get(key);
   }
 
-  /** The keys that may answer at a host. */
+  /** The keys that may respond at a host. */
   candidates(policy: SocketPolicy, host: string): PeerKey[] {
     const peers = policy.audience === 'clients' ? [...this.#peers.values()] : this.#servers;
     return peers.filter((peer) => this.rejection(peer, policy, [host], false) === undefined);
@@ -185,7 +185,7 @@ export class Keyring {
       return rejection;
     }
     if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
-      // A channel for members or replicas refuses a socket that sends on behalf of clients. Otherwise a client could
+      // A channel for members or replicas rejects a socket that sends on behalf of clients. Otherwise a client could
       // name that channel for its replies, and so make a member write into it.
       return 'the peer publishes with security=clients. A member needs security=replies to receive from it';
     }
@@ -214,8 +214,8 @@ export class Keyring {
 // the highest timestamps is kept, and any timestamp below the window counts as too old.
 //
 // An initiation that is too old is either a replay, or its sender's clock was set back. Only a completed handshake can
-// tell which. So such an initiation is answered now and then, and the first data of the resulting session restarts the
-// window.
+// tell which. So such an initiation occasionally gets a response, and the first data of the resulting session restarts
+// the window.
 
 export const TIMESTAMPS_KEPT = 512;
 
@@ -225,7 +225,7 @@ export class TimestampWindow {
   #floor = Number.NEGATIVE_INFINITY;
   #nextOldMs = 0;
 
-  /** @returns whether to answer the initiation. */
+  /** @returns whether to respond to the initiation. */
   accept(timestamp: number, nowMs: number): boolean {
     const seen = this.#seen;
     if (timestamp <= this.#floor) {
@@ -247,7 +247,7 @@ export class TimestampWindow {
     return true;
   }
 
-  /** Call it when the first data proves that the initiation was no replay. */
+  /** Call it when the first data proves that the initiation was not a replay. */
   confirm(timestamp: number): void {
     if (timestamp <= this.#floor) {
       this.#floor = Number.NEGATIVE_INFINITY;

@@ -19,24 +19,26 @@ export const REJECT_AFTER_MS = 180_000;
  */
 export const REKEY_AFTER_DATAGRAMS = 2 ** 24;
 /**
- * The highest datagram counter of a session [Reject-After-Messages]. A datagram with exactly this counter ends the
+ * The highest datagram counter of a session [Reject-After-Messages]. A datagram with exactly this counter closes the
  * session.
  */
 export const REJECT_AFTER_DATAGRAMS = 2 ** 30 - 1;
 
 /**
- * A link answers received data within this time. If it has nothing else to send, it sends an empty datagram. WireGuard
- * calls this limit Keepalive-Timeout.
+ * A link responds to received data within this time. If it has nothing else to send, it sends an empty datagram.
+ * WireGuard calls this limit Keepalive-Timeout.
  */
 export const KEEPALIVE_MS = 250;
-/** After this time without an answer, the peer has probably lost the session, so a new handshake begins. */
+/** After this time without a response, the peer has probably lost the session, so a new handshake starts. */
 export const RESPONSE_TIMEOUT_MS = 1000;
 /** A link keeps attempting handshakes for this long after the driver last used it for a datagram. */
 export const LINK_IDLE_TIMEOUT_MS = 3000;
-/** The pause between handshake attempts starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
+/**
+ * The backoff between handshake attempts starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout].
+ */
 export const RETRY_MIN_MS = 50;
 export const RETRY_MAX_MS = 500;
-/** The pause between attempts for an address that a client has named, and that has not answered yet. */
+/** The retry delay for an address that a client specified, and that has not responded yet. */
 export const UNVERIFIED_RETRY_MIN_MS = 1000;
 export const UNVERIFIED_RETRY_MAX_MS = 8000;
 /**
@@ -46,26 +48,33 @@ export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** For this long, a retry resends the same initiation, so that neither side has to compute a new key agreement. */
 export const INITIATION_REUSE_MS = 3000;
 /**
- * The most responses that are sent for one initiation and its repetitions. After `retryHandshakeNow`, an initiator can
- * repeat the initiation in every tick.
+ * The maximum number of responses for one initiation and its duplicates. After `retryHandshakeNow`, an initiator can
+ * resend the initiation in every tick.
  */
 export const RESPONSES_MAX = INITIATION_REUSE_MS / TICK_MS;
-/** A peer that has never answered is reported after this time. */
+/** A peer that has never responded is reported after this time. */
 export const NO_RESPONSE_REPORT_MS = 10_000;
-/** A server waits longer, because servers start one after the other. A peer that refuses its key says so at once. */
+/**
+ * A server waits longer, because servers start one after the other. A peer that rejects its key reports that
+ * immediately.
+ */
 export const SERVER_NO_RESPONSE_REPORT_MS = 60_000;
-/** An initiation whose timestamp is older than its key's `TimestampWindow` is answered at most once in this time. */
+/**
+ * An initiation whose timestamp is older than its key's `TimestampWindow` gets a response at most once in this time.
+ */
 export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
 /** The lifetime of the secret from which cookies are computed. */
 export const COOKIE_LIFETIME_MS = 120_000;
 export const KEY_FILE_CHECK_MS = 1000;
 
-/** The most datagrams that may wait for the first session of a link. Aeron resends any that are dropped. */
+/**
+ * The maximum number of datagrams that may wait for the first session of a link. Aeron resends any that are dropped.
+ */
 export const MAX_STAGED_DATAGRAMS = 8;
 export const SESSIONS_PER_LINK = 3;
-/** The most sessions that one key may have in each agent. It bounds the memory that the holder of a key can use up. */
+/** The maximum number of sessions per key in each agent. It bounds the memory that the holder of a key can use up. */
 export const SESSIONS_PER_KEY = 4096;
-/** The most initiations that one link sends in one tick. */
+/** The maximum number of initiations that one link sends in one tick. */
 export const INITIATIONS_PER_TICK = 4;
 
 /**
@@ -78,19 +87,19 @@ export const COOKIE_RATE = 300;
 export const ADDRESS_RATE = 50;
 export const KEY_GUESS_RATE = 500;
 /**
- * The number of extra handshakes per second in each of two reserved budgets, which strangers can't use up. These
+ * The number of extra handshakes per second in each of two reserved budgets, which unknown peers can't use up. These
  * handshakes need a cookie. One budget is for the addresses of earlier peers, and the other for the UDP ports of
  * connected peers.
  */
 export const RESERVED_RATE = 50;
-/** How many handshakes of each of the above kinds can follow each other without a pause. */
+/** How many handshakes of each of the above kinds are allowed in a burst. */
 export const HANDSHAKE_BURST = 32;
 
 /**
  * How many initiations per second and agent have their mac1 checked (`CHECK_RATE`), and how many get a cookie
  * (`COOKIE_REPLY_RATE`). Further initiations are dropped unread.
  *
- * The addresses of earlier peers, and the UDP ports of connected peers, have budgets of their own. So a flood from
+ * The addresses of earlier peers, and the UDP ports of connected peers, have separate budgets. So a flood from
  * elsewhere delays neither the renewal of a session nor a restarted peer.
  */
 export const CHECK_RATE = 10_000;

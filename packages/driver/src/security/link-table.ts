@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The links and sessions of one socket: how they begin, and when they end. */
+/** The links and sessions of one socket: their creation and their expiry. */
 
 import { type DatagramSocket, type SocketAddress, toError, withFields } from '@aeron/core/internal';
 import { describeSendFailure } from '../channels/socket-problem.ts';
@@ -21,7 +21,7 @@ export class LinkTable {
   readonly socket: DatagramSocket;
   readonly policy: SocketPolicy;
   readonly links = new Map<string, Link>();
-  /** The sessions, by the index that this socket has given them. */
+  /** The sessions, by the index that this socket assigned to them. */
   readonly sessions = new Map<number, SecureSession>();
   /** The remote UDP ports of the peers that have established a session. */
   readonly peerPorts = new Set<number>();
@@ -40,7 +40,7 @@ export class LinkTable {
     this.connected = connected;
   }
 
-  /** Whether the handshake must tell this peer that the socket sends on behalf of clients. See `Keyring.refusal`. */
+  /** Whether the handshake must tell this peer that the socket sends on behalf of clients. See `Keyring.rejection`. */
   sendsForClients({ role }: SessionInfo['peer']): boolean {
     return this.policy.isPublisher && this.policy.audience === 'clients' && role !== 'client';
   }
@@ -69,7 +69,8 @@ export class LinkTable {
   }
 
   /**
-   * Makes a session the one with which its link sends. Call it when the peer has proved that it has the session's keys.
+   * Makes a session its link's current sending session. Call it when the peer has proved that it has the session's
+   * keys.
    */
   establish(session: SecureSession): Link {
     const { dependencies } = this;
@@ -118,7 +119,7 @@ export class LinkTable {
     }
   }
 
-  /** Ends the sessions of peers that may no longer use this socket after a change of the trusted keys. */
+  /** Closes the sessions of peers that may no longer use this socket after a change of the trusted keys. */
   onKeysChanged(): void {
     for (const session of this.sessions.values()) {
       const { peer, address, renews, peerSendsForClients } = session.info;
@@ -157,7 +158,7 @@ export class LinkTable {
   }
 
   /**
-   * Ends all sessions and tells their peers, so that they can connect to the next socket at this address without
+   * Closes all sessions and notifies their peers, so that they can connect to the next socket at this address without
    * waiting for a timeout.
    */
   close(): void {
@@ -181,7 +182,7 @@ export class LinkTable {
   /** Sends a datagram of the security layer. If it is lost, a timer causes it to be sent again. */
   send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
     try {
-      // Try twice. After a datagram has hit a closed UDP port, a connected socket refuses the next one.
+      // Try twice. After a datagram has hit a closed UDP port, a connected socket rejects the next one.
       if (this.socket.send(bytes, 0, length, target) === 0) {
         this.socket.send(bytes, 0, length, target);
       }

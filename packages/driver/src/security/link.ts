@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a socket knows about one remote socket: the link, and its sessions. The rules for when it needs a handshake are
- * here, too.
+ * A socket's state for one remote socket: the link, and its sessions. The rules for when it needs a handshake are here,
+ * too.
  *
  * @hot
  */
@@ -32,20 +32,20 @@ export class Link {
   address: SocketAddress;
   /** The link's sessions, newest last. Datagrams are accepted on all of them. */
   sessions: SecureSession[] = [];
-  /** The session that sends. */
+  /** The session used for sending. */
   current: SecureSession | undefined = undefined;
   /** The peer of the last session that was established on this link. */
   lastPeer: PeerKey | undefined = undefined;
   isClosed = false;
 
-  /** When the driver has last sent or received a datagram. */
+  /** When the driver last sent or received a datagram. */
   lastUseMs: number;
-  /** The send time of the oldest datagram that the peer has not answered yet. */
+  /** The send time of the oldest datagram that the peer has not responded to yet. */
   awaitingReplySinceMs = NEVER;
-  /** When the first datagram arrived that this socket has not answered yet. */
+  /** When the first datagram arrived that this socket has not responded to yet. */
   replyDueSinceMs = NEVER;
 
-  /** Attempts at a handshake since the last one that was completed. */
+  /** The number of handshake attempts since the last completed handshake. */
   attemptCount = 0;
   firstAttemptMs = NEVER;
   nextAttemptMs = 0;
@@ -55,7 +55,9 @@ export class Link {
   readonly initiations = new Map<PeerKey, number>();
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
-  /** Whether the address is expected to be unreachable at times. If so, an unanswered handshake is not reported. */
+  /**
+   * Whether the address is expected to be unreachable at times. If so, a handshake without a response is not reported.
+   */
   mayBeUnreachable = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
 
@@ -125,14 +127,14 @@ export interface SessionInfo {
   readonly isInitiator: boolean;
   /** The timestamp of the peer's initiation. Only a responder has it. */
   readonly timestamp?: number;
-  /** Where the peer was during the handshake. */
+  /** The peer's address during the handshake. */
   readonly address: SocketAddress;
   /** The link whose session this one renews. */
   readonly renews: Link | undefined;
   readonly createdMs: number;
 }
 
-/** The keys and counters that one handshake has made. */
+/** The keys and counters produced by one handshake. */
 export class SecureSession {
   readonly info: SessionInfo;
   readonly window = new ReplayWindow();
@@ -147,7 +149,7 @@ export class SecureSession {
    * then can't be sent.
    */
   counter = 0;
-  /** Whether the peer has ended it. */
+  /** Whether the peer has closed the session. */
   hasEnded = false;
   readonly #encryptor: Aead;
 
@@ -174,7 +176,7 @@ export class SecureSession {
     this.#encryptor.encrypt(counter, source, offset, length, target, at + DATA_OFFSET);
   }
 
-  /** Writes the empty datagram that ends the session. Call it once. */
+  /** Writes the empty datagram that closes the session. Call it once. */
   encryptClose(target: Uint8Array): void {
     this.counter = REJECT_AFTER_DATAGRAMS;
     this.encrypt(target, 0, 0, target, 0);
@@ -191,7 +193,7 @@ export class SecureSession {
 // as in RFC 6479.
 
 const WORD_COUNT = 256;
-/** A datagram is refused if its counter is more than this far behind the highest counter received. */
+/** A datagram is rejected if its counter is more than this far behind the highest counter received. */
 export const REPLAY_WINDOW_LENGTH = (WORD_COUNT - 1) * 32;
 
 export class ReplayWindow {

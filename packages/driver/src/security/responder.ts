@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers the initiations that arrive at one socket. The cheapest checks come first. An initiation that fails a check
- * gets no answer.
+ * Responds to the initiations that arrive at one socket. The cheapest checks come first. An initiation that fails a
+ * check gets no response.
  */
 
 import { fingerprintOf } from '@aeron/codecs/internal';
@@ -34,7 +34,7 @@ import {
 
 /** A response whose session waits for its first data. */
 interface SentResponse {
-  /** The initiation that was answered, without its mac2, which changes when the initiator gets a cookie. */
+  /** The initiation that this responds to, without its mac2, which changes when the initiator gets a cookie. */
   readonly initiation: Uint8Array;
   readonly response: Uint8Array;
   readonly session: SecureSession;
@@ -92,8 +92,8 @@ export class HandshakeResponder {
   }
 
   /**
-   * If the initiation is a repetition, sends the response again, since it may have been lost.
-   * @returns whether it was a repetition.
+   * If the initiation is a duplicate, sends the response again, since it may have been lost.
+   * @returns whether it was a duplicate.
    */
   #resendIfDuplicate(datagram: Uint8Array, address: string, port: number): boolean {
     const sent = this.#sent.get(getInt32(datagram, 0));
@@ -211,8 +211,8 @@ export class HandshakeResponder {
   }
 
   /**
-   * Whether a client may have reached this socket through a published UDP port that the settings do not declare. A
-   * stranger who forwards datagrams looks the same, so the client must have named the cluster. See ADR 276.
+   * Whether a client may have reached this socket through a published UDP port that the settings do not declare. An
+   * attacker who forwards datagrams looks the same, so the client must have named the cluster. See ADR 276.
    */
   #isPublished(own: OwnKey, { role }: Origin['peer']): boolean {
     const { isPublishedToClients } = this.#table.dependencies;

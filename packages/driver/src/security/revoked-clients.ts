@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tells the conductor which clients and replicas had their security keys revoked while the driver ran, so that the
- * conductor drops the data that they have sent.
+ * conductor drops the data that they sent.
  */
 import type { Identity } from '@aeron/codecs/internal';
 import { SharedKeys, type SharedSecurity } from './shared-keys.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the secure sockets of one agent share. */
+/** The dependencies shared by one agent's secure sockets. */
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import {
   ActiveProblems,
@@ -20,12 +20,14 @@ import { KEY_GUESS_RATE } from './limits.ts';
 import type { SharedKeys } from './shared-keys.ts';
 import { ANY_HOST, canonicalHost, concatBytes, encodeString, getInt32, LOOPBACK_HOST } from './wire.ts';
 
-/** Room for 64 datagrams of the default length, and for the longest one. */
+/** Capacity for 64 datagrams of the default length, and for the largest datagram. */
 const ENCRYPTED_LENGTH = 128 * 1024;
 const DECRYPTED_LENGTH = 65_536;
 const MAX_BATCH_SIZE = 64;
 const INTERFACES_LIFETIME_MS = 1000;
-/** The most addresses for which the acceptance of one key is logged. A peer can have very many addresses. */
+/**
+ * The maximum number of addresses for which the acceptance of one key is logged. A peer can have very many addresses.
+ */
 const NOTICES_PER_KEY = 64;
 const CLOCK_STEP_BACK_US = 1_000_000;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A datagram socket that encrypts all that it sends, and delivers only what a trusted peer has encrypted. Without a
+ * A datagram socket that encrypts everything it sends, and delivers only what a trusted peer has encrypted. Without a
  * session it behaves like a network that loses datagrams, which Aeron repairs. Nothing is ever sent or delivered
  * without security.
  *
@@ -42,31 +42,31 @@ import {
  */
 const MAX_SKIPPED_PER_POLL = 2048;
 /**
- * How many of them may be costly, because they were decrypted or are longer than `CHEAP_LENGTH_MAX`. Many of those
- * would keep the thread from its other sockets.
+ * How many skipped datagrams may be costly, because they were decrypted or are larger than `CHEAP_LENGTH_MAX`. Too many
+ * would starve the thread's other sockets.
  */
 const MAX_COSTLY_SKIPPED = 64;
 const CHEAP_LENGTH_MAX = 2048;
 
 export class SecureSocket implements DatagramSocket {
-  /** Who has sent the datagram that is being delivered. */
+  /** The peer that sent the datagram that is being delivered. */
   sender: PeerKey | undefined = undefined;
-  /** Whether the last poll has given up before the socket was empty. */
+  /** Whether the last poll stopped before the socket was empty. */
   hasBacklog = false;
   readonly #socket: DatagramSocket;
   readonly #dependencies: SecureSocketDependencies;
   readonly #table: LinkTable;
   readonly #initiator: HandshakeInitiator;
   readonly #responder: HandshakeResponder;
-  /** A cache of links by address object. It works because callers pass the same objects again and again. */
+  /** A cache of links by address object. It works because callers pass the same objects repeatedly. */
   readonly #linksByTarget = new WeakMap<SocketAddress, Link>();
   #handler: DatagramHandler | undefined = undefined;
   #arrivedCount = 0;
   #deliveredCount = 0;
   #openedCount = 0;
-  /** The costly datagrams of this poll. All that were delivered are among them. */
+  /** The costly datagrams of this poll. They include all delivered datagrams. */
   #costlyCount = 0;
-  /** The datagrams that the preceding full polls have skipped. They count, because callers poll again at once. */
+  /** The datagrams that the preceding full polls skipped. They count, because callers poll again immediately. */
   #skippedBefore = 0;
 
   constructor(table: LinkTable) {
@@ -226,7 +226,7 @@ export class SecureSocket implements DatagramSocket {
     return this.#linkOf(address).address;
   }
 
-  /** Ends the pause between two attempts at a handshake, because the peer is about to listen. @cold */
+  /** Skips the backoff between two handshake attempts, because the peer is about to listen. @cold */
   retryHandshakeNow(address: SocketAddress): void {
     this.#linkOf(address).nextAttemptMs = 0;
   }
@@ -247,7 +247,7 @@ export class SecureSocket implements DatagramSocket {
     this.#responder.onTick();
   }
 
-  /** Whether an initiation of this socket is unanswered. */
+  /** Whether an initiation of this socket is waiting for a response. */
   get isHandshaking(): boolean {
     return this.#initiator.pending.size > 0;
   }
@@ -283,9 +283,9 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /**
-   * Keeps the first datagrams of a run until the link has a session. Once `MAX_STAGED_DATAGRAMS` datagrams are waiting,
-   * the rest are dropped. Otherwise a stream that runs at full speed to other destinations would be copied in full for
-   * this link. @cold
+   * Keeps the first datagrams of a batch until the link has a session. Once `MAX_STAGED_DATAGRAMS` datagrams are
+   * waiting, the rest are dropped. Otherwise a stream that runs at full speed to other destinations would be copied in
+   * full for this link. @cold
    */
   #stageBatch(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
     let at = offset;
@@ -337,7 +337,7 @@ export class SecureSocket implements DatagramSocket {
       return undefined;
     }
     if (length <= CHEAP_LENGTH_MAX) {
-      this.#costlyCount++; // a longer datagram has been counted already
+      this.#costlyCount++; // a larger datagram has been counted already
     }
     if (
       !isInRange ||
@@ -363,7 +363,7 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /**
-   * Handles the datagram with which the peer ends a session. The session stops sending but keeps receiving, because
+   * Handles the datagram with which the peer closes a session. The session stops sending but keeps receiving, because
    * earlier datagrams can still arrive. @cold
    */
   #onSessionClose(session: SecureSession): void {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The keys in memory that all agents of a driver share. It belongs to the process and is no file. The native-resource
- * agent writes it.
+ * The keys in memory that all agents of a driver share. The memory is private to the process, and not backed by a file.
+ * The native-resource agent writes it.
  *
- *     0 lock   4 version   8 length   16 hints (4 × 4,096)   hashes of logged texts (4 × 4,096)
+ *     0 lock   4 version   8 length   16 hints (4 × 4,096)   hashes of logged messages (4 × 4,096)
  *     then the private key and the lines of the peers file
  *
- * Nobody waits for the lock. Whoever finds it taken tries again at the next tick.
+ * No agent waits for the lock. An agent that finds it taken retries at the next tick.
  */
 
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
@@ -63,7 +63,7 @@ export class SharedKeys {
     return { privateKey, cluster, peers: parsePeers(lines.join('\n')).peers };
   }
 
-  /** Notes which key was seen at a host, so that it is tried first there. A wrong hint only costs time. */
+  /** Records which key was seen at a host, so that it is tried first there. A wrong hint only costs time. */
   putHint(host: string, keyId: number): void {
     Atomics.store(this.#words, HINTS + slotOf(hashOf(host)), keyId);
   }
@@ -73,9 +73,8 @@ export class SharedKeys {
   }
 
   /**
-   * Notes that a text is being logged.
-   * @returns whether no agent has logged it yet. After many other texts, a text can be forgotten, and count as new
-   * again.
+   * Records that a message is being logged.
+   * @returns whether no agent has logged it yet. Many other messages can evict it, and then it counts as new again.
    */
   markLogged(text: string): boolean {
     const hash = hashOf(text);
@@ -95,11 +94,11 @@ function slotOf(hash: number): number {
   return (hash ^ (hash >>> 16)) & (SLOT_COUNT - 1);
 }
 
-// What the threads of a secured driver share.
+// The state shared by the threads of a secured driver.
 
 export type CounterName = keyof typeof SECURITY_COUNTERS;
 
-/** What the agents of a driver with keys share. It can be sent to a thread. */
+/** The state shared by the agents of a driver with keys. It can be sent to a thread. */
 export interface SharedSecurity {
   readonly paths: KeyPaths;
   readonly keyMemory: SharedArrayBuffer;

@@ -8,7 +8,7 @@
  *     cookie       header with the receiver's index  salt (16)               encrypted cookie (32)
  *     data         header with the receiver's index  counter (8)             encrypted datagram   tag (16)
  *
- * The mark is where a frame of Aeron has its version. So no driver without keys takes these datagrams for frames.
+ * The mark is where an Aeron frame has its version. So no driver without keys mistakes these datagrams for frames.
  */
 import { parseIpAddress } from '@aeron/codecs/internal';
 import { AEAD_TAG_LENGTH } from '@aeron/core/internal';
@@ -40,7 +40,7 @@ export interface InitiationPayload {
   readonly previousIndex: number;
   /** Whether the initiator's socket sends on behalf of clients, which may have chosen the data and its destination. */
   readonly sendsForClients: boolean;
-  /** The host to which the initiator has sent the initiation, in the format of `canonicalHost`. */
+  /** The host to which the initiator sent the initiation, in the format of `canonicalHost`. */
   readonly targetHost: string;
   readonly targetPort: number;
 }
@@ -52,8 +52,8 @@ export interface ResponsePayload {
 }
 
 /**
- * Encodes an offer. The fields, each with its offset and its length in bytes, are: timestamp (0, 8), previous index (8,
- * 4), flag (12, 1), a zero byte (13, 1), port (14, 2), address (16, 16).
+ * Encodes an initiation payload. The fields, each with its offset and its length in bytes, are: timestamp (0, 8),
+ * previous index (8, 4), flag (12, 1), a zero byte (13, 1), port (14, 2), address (16, 16).
  */
 export function encodeInitiationPayload(offer: InitiationPayload): Uint8Array {
   const bytes = new Uint8Array(32);
@@ -139,13 +139,13 @@ export const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
 /** The addresses of `isLoopback`, as results of `canonicalHost`. */
 export const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
 
-/** One text for all spellings of a numeric address: the 32 hexadecimal digits of its IPv6 form, without scope. */
+/** One string for all spellings of a numeric address: the 32 hexadecimal digits of its IPv6 form, without scope. */
 export function canonicalHost(address: string): string {
   const digits = toHexString(parseIpAddress(address) ?? new Uint8Array(16));
   return digits.length === 8 ? IPV4_HOST + digits : digits;
 }
 
-/** Writes a result of `canonicalHost` for people. */
+/** Formats a result of `canonicalHost` for display. */
 export function formatHost(host: string): string {
   return host.startsWith(IPV4_HOST)
     ? (host.slice(-8).match(/../g) ?? []).map((digits) => Number.parseInt(digits, 16)).join('.')

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sets up the connections of one stream. It sends SETUP frames until a receiver has reported, and whenever a receiver
- * asks for one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the sender.
+ * requests one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the sender.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -18,7 +18,7 @@ import type { StreamOutput } from './stream-output.ts';
 /** Minimum interval between two SETUP frames. */
 const SETUP_INTERVAL_NS = 100_000_000;
 /**
- * While an address that a peer has named does not answer, the interval between SETUP frames doubles up to this time.
+ * While an address that a peer specified does not respond, the interval between SETUP frames doubles up to this time.
  */
 const MAX_SETUP_BACKOFF_NS = 1_600_000_000;
 /**
@@ -44,13 +44,13 @@ export interface ConnectionSetupOptions {
   readonly connectionTimeoutNs: number;
 }
 
-/** Sends the SETUP frames of one stream. In this class, an "invitation" is a SETUP that no receiver has asked for. */
+/** Sends the SETUP frames of one stream. An "unsolicited" SETUP is one that no receiver requested. */
 export class ConnectionSetup {
   /** Whether a receiver has ever sent a status message. */
   hasConnected = false;
   /**
-   * Whether a receiver's request for a SETUP is still open. It stays open until a SETUP is sent while a receiver is
-   * connected.
+   * Whether a receiver's request for a SETUP is still pending. It stays pending until a SETUP is sent while a receiver
+   * is connected.
    */
   isRequested = false;
   /** No SETUP is sent until this time. */
@@ -67,11 +67,13 @@ export class ConnectionSetup {
   readonly #connectionTimeoutNs: number;
   readonly #isForPeer: boolean;
   /**
-   * How long to wait after the last SETUP before sending the next unrequested SETUP (an invitation). This interval
-   * applies if a peer has named the destination address.
+   * How long to wait after the last SETUP before sending the next unsolicited SETUP. This interval applies if a peer
+   * specified the destination address.
    */
   #setupBackoffNs = 0;
-  /** The time and stream position of the last invitation that was sent while no receiver was known to be joining. */
+  /**
+   * The time and stream position of the last unsolicited SETUP that was sent while no receiver was known to be joining.
+   */
   #unsolicitedSetupNs = Number.NEGATIVE_INFINITY;
   #unsolicitedPosition = 0;
   /**
@@ -117,7 +119,7 @@ export class ConnectionSetup {
 
   /**
    * Starts to send SETUP frames to a new destination. A stream whose spies simulate a connection skips this, because it
-   * must not be held up for a receiver that may never come. A stream to an untrusted peer skips it too.
+   * must not be delayed for a receiver that may never come. A stream to an untrusted peer skips it too.
    */
   onDestinationAdded(now: CycleTime): void {
     if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {
@@ -129,7 +131,7 @@ export class ConnectionSetup {
 
   /**
    * Sends a SETUP to new destinations until data flows. After that this is not needed, because a receiver that gets
-   * data of an unknown stream asks for a SETUP. See docs/internals/consensus.md#leadership-transfer.
+   * data of an unknown stream requests a SETUP. See docs/internals/consensus.md#leadership-transfer.
    *
    * @cold
    */
@@ -147,8 +149,8 @@ export class ConnectionSetup {
 
   /**
    * Called when a receiver is about to join. The sender then stops following the spies for a short time. It does so at
-   * most once per connection timeout, so that a receiver that keeps asking but never joins can't stall the stream for
-   * good.
+   * most once per connection timeout, so that a receiver that keeps requesting a SETUP but never joins can't stall the
+   * stream permanently.
    */
   expectReceiver(now: CycleTime): void {
     if (!this.#receivers.hasReceivers && now.ns > this.#joinDeadlineNs + this.#connectionTimeoutNs) {
@@ -170,8 +172,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether to report the error frame of a receiver that has refused the SETUP. The receiver sends one for each SETUP,
-   * so at most one is reported per connection timeout.
+   * Whether to report the error frame of a receiver that rejected the SETUP. The receiver sends one for each SETUP, so
+   * at most one is reported per connection timeout.
    */
   takeRejection(now: CycleTime): boolean {
     const isDue = !this.hasConnected && now.ns >= this.#nextRejectionNs;
@@ -181,7 +183,7 @@ export class ConnectionSetup {
     return isDue;
   }
 
-  /** Lowers `position` to the position of a recent SETUP, if a receiver may still answer that SETUP. */
+  /** Lowers `position` to the position of a recent SETUP, if a receiver may still respond to that SETUP. */
   clampToSetupPosition(position: Int64Cell, now: CycleTime): void {
     if (now.ns <= this.#setupDeadlineNs) {
       position.value = Math.min(position.value, this.#setupPosition);
@@ -190,8 +192,8 @@ export class ConnectionSetup {
 
   /**
    * Whether the fastest spy determines the sender position. In that state, a SETUP would be out of date before its
-   * receiver had answered. So the sender sends heartbeats instead. They make a receiver ask for a SETUP, and the sender
-   * then waits for that receiver to join.
+   * receiver had responded. So the sender sends heartbeats instead. They make a receiver request a SETUP, and the
+   * sender then waits for that receiver to join.
    */
   followsSpies(now: CycleTime): boolean {
     return (
@@ -203,8 +205,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Moves the sender position to the position of the fastest spy. It does not move while a receiver may still answer
-   * the last SETUP and the spy is more than a quarter of a term beyond the position in that SETUP.
+   * Moves the sender position to the position of the fastest spy. It does not move while a receiver may still respond
+   * to the last SETUP and the spy is more than a quarter of a term beyond the position in that SETUP.
    */
   followSpies(now: CycleTime): void {
     const spyPosition = this.#state.maxSpyPosition;
@@ -217,8 +219,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether an invitation may be sent. While `followsSpies` is true, only the first invitation is sent. That one lets a
-   * receiver that is already listening get the stream from its start.
+   * Whether an unsolicited SETUP may be sent. While `followsSpies` is true, only the first is sent. It lets a receiver
+   * that is already listening get the stream from its start.
    */
   #maySendUnsolicited(now: CycleTime): boolean {
     return this.#unsolicitedSetupNs === Number.NEGATIVE_INFINITY || !this.followsSpies(now);
@@ -249,15 +251,15 @@ export class ConnectionSetup {
       this.#setupPosition = position;
     }
     this.#setupDeadlineNs = now.ns + this.#connectionTimeoutNs;
-    // Try twice. After a datagram of any stream has hit a closed UDP port, a connected socket refuses the next one.
+    // Try twice. After a datagram of any stream has hit a closed UDP port, a connected socket rejects the next one.
     if (!this.#frames.sendSetup() && !this.#frames.sendSetup()) {
       this.#counters.onShortSend();
     }
   }
 
   /**
-   * Whether an invitation is due. For an address that a peer has named, the interval grows, because the address may
-   * belong to a third party, which must not get much more traffic than the peer has sent.
+   * Whether an unsolicited SETUP is due. For an address that a peer specified, the interval grows, because the address
+   * may belong to a third party, which must not get much more traffic than the peer has sent.
    */
   #tryAcquireUnsolicited(now: CycleTime): boolean {
     if (!this.#isForPeer) {

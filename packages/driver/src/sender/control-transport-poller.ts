@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads the control frames that receivers send to a send channel endpoint: status messages, NAKs, RTT measurements,
- * errors and response setups. Runs in the sender. Anybody can send these frames, so each one is validated and counted,
- * and a frame for an unknown stream is dropped. The frames that our receiver sends are built in
+ * errors and response setups. Runs in the sender. Any host can send these frames, so each one is validated and counted,
+ * and a frame for an unknown stream is dropped. The frames that this driver's receiver sends are built in
  * receiver/control-frames.ts.
  *
  * @source aeron-driver/ControlTransportPoller, aeron-driver/SendChannelEndpoint

@@ -2,11 +2,11 @@
 /**
  * Sends committed frames directly from the mapped terms, up to the sender limit. Runs in each pass of the sender.
  *
- *     sender position ─▶ whole frames, at most an MTU each ─▶ a run of datagrams ─▶ … ─▶ new sender position
- *                        up to maxSendsPerPass runs, or until the limit, a frame not committed, or a short send;
+ *     sender position ─▶ whole frames, at most an MTU each ─▶ a batch of datagrams ─▶ … ─▶ new sender position
+ *                        up to maxSendsPerPass batches, or until the limit, a frame not committed, or a short send;
  *                        at most what fits into a receive buffer of the default length
  *
- * A run is the number of datagrams that the transport sends with one call.
+ * A batch is the number of datagrams that the transport sends with one call.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -28,7 +28,9 @@ const MAX_WINDOW_LENGTH = 0x40000000;
 export interface DataSenderOptions {
   readonly log: Pick<LogBuffers, 'terms' | 'termLength' | 'initialTermId'>;
   readonly mtuLength: number;
-  /** The most runs of datagrams that one publication sends in a pass. A run is what one call of `sendBatch` sends. */
+  /**
+   * The maximum number of datagram batches that one publication sends in a pass. A batch is one call of `sendBatch`.
+   */
   readonly maxSendsPerPass: number;
   readonly output: StreamOutput;
   readonly counters: SenderCounters;
@@ -43,7 +45,7 @@ export interface DataSenderOptions {
 }
 
 export class DataSender {
-  /** Result of `send`: whether it has sent all that was published. */
+  /** Result of `send`: whether it sent all published data. */
   isDrained = false;
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;
@@ -92,7 +94,7 @@ export class DataSender {
     const window = Math.min(Math.max(cell.value - position, 0), MAX_WINDOW_LENGTH) | 0;
     let termOffset = computeTermOffsetFromPosition(position, termLength);
     let partitionIndex = indexByPosition(position, termLength);
-    let length = 0; // sent data and the padding behind it
+    let length = 0; // sent data and the padding after it
     let bytesSent = 0;
     let isBackPressured = false;
     const run = this.#run;

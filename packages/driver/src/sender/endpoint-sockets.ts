@@ -39,7 +39,7 @@ export class EndpointSockets {
   /** Releases the selected port. */
   #release: () => void = () => undefined;
 
-  /** @throws Error of the operating system if it refuses at once; AeronError if no port is free. */
+  /** @throws Error of the operating system if it fails immediately; AeronError if no port is free. */
   constructor(datagrams: SocketSource, options: EndpointSocketOptions) {
     const { channel, ports } = options;
     if (channel.isMulticast) {

@@ -3,11 +3,11 @@
  * The destinations of an endpoint that sends each datagram to several receivers (multi-destination-cast). Runs in the
  * sender.
  *
- * - A manual destination is added and removed by commands. The first status message from its address tells the id of
+ * - A manual destination is added and removed by commands. The first status message from its address provides the id of
  *   its receiver. From then on the destination is identified by id and port. It never times out, but its name is
- *   resolved again if the receiver is silent.
+ *   resolved again if the receiver is inactive.
  * - A dynamic one is added by a valid status message, identified by receiver id and address, removed when the receiver
- *   is silent. A receiver that has moved is a new destination. So nobody can redirect the stream by sending from
+ *   is inactive. A receiver that has moved is a new destination. So no attacker can redirect the stream by sending from
  *   another address.
  *
  * @hot
@@ -28,14 +28,14 @@ export const NO_DESTINATION = -1;
 export interface DestinationSocket {
   /** @returns bytes accepted. */
   sendDatagram(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
-  /** @returns how many datagrams of the run were accepted. */
+  /** @returns how many datagrams of the batch were accepted. */
   sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number;
 }
 
 interface Destination {
   /** The client's id for this destination; `NO_DESTINATION` for a dynamic one. */
   readonly destinationId: number;
-  /** Endpoint text of the channel; empty for a dynamic destination. */
+  /** Endpoint string of the channel; empty for a dynamic destination. */
   readonly endpoint: string;
   /** Undefined while the name can't be resolved. */
   address: SocketAddress | undefined;
@@ -71,7 +71,7 @@ export class MultiDestination {
   }
 
   /**
-   * Sends one datagram to every destination. Each call starts with another destination.
+   * Sends one datagram to every destination. Each call starts with a different destination.
    *
    * @returns the lowest number of bytes that a destination accepted; `length` if there is no resolved destination.
    */
@@ -98,7 +98,7 @@ export class MultiDestination {
   }
 
   /**
-   * Sends a run of datagrams to every destination. Each call starts with another destination.
+   * Sends a batch of datagrams to every destination. Each call starts with a different destination.
    *
    * @returns the lowest number of datagrams that a destination accepted; all of them if there is no resolved
    * destination.
@@ -125,7 +125,7 @@ export class MultiDestination {
     return result;
   }
 
-  /** Called for each valid status message, of any stream. @returns whether it has added a destination. */
+  /** Called for each valid status message, of any stream. @returns whether it added a destination. */
   onStatusMessage(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): boolean {
     const index = this.#indexOf(idLow, idHigh, sourceAddress, sourcePort);
     if (index < 0) {
@@ -138,7 +138,7 @@ export class MultiDestination {
     const destination = this.#destinations[index] as Destination;
     if (destination.address?.address === sourceAddress) {
       // Only messages from the destination's address count as activity. If the receiver has moved, the destination then
-      // looks silent, and resolving its name again may find the new address.
+      // looks inactive, and resolving its name again may find the new address.
       destination.lastActivityNs = this.#clock.nanoTime();
     }
     if (!destination.isReceiverIdKnown) {
@@ -210,8 +210,8 @@ export class MultiDestination {
   }
 
   /**
-   * Calls the handler for each manual destination that is silent. The next call for the same destination follows after
-   * another timeout.
+   * Calls the handler for each manual destination that is inactive. The next call for the same destination follows
+   * after another timeout.
    *
    * @cold
    */
@@ -229,12 +229,12 @@ export class MultiDestination {
     }
   }
 
-  /** The destinations from which no status message has come yet. @cold */
+  /** The destinations from which no status message has arrived yet. @cold */
   unresponsiveAddresses(): SocketAddress[] {
     return this.#destinations.flatMap(({ address, isReceiverIdKnown }) => (isReceiverIdKnown ? [] : (address ?? [])));
   }
 
-  /** Whether this receiver gets nothing any more, because a command has removed its destinations. @cold */
+  /** Whether this receiver no longer gets data, because a command removed its destinations. @cold */
   wasRemoved(idLow: number, idHigh: number): boolean {
     const belongsToReceiver = ({ isReceiverIdKnown, receiverIdLow, receiverIdHigh }: Destination): boolean =>
       isReceiverIdKnown && receiverIdLow === idLow && receiverIdHigh === idHigh;

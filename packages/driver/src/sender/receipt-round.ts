@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds out whether the receivers of a stream have received it up to a position. Status messages alone do not show
+ * Determines whether the receivers of a stream have received it up to a position. Status messages alone do not show
  * this, because they report what was consumed, in steps of a quarter of the window. So the sender probes with a
  * heartbeat and an RTT request. See docs/internals/transport.md#delivery-at-close.
  *
- * This project's receivers answer a probe with a status message for all that they have received.
+ * This implementation's receivers respond to a probe with a status message that covers all received data.
  *
  * Java and C receivers only return the RTT request. But the heartbeat makes them send a NAK if anything is missing.
  * Therefore `NAK_FREE_REPLY_COUNT` replies without a NAK count as a receipt.
@@ -21,13 +21,13 @@ import type { StreamOutput } from './stream-output.ts';
 const FIRST_PROBE_INTERVAL_NS = 500_000;
 const MAX_PROBE_INTERVAL_NS = 10_000_000;
 /**
- * If a receiver sends this many RTT replies and no NAK, it counts as having received the data. So many replies take
+ * If a receiver sends this many RTT replies and no NAK, it counts as having received the data. This many replies take
  * longer than a Java or C receiver needs to send a NAK and to repeat it.
  */
 const NAK_FREE_REPLY_COUNT = 25;
 /**
- * A receiver that announces its end normally counts as having left by choice. If it has ignored the probes for this
- * long before that, it counts as having lost contact with the sender instead.
+ * A receiver that announces end of stream normally counts as having left voluntarily. If it has ignored the probes for
+ * this long before that, it counts as having lost contact with the sender instead.
  */
 const RECEIVER_TIMEOUT_NS = 2e9;
 
@@ -40,7 +40,7 @@ interface ProbedReceiver {
    */
   isInWindow: boolean;
   nakFreeReplyCount: number;
-  /** The time of the first probe that it has not answered. */
+  /** The time of the first probe that the receiver has not responded to. */
   inactiveSinceNs: number;
 }
 
@@ -54,15 +54,15 @@ export interface ReceiptRequestsOptions {
 }
 
 /**
- * Serves the requests for receipts that publishers write into the log. One round of probing serves all requests that
- * were made before the round began.
+ * Serves the receipt requests that publishers write into the log. One round of probing serves all requests that were
+ * made before the round started.
  */
 export class ReceiptRequests {
-  /** The round that is running. Status messages, NAKs and RTT replies must be passed to it. */
+  /** The current round. Status messages, NAKs and RTT replies must be passed to it. */
   round: ReceiptRound | undefined;
   readonly #options: ReceiptRequestsOptions;
   readonly #receipts: Receipts;
-  /** The number of requests that have been served, including those of the running round. */
+  /** The number of requests that have been served, including those of the current round. */
   #servedCount = 0;
 
   constructor(options: ReceiptRequestsOptions) {
@@ -71,7 +71,7 @@ export class ReceiptRequests {
     this.#receipts.open(options.position.get());
   }
 
-  /** Whether a publisher waits for an answer. Each visit of the stream reads this, so it must not allocate. */
+  /** Whether a publisher waits for a response. Each run of the stream's job reads this, so it must not allocate. */
   get isPending(): boolean {
     return this.round !== undefined || this.#receipts.requestCount !== this.#servedCount;
   }
@@ -99,7 +99,7 @@ export class ReceiptRequests {
     }
   }
 
-  /** Tells publishers not to wait for receipts when they close, because nobody would answer any more. */
+  /** Tells publishers not to wait for receipts when they close, because the sender would no longer respond. */
   close(): void {
     this.#receipts.isDeliveredAtClose = false;
   }
@@ -107,11 +107,11 @@ export class ReceiptRequests {
 
 class ReceiptRound {
   readonly position: number;
-  /** Whether a receiver has timed out or failed before it confirmed. */
+  /** Whether a receiver has timed out or failed before it acknowledged the data. */
   isAbandoned = false;
   readonly #liveness: ReceiverLiveness;
   readonly #destinations: MultiDestination | undefined;
-  /** The receivers that have not confirmed yet. Receivers that connect after the round has begun are not asked. */
+  /** The receivers that have not acknowledged yet. Receivers that connect after the round started are not probed. */
   #receivers: ProbedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
   #intervalNs = FIRST_PROBE_INTERVAL_NS;
@@ -150,8 +150,8 @@ class ReceiptRound {
   }
 
   /**
-   * Stops waiting for a receiver that has reached the position, or that announces its end. In the second case it has
-   * the whole stream, or does not want it any more.
+   * Stops waiting for a receiver that has reached the position, or that announces end of stream. In the second case it
+   * has the whole stream, or does not want it any more.
    */
   onStatusMessage({ receiverIdLow, receiverIdHigh, position, windowLength, isEndOfStream }: ReceiverReport): void {
     const receiver = this.#find(receiverIdLow, receiverIdHigh);
@@ -172,7 +172,7 @@ class ReceiptRound {
     }
   }
 
-  /** Restarts the count of replies for all receivers, because a NAK does not say which receiver sent it. */
+  /** Restarts the count of replies for all receivers, because a NAK does not identify which receiver sent it. */
   onNak(): void {
     for (const receiver of this.#receivers) {
       receiver.nakFreeReplyCount = 0;

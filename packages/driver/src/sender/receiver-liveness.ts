@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks the live receivers of one stream: those that sent a status message within the connection timeout. It also
- * tracks the lowest position from which a receiver may still ask for data. A receiver id uses all 64 bits, so it is
+ * tracks the lowest position from which a receiver may still request data. A receiver id uses all 64 bits, so it is
  * stored as two int32 words. Runs in the sender.
  *
  * `StreamReceivers` turns the receivers' reports into the sender limit, and tells the conductor whether the stream is
@@ -28,8 +28,8 @@ export class ReceiverLiveness {
   #lastReportNs = new Float64Array(INITIAL_CAPACITY);
   #positions = new Float64Array(INITIAL_CAPACITY);
   /**
-   * The lowest and highest last position of the receivers that are not tracked. They matter because a silent receiver
-   * may come back and send a NAK.
+   * The lowest and highest last position of the receivers that are not tracked. They matter because an inactive
+   * receiver may return and send a NAK.
    */
   #lowestUntracked = Number.POSITIVE_INFINITY;
   #highestUntracked = Number.NEGATIVE_INFINITY;
@@ -65,7 +65,7 @@ export class ReceiverLiveness {
   }
 
   /**
-   * Forgets the positions of silent receivers. A stream for a single receiver calls this at each status message,
+   * Evicts the positions of inactive receivers. A stream for a single receiver calls this at each status message,
    * because the receiver that sent the message has replaced any earlier ones.
    */
   evictInactive(): void {
@@ -76,7 +76,7 @@ export class ReceiverLiveness {
   /**
    * Lowers `position` to the lowest position that a receiver has reported.
    *
-   * @param resendStart the lowest position that can still be resent. Silent receivers below it can't be repaired any
+   * @param resendStart the lowest position that can still be resent. Inactive receivers below it can't be repaired any
    * more, and do not count.
    */
   clampToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
@@ -101,7 +101,7 @@ export class ReceiverLiveness {
     return this.#indexOf(idLow, idHigh) >= 0;
   }
 
-  /** Removes a receiver that has announced its end. @returns whether it was tracked. */
+  /** Removes a receiver that announced end of stream. @returns whether it was tracked. */
   remove(idLow: number, idHigh: number): boolean {
     const index = this.#indexOf(idLow, idHigh);
     if (index < 0) {
@@ -111,7 +111,7 @@ export class ReceiverLiveness {
     return true;
   }
 
-  /** Removes receivers that have been silent for `timeoutNs`. */
+  /** Removes receivers that have been inactive for `timeoutNs`. */
   onIdle(now: CycleTime, timeoutNs: number): void {
     const thresholdNs = now.ns - timeoutNs;
     if (this.#count === 0 || this.#oldestReportNs > thresholdNs) {
@@ -186,7 +186,7 @@ export interface StreamReceiversOptions {
 export class StreamReceivers {
   readonly liveness = new ReceiverLiveness();
   /**
-   * Whether the stream has receivers, as last told to the conductor. It is updated from `liveness` at each status
+   * Whether the stream has receivers, as last reported to the conductor. It is updated from `liveness` at each status
    * message, and each time that the stream is found idle.
    */
   hasReceivers = false;
@@ -235,7 +235,7 @@ export class StreamReceivers {
     this.#flowControl.onSetupTriggered(report);
   }
 
-  /** Called for a SETUP that a receiver has asked for. */
+  /** Called for a SETUP that a receiver requested. */
   onSetupSent(): void {
     this.#limit.getInto(this.#cell);
     this.#cell.value = this.#flowControl.onSetupSent(this.#cell.value, this.#clock.coarseNanoTime());

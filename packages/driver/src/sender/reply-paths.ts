@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The paths that receivers have opened to this driver. A publication with a `path-id` sends from the socket at which
- * that id arrived, to the address from which the id came. So its datagrams pass every NAT and firewall that the
- * receiver's probes have passed. The receiver's half is receiver/path-keepalive.ts. Runs in the sender. See ADR 276.
+ * The paths that receivers opened to this driver. A publication with a `path-id` sends from the socket at which that id
+ * arrived, to the address from which the id came. So its datagrams pass every NAT and firewall that the receiver's
+ * probes have passed. The receiver's half is receiver/path-keepalive.ts. Runs in the sender. See ADR 276.
  *
- * A source address can be forged. So a path is validated as in QUIC: its address gets little until it has echoed a
- * random number. That challenge is an RTT measurement for stream 0 and session 0.
+ * A source address can be forged. So a path is validated as in QUIC: its address gets little traffic until it has
+ * echoed a random number. That challenge is an RTT measurement for stream 0 and session 0.
  *
  * @hot
  */
@@ -26,23 +26,23 @@ import { socketAddress } from '../security/link.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 
 /**
- * A path may switch to another route once its current route has been silent for this long. By then, two probes have
+ * A path may switch to another route once its current route has been inactive for this long. By then, two probes have
  * failed to arrive.
  */
 const ROUTE_TIMEOUT_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
 /**
- * The most unused paths that are kept, since anybody can open paths. A path that is dropped for lack of room comes back
- * with its next probe.
+ * The maximum number of unused paths to keep, since any host can open paths. A path that is evicted at this limit
+ * returns with its next probe.
  */
 export const MAX_UNUSED_PATHS = 16_384;
 /**
- * For each new path, the table checks this many unused ones, so that silent paths are removed faster than new paths are
- * added.
+ * For each new path, the table checks this many unused ones, so that inactive paths are removed faster than new paths
+ * are added.
  */
 const SWEEP_COUNT = 2;
-/** An address that has not answered gets at most this many bytes for each byte of its status messages. */
+/** An address that has not responded gets at most this many bytes for each byte of its status messages. */
 const AMPLIFICATION = 3;
-/** Such an address can't save up more than this many bytes. */
+/** The maximum credit, in bytes, that an address can accumulate before it has responded. */
 const MAX_CREDIT_LENGTH = 4096;
 
 /** The path to one receiver. `User` is the endpoint whose publications send along it. */
@@ -66,7 +66,7 @@ export class ReplyPath<User> {
    */
   routeId = 0;
   lastContactNs = Number.NEGATIVE_INFINITY;
-  /** The random number of the challenge, and the only destination that was told it. */
+  /** The random number of the challenge, and the only destination that it was sent to. */
   nonce = 0n;
   challenged: SocketAddress | undefined = undefined;
   hasResponded = false;
@@ -195,10 +195,10 @@ export class ReplyPaths<User> {
     return isProbe ? undefined : path.user;
   }
 
-  /** Validates the path at this address, if the frame answers its challenge. @cold */
+  /** Validates the path at this address, if the frame echoes its challenge. @cold */
   onEcho(address: string, port: number, frame: RttMeasurementFlyweight): void {
     const path = this.#bySource.get(address)?.get(port);
-    // A host that sends each datagram back unchanged does not count as answering.
+    // A host that reflects each datagram unchanged does not count as responding.
     if (path !== undefined && !path.hasResponded && !frame.replyFlag) {
       path.hasResponded = frame.echoTimestampNs === path.nonce;
     }
@@ -230,8 +230,8 @@ export class ReplyPaths<User> {
   }
 
   /**
-   * Whether to move the path to the new address from which a probe has come. The path moves if the probe took the
-   * path's current route, because a NAT has then changed its mapping. It also moves if the current route is silent.
+   * Whether to move the path to the new address from which a probe came. The path moves if the probe took the path's
+   * current route, because a NAT has then changed its mapping. It also moves if the current route is inactive.
    *
    * A direct route to this socket's address is preferred to one through a load balancer, but only while the path is
    * unused, so that a running stream stays on a route that works.

@@ -4,9 +4,9 @@
  * range comes from the network and is not trusted. Data is resent only if it was sent before, has not been cleaned, and
  * starts with the header of the requested frame.
  *
- * Some network paths silently drop long datagrams (an MTU black hole). So a range that is requested again and again is
- * resent in short datagrams. A frame that is too long for a short datagram is sent alone. If that frame never arrives,
- * the error log says so.
+ * Some network paths silently drop large datagrams (an MTU black hole). So a range that is requested repeatedly is
+ * resent in small datagrams. A frame that is too large for a small datagram is sent alone. If that frame never arrives,
+ * the error log reports it.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -35,14 +35,14 @@ import { type NakRange, type Resend, RetransmitHandler } from './retransmit-hand
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
-/** After this many retransmissions of one range, short datagrams are used. Ordinary loss rarely needs so many. */
+/** After this many retransmissions of one range, small datagrams are used. Ordinary loss rarely needs so many. */
 const FULL_RESEND_COUNT = 3;
 /**
- * A range counts as stuck once it has been requested for this long. A receiver that hears nothing gives up after 10 s.
- * If it still asks after that, the heartbeats must be reaching it while the data is not.
+ * A range counts as stuck once it has been requested for this long. A receiver that receives nothing times out after 10
+ * s. If it still sends NAKs after that, the heartbeats must be reaching it while the data is not.
  */
 const STUCK_RANGE_NS = 11_000_000_000;
-/** A range counts as repaired if no receiver has asked for it in this time. */
+/** A range counts as repaired if no receiver has requested it in this time. */
 const REPAIRED_RANGE_NS = 2_000_000_000;
 
 /** How often the conductor is told the position below which no receiver needs the data any more. */
@@ -60,7 +60,7 @@ export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerP
   readonly outbox: ConductorOutbox;
 }
 
-/** Answers the NAKs of one stream, and tells the conductor from which position on the log must be kept for them. */
+/** Handles the NAKs of one stream, and tells the conductor from which position the log must be kept for them. */
 export class LossRepair {
   readonly #options: LossRepairOptions;
   readonly #retransmits: RetransmitHandler;
@@ -69,7 +69,7 @@ export class LossRepair {
   readonly #needed = new Int64Cell();
   #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
   /**
-   * One requested range is watched to see whether it is stuck. These fields hold its start, the time of the last NAK
+   * One requested range is monitored to see whether it is stuck. These fields hold its start, the time of the last NAK
    * for it, and the time after which a further NAK means that it is stuck.
    */
   #watchedTermId = 0;
@@ -164,7 +164,7 @@ export class LossRepair {
 }
 
 class Resender {
-  /** Nothing below this position is resent, because its pages may have been given back. It only grows. */
+  /** Nothing below this position is resent, because its pages may have been released. It only grows. */
   readonly start = new Int64Cell();
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;
@@ -176,7 +176,7 @@ class Resender {
   readonly #scanner = new TermScanner();
   /** Distance behind the sender position within which the log has not been cleaned. */
   readonly #windowLength: number;
-  /** The starts of the latest ranges, as the low bits of their positions, and how often each was resent. */
+  /** The starts of the latest ranges, as the low bits of their positions, and how many times each was resent. */
   readonly #starts = new Int32Array(MAX_OPEN_GAPS);
   readonly #resendCounts = new Uint8Array(MAX_OPEN_GAPS);
   #nextIndex = 0;
@@ -227,7 +227,7 @@ class Resender {
     }
   }
 
-  /** The length of the shortest datagram that begins at this place; 0 if it can't be resent. @cold */
+  /** The length of the smallest datagram that starts at this position; 0 if it can't be resent. @cold */
   firstDatagramLength(termId: number, termOffset: number): number {
     const position = computePosition(termId, termOffset, this.#termLength, this.#initialTermId);
     if (position < this.start.value || position >= this.#senderPosition.getPlain()) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers NAKs with retransmissions, after an optional delay. For a while it then ignores NAKs for the same data,
+ * Responds to NAKs with retransmissions, after an optional delay. For a while it then ignores NAKs for the same data,
  * because they were sent before the retransmission arrived. Runs in the sender.
  *
  * Each retransmission in progress is an "action". A unicast stream has one action, which each new NAK replaces. A

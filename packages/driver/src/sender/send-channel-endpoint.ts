@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The sockets, destinations and publications of one send channel. Runs in the sender. An error while sending is
- * reported to the conductor and counts as nothing sent; it never ends the duty cycle. The conductor's half is
+ * reported to the conductor and counts as nothing sent; it never aborts the duty cycle. The conductor's half is
  * conductor/send-endpoint-record.ts.
  *
  *     opening ──▶ open ──▶ closed        nothing is sent or read before it is open
@@ -90,7 +90,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   #isCutOff = false;
   #lastResolutionNs: number;
   #lastErrorNs = Number.NEGATIVE_INFINITY;
-  /** The part of a run between two dropped datagrams. */
+  /** The part of a batch between two dropped datagrams. */
   readonly #part: TermBatch;
   #receivedCount = 0;
   #receivedBytes: Uint8Array | undefined = undefined;
@@ -153,7 +153,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     return this.sockets.data.maxBatchSize;
   }
 
-  /** Sends a run of datagrams. @returns how many were accepted, counted from the first. */
+  /** Sends a batch of datagrams. @returns how many were accepted, counted from the first. */
   sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number {
     return this.#sendBatch(buffer, offset, run, undefined);
   }
@@ -163,7 +163,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     return this.#sendBatch(buffer, offset, run, address);
   }
 
-  /** @returns how many datagrams of the run were accepted. */
+  /** @returns how many datagrams of the batch were accepted. */
   sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, named: SocketAddress): number {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
@@ -215,7 +215,7 @@ export class SendChannelEndpoint implements DestinationSocket {
       const countBefore = this.#receivedCount;
       const length = control.poll(handler, 0, 1);
       bytesReceived += length;
-      const hasReceived = this.#receivedCount !== countBefore; // a datagram may be empty, so bytes don't tell
+      const hasReceived = this.#receivedCount !== countBefore; // a datagram may be empty, so the byte count is not enough
       if (!hasReceived && length === 0) {
         return bytesReceived;
       }
@@ -254,7 +254,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
   }
 
-  /** Retries the handshakes with these addresses at once. Does nothing without security keys. @cold */
+  /** Retries the handshakes with these addresses immediately. Does nothing without security keys. @cold */
   retryHandshakesNow(addresses: readonly SocketAddress[]): void {
     const { data } = this.sockets;
     if (data instanceof SecureSocket) {
@@ -267,7 +267,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const { streamId, sessionId, owner } = publication.spec;
     const isReused = this.#publicationsByStream.size > 0 && this.isOpen && this.#address.port !== 0;
     if (isReused && owner === undefined && this.destinations === undefined) {
-      // A new stream must not inherit the back-off of an earlier one, whose receiver may have been restarting.
+      // A new stream must not inherit the backoff of an earlier one, whose receiver may have been restarting.
       this.retryHandshakesNow([this.#address]);
     }
     let bySession = this.#publicationsByStream.get(streamId);
@@ -296,7 +296,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /**
-   * Requests a new name resolution for destinations whose receivers are silent.
+   * Requests a new name resolution for destinations whose receivers are inactive.
    *
    * @cold
    */
@@ -343,7 +343,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
   }
 
-  /** Whether the socket is reconnecting to another address. `checkReconnected` reports the end. */
+  /** Whether the socket is reconnecting to another address. `checkReconnected` reports the result. */
   get isReconnectPending(): boolean {
     return this.#nextAddress !== undefined;
   }

@@ -24,7 +24,7 @@ export class SenderCounters {
   readonly conductorProxyFails: AtomicCounter;
   readonly resolutionChanges: AtomicCounter;
   readonly unsolicitedSetupsThrottled: AtomicCounter;
-  /** The number of the sender's short sends. After a short send, the sender polls the control sockets at once. */
+  /** The number of the sender's short sends. After a short send, the sender polls the control sockets immediately. */
   shortSendCount = 0;
   /** Bytes of data and heartbeats in the current pass. */
   passLength = 0;

@@ -3,14 +3,14 @@
  * The sender's half of a network publication. It shares the log, counters and one slot of state with the conductor's
  * half, conductor/network-publication.ts. Runs in the sender; a duty cycle allocates nothing.
  *
- *     each visit   SETUP frame, until a receiver has reported or when one asks for it      ConnectionSetup
+ *     each run     SETUP frame, until a receiver has reported or when one requests it      ConnectionSetup
  *                  data, up to the sender limit                                            DataSender
  *                  without data: a heartbeat                                               Heartbeats
  *                  without data: flow control of idle streams, timeouts of receivers       StreamReceivers
  *                  delayed retransmissions                                                 LossRepair
  *                  probes, while a publisher waits for receipts                            ReceiptRequests
  *
- * This class plans the visits, and passes each control frame to the parts that it concerns.
+ * This class schedules the runs, and passes each control frame to the parts that it concerns.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -54,7 +54,7 @@ import type { StreamOutput } from './stream-output.ts';
  */
 export const IDLE_CHECK_INTERVAL_NS = 10_000_000;
 
-/** Holds a position for the length of one call, so that reading it allocates nothing. */
+/** Holds a position for the duration of one call, so that reading it allocates nothing. */
 const cell = new Int64Cell();
 
 /** Parameters of a publication. */
@@ -99,7 +99,7 @@ export class SenderPublication {
   readonly #reportStepLength: number;
   /** Tells the conductor that the first receiver has connected. It is set to undefined once that has succeeded. */
   #onConnected: SenderPublicationOptions['onConnected'] | undefined;
-  /** Until this time, `doWork` only looks for new data, unless a control frame arrives. */
+  /** Until this time, `doWork` only checks for new data, unless a control frame arrives. */
   #nextCheckNs = Number.NEGATIVE_INFINITY;
   /** Bytes sent since the conductor was last woken. */
   #unreportedLength = 0;
@@ -305,7 +305,7 @@ export class SenderPublication {
     this.#lossRepair.onNak(range, this.#clock.now);
   }
 
-  /** Answers a request to measure the round trip. */
+  /** Replies to an RTT measurement request. */
   onRttRequest(request: RttMeasurementFlyweight): void {
     if (!this.#frames.sendRttReply(request)) {
       this.#counters.onShortSend();
@@ -318,7 +318,7 @@ export class SenderPublication {
   }
 
   /**
-   * Called when the driver closes. If the stream has ended, this tells the receivers so, and they need not wait for a
+   * Called when the driver closes. If the stream has ended, this notifies the receivers, so they need not wait for a
    * timeout. If the stream has not ended, nothing is sent. @cold
    */
   sendLastHeartbeats(): void {
@@ -333,7 +333,7 @@ export class SenderPublication {
     this.#receivers.onError(receiverId, groupTag);
   }
 
-  /** Whether to report an error frame of a receiver that has refused the SETUP. */
+  /** Whether to report an error frame of a receiver that rejected the SETUP. */
   takeRejection(): boolean {
     return this.#setup.takeRejection(this.#clock.now);
   }

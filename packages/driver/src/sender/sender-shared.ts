@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the parts of the sender share. Sender only. */
+/** The state shared by the parts of the sender. Sender only. */
 import type { CachedClock, Schedule } from '@aeron/core/internal';
 import type { ConductorOutbox } from '../shared/driver-queues.ts';
 import type { DriverEvents } from '../status/driver-events.ts';

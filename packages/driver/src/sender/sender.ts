@@ -4,7 +4,7 @@
  * only queues, mapped memory and the state table with the conductor, so it can run in any thread. It never blocks. The
  * work for one publication or endpoint in a pass is bounded, so that others are served in time.
  *
- *     stages    a command, sockets that open, names of silent destinations ─▶ publications ─▶ control sockets
+ *     stages    a command, sockets that open, names of inactive destinations ─▶ publications ─▶ control sockets
  *
  * @hot
  * @source aeron-driver/Sender

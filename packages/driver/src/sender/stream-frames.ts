@@ -56,7 +56,7 @@ const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
 const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
 const HEARTBEATS_PER_CONNECTION_TIMEOUT = 5;
 /**
- * How many end-of-stream heartbeats a closing driver sends. It sends several, because it can't repeat a lost one later.
+ * How many end-of-stream heartbeats a closing driver sends. It sends several, because it can't resend a lost one later.
  */
 const LAST_HEARTBEAT_COUNT = 5;
 
@@ -186,14 +186,15 @@ export class Heartbeats {
     this.dueNs = now.ns + this.#schedule.alignedNs(HEARTBEAT_INTERVAL_NS, this.#slackNs);
   }
 
-  /** Sends the heartbeat that is due, and plans the next one. @returns bytes sent. */
+  /** Sends the heartbeat that is due, and schedules the next one. @returns bytes sent. */
   send(now: CycleTime, hasReceivers: boolean): number {
     const flags = this.#flags();
     const bytesSent = this.#frames.sendHeartbeat(flags);
     if (bytesSent !== DATA_HEADER_BLOCK_LENGTH) {
       this.#counters.onShortSend();
     }
-    // Keep the full heartbeat rate while a receiver may still have to join, or to learn that the stream has ended.
+    // Keep the full heartbeat rate while a receiver may still have to join, or to be notified that the stream has
+    // ended.
     const mayBackOff = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
     const backoffNs = Math.min(
       2 * this.#intervalNs,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends the frames of one publication to the destinations of its endpoint. A response publication sends to the client
- * that requested a SETUP last, and to nobody before the first request.
+ * that requested a SETUP last, and sends nothing before the first request.
  *
  * @hot
  */
@@ -59,7 +59,7 @@ export class StreamOutput {
     return this.endpoint.sockets.data.burstLength;
   }
 
-  /** Sends a run of datagrams. @returns how many were accepted; fewer than all is a short send. */
+  /** Sends a batch of datagrams. @returns how many were accepted; fewer than all is a short send. */
   sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number {
     if (!this.isResponse) {
       return this.endpoint.sendBatch(buffer, offset, run);

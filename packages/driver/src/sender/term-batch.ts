@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A run: consecutive datagrams of a term that one call can send. Each consists of whole committed frames up to the MTU.
- * Padding ends a run, because the next frame is in another term. The object is refilled for each run. Runs in the
- * sender.
+ * A batch: consecutive datagrams of a term that one call can send. Each consists of whole committed frames up to the
+ * MTU. Padding ends a batch, because the next frame is in another term. The object is refilled for each batch. Runs in
+ * the sender.
  *
  * @hot
  */
@@ -16,7 +16,7 @@ export class TermBatch {
   count: number;
   /** The length of the padding after the last datagram. The padding is not sent. */
   padding: number;
-  /** Whether the window ended the run. */
+  /** Whether the window ended the batch. */
   isBackPressured: boolean;
   readonly #scanner: TermScanner;
 

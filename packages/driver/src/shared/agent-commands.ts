@@ -15,7 +15,10 @@ import type { PublicationParams } from '../rules/publication-params.ts';
 export const NO_COUNTER = -1;
 /** `destinationId` for the endpoint itself instead of one of its destinations. */
 export const ENDPOINT_ITSELF = -1;
-/** The most commands that an agent handles in one pass. The limit keeps commands from delaying its other work. */
+/**
+ * The maximum number of commands that an agent handles in one pass. The limit keeps commands from delaying its other
+ * work.
+ */
 export const COMMAND_DRAIN_LIMIT = 1;
 
 /** Lengths of socket buffers, bytes; 0 for the default of the operating system. */
@@ -93,7 +96,7 @@ export type SenderCommand =
       readonly address: SocketAddress;
     };
 
-/** Properties of a stream as the receiver found them in its SETUP frame. */
+/** Properties of a stream from its SETUP frame. */
 export interface ImageSetup extends EndpointSession {
   /** Index of the transport that received the frame. */
   readonly transportIndex: number;
@@ -105,11 +108,11 @@ export interface ImageSetup extends EndpointSession {
   readonly setupFlags: number;
   readonly controlAddress: SocketAddress;
   readonly sourceAddress: SocketAddress;
-  /** Who has sent the frame. */
+  /** The peer that sent the frame. */
   readonly identity: Identity;
 }
 
-/** The reason for refusing a SETUP, and the address to which that refusal is sent. */
+/** The reason for rejecting a SETUP, and the address to which that rejection is sent. */
 export interface SetupRejection extends Pick<ImageSetup, 'transportIndex' | 'controlAddress'> {
   readonly reason: string;
 }
@@ -142,7 +145,7 @@ export type ReceiverCommand =
   /** Requests a SETUP, for a subscription to one session whose channel has an explicit control address. */
   | ({ readonly kind: 'request-setup' } & EndpointSession)
   | { readonly kind: 'add-image'; readonly image: ReceiverImageSpec }
-  /** The answer to `create-image` if the conductor has not created the image. */
+  /** The response to `create-image` if the conductor did not create the image. */
   | ({ readonly kind: 'setup-rejected'; readonly rejection?: SetupRejection } & EndpointSession)
   | ({ readonly kind: 'remove-cool-down' } & EndpointSession)
   | {
@@ -197,7 +200,7 @@ export type ConductorCommand =
   /** The agent has released the endpoint, so the conductor can free its counters. */
   | { readonly kind: 'endpoint-closed'; readonly endpointId: number }
   | { readonly kind: 'destination-closed'; readonly endpointId: number; readonly destinationId: number }
-  /** Answer to each command that adds or removes a destination of a publication, also if it has failed. */
+  /** The response to each command that adds or removes a destination of a publication, even if it failed. */
   | { readonly kind: 'send-destinations-changed' }
   | { readonly kind: 'publication-released'; readonly registrationId: number }
   | { readonly kind: 'image-released'; readonly correlationId: number }
@@ -211,7 +214,7 @@ export type ConductorCommand =
       readonly endpoint: string;
       readonly address: SocketAddress | undefined;
     }
-  /** Asks for the address of a `path-to`. The answer is `path-resolved`. */
+  /** Requests the address of a `path-to`. The response is `path-resolved`. */
   | { readonly kind: 'resolve-path'; readonly target: string; readonly isRepeated: boolean }
   /** The address of the endpoint has changed. `isConnected`: whether the new address is reachable. */
   | { readonly kind: 'send-endpoint-moved'; readonly endpointId: number; readonly isConnected: boolean }
@@ -239,8 +242,8 @@ export type ConductorCommand =
   /** For the error log, which only the conductor writes. */
   | ({ readonly kind: 'agent-error'; readonly role: string } & ErrorData);
 
-// The commands from the conductor to the native-resource agent, and the answers. Plain data, because the agents can run
-// in different threads.
+// The commands from the conductor to the native-resource agent, and the responses. Plain data, because the agents can
+// run in different threads.
 
 export type LogKind = 'publication' | 'image';
 
@@ -268,7 +271,7 @@ export type NativeResourceCommand =
     }
   /** Resolves `host:port`. */
   | ({ readonly kind: 'resolve-address'; readonly requestId: number } & AddressRequest)
-  /** Deletes a log file. The command has no answer, and the deletion is retried until it succeeds. */
+  /** Deletes a log file. The command has no response, and the deletion is retried until it succeeds. */
   | { readonly kind: 'free-log'; readonly log: LogId };
 
 /** Native-resource agent → conductor. */

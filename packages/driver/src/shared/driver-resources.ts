@@ -68,6 +68,6 @@ export interface DriverResources extends AgentResources {
   readonly validateTermination: TerminationValidator;
   /** Whether the CnC file is no longer where clients look for it. The path may belong to another driver then. */
   readonly isDirectoryRemoved?: () => boolean;
-  /** Called for each allowed termination request. It returns at once; the driver closes later. */
+  /** Called for each allowed termination request. It returns immediately; the driver closes later. */
   readonly onTerminationRequested: () => void;
 }

@@ -15,7 +15,7 @@ import type { CongestionControlSupplier } from '../strategies/congestion-control
 import type { FlowControlSupplier } from '../strategies/create-flow-control.ts';
 import type { EndpointLoss } from '../strategies/loss-generator.ts';
 
-// Code of the application that replaces parts of the driver. Code can't be sent to another thread. So the setting
+// Application code that replaces parts of the driver. Code can't be sent to another thread. So the setting
 // `suppliersModule` names a module, which each thread of the driver loads. A driver without its own threads also
 // accepts the functions themselves.
 

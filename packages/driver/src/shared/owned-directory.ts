@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Ownership of a driver's directory. The owner locks a file in the directory. The operating system releases that lock
- * however the thread ends, and the lock is visible to all containers. The file's content says whether the directory is
- * to be deleted when its driver ends. See docs/internals/transport.md#files-and-processes.
+ * however the thread exits, and the lock is visible to all containers. The file's content indicates whether the
+ * directory is to be deleted when its driver stops. See docs/internals/transport.md#files-and-processes.
  */
 import { defaultAeronDirectory, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core/internal';
@@ -15,7 +15,8 @@ export const LOST_AND_FOUND = 'lost+found';
 const KEPT = Buffer.from('kept\n');
 const TEMPORARY = Buffer.from('temporary\n');
 /**
- * Matches the suffix of the names that `randomAeronDirectory` makes. No later driver is started in such a directory.
+ * Matches the suffix of the names that `randomAeronDirectory` generates. No later driver is started in such a
+ * directory.
  */
 const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /**
@@ -57,7 +58,7 @@ export class OwnedDirectory {
       if (!isRemoved(files, lock)) {
         return new OwnedDirectory(files, path, lock, result === 'locked' && lock.length() > 0 ? 'ended' : 'unknown');
       }
-      lock.close(); // the previous owner has just deleted the file, so try again
+      lock.close(); // the previous owner just deleted the file, so retry
     }
   }
 
@@ -74,7 +75,7 @@ export class OwnedDirectory {
     });
   }
 
-  /** Deletes what the last driver has left. The directory itself stays, with its permissions. */
+  /** Deletes the previous driver's files. The directory itself stays, with its permissions. */
   takeOver(isTemporary: boolean): void {
     deleteContent(this.#files, this.#path);
     const content = isTemporary ? TEMPORARY : KEPT;
@@ -95,8 +96,8 @@ export class OwnedDirectory {
   }
 
   /**
-   * Deletes the directory if it is temporary, and otherwise only the logs. If the directory was removed meanwhile, its
-   * path may now belong to another driver, so nothing is deleted. Idempotent.
+   * Deletes the directory if it is temporary, and otherwise only the logs. If the directory was removed in the
+   * meantime, its path may now belong to another driver, so nothing is deleted. Idempotent.
    *
    * @param hasStarted whether the driver has started. If not, even a permanent directory is deleted, because a CnC file
    * without a version would make other drivers wait.
@@ -150,7 +151,7 @@ export function deleteDirectory(files: Files, path: string, lock?: OpenFile): vo
   }
 }
 
-/** Deletes the temporary directories of this user's embedded drivers that have ended without closing. */
+/** Deletes the temporary directories of this user's embedded drivers that exited without closing. */
 export function removeAbandonedDirectories({ files, host }: Pick<Platform, 'files' | 'host'>): void {
   ignoringErrors(() => {
     const prefix = files.canonical(defaultAeronDirectory(host));

@@ -88,7 +88,7 @@ export interface Preparation {
  *
  * @returns the directory, empty except for its lock. The caller must release it.
  * @throws AeronError ACTIVE_DRIVER; DRIVER_TIMEOUT if another driver is starting; CNC_VERSION or CNC_CORRUPT if the
- * directory belongs to another version or is damaged; FILE_ACCESS; STORAGE_SPACE. If the signal is aborted, the
+ * directory belongs to another version or is corrupt; FILE_ACCESS; STORAGE_SPACE. If the signal is aborted, the
  * function throws the signal's reason.
  */
 export async function prepareDirectory(
@@ -144,7 +144,7 @@ function checkNoForeignFiles(files: Files, directory: string): void {
 
 /**
  * Throws if another driver is active in the directory, and otherwise saves the error log of the previous driver. The
- * directory's lock tells whether a driver is active. The driver's heartbeat is used only if the lock gives no answer.
+ * directory's lock shows whether a driver is active. The driver's heartbeat is used only if the lock is inconclusive.
  */
 async function inspectOldDriver(
   platform: DriverActivityPlatform,
@@ -206,7 +206,7 @@ function saveErrors(
   const directory = config.aeronDirectoryName;
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
-    // The stack traces are removed, because an old trace that is printed at the start would look like a new crash.
+    // The stack traces are removed, because an old trace that is printed at startup would look like a new crash.
     const text = report.text.replace(/^[ \t]+at .*\n/gm, '');
     logger.log('PREVIOUS_RUN_ERRORS', `the previous driver in ${directory} logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
@@ -236,8 +236,8 @@ function withFileErrors<T>(path: string, action: string, work: () => T): T {
   }
 }
 
-// Cleans up after a crashed driver thread: records the error in the driver's error log, and notifies the clients.
-// Runs in the thread that has launched the driver.
+// Cleans up after a crashed driver thread: records the error in the driver's error log, and notifies the clients. Runs
+// in the thread that launched the driver.
 
 /** Does nothing if the directory does not exist. @throws AeronError if its files can't be used. */
 export function cleanUpCrashedDriver(platform: Platform, config: DriverConfig, failure: Error): void {
