@@ -11,7 +11,7 @@
  * Each half also has one change number for all of its fields. It is incremented after each write, so that the reader
  * checks a single number per duty cycle.
  *
- *   conductor writes: status message, loss, isSendingEos, rttRequest, booking, state     receiver writes: the rest
+ *   conductor writes: status message, loss, isSendingEos, rttRequest, reservation, state     receiver writes: the rest
  */
 import {
   type AtomicBuffer,
@@ -124,7 +124,7 @@ export class SharedImageState {
   /**
    * Receiver: reads the scheduled status message into `smPosition` and `smWindowLength`.
    *
-   * @returns its change number, or WRITE_IN_PROGRESS if it was being written: try in the next duty cycle.
+   * @returns its change number, or WRITE_IN_PROGRESS if it was being written: retry in the next duty cycle.
    */
   readStatusMessage(): number {
     const change = this.#buffer.getInt32Volatile(this.#start + SM_END_OFFSET);

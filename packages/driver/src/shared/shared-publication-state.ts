@@ -72,7 +72,7 @@ export class SharedPublicationState {
     return this.#buffer.getInt32(this.#start + RECEIVERS_OFFSET) === ALL_RECEIVERS;
   }
 
-  /** Writer: sender. The only receiver of a unicast stream has confirmed the end of the stream. */
+  /** Writer: sender. The only receiver of a unicast stream has acknowledged the end of the stream. */
   get hasUnicastEos(): boolean {
     return this.#flag(HAS_UNICAST_EOS_OFFSET);
   }
@@ -89,7 +89,7 @@ export class SharedPublicationState {
     storeInt64ReleaseCell(this.#buffer, (this.#start + RESEND_START_POSITION_OFFSET) >> 3, position);
   }
 
-  /** Writer: sender. The number of the publishers' receipt requests that the sender has answered. */
+  /** Writer: sender. The number of the publishers' receipt requests that the sender has completed. */
   get completedRequestCount(): number {
     return this.#buffer.getInt32Volatile(this.#start + COMPLETED_REQUEST_COUNT_OFFSET);
   }

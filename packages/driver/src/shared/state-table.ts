@@ -53,8 +53,8 @@ export function wakeAreaOffset(memory: SharedArrayBuffer, agent: StreamAgent): n
 }
 
 /**
- * The place of one slot within the table's buffer. All slots share that buffer, because a buffer object for each slot
- * would need too much memory.
+ * The location of one slot within the table's buffer. All slots share that buffer, because a buffer object for each
+ * slot would need too much memory.
  */
 export interface StateSlot {
   readonly memory: SharedArrayBuffer;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Lets one half of a stream wake the other half. If both halves run in the same thread, a wake-up is a function call.
- * Otherwise the caller sets the bit of the stream's slot in the state table. It also sets a summary word, which says
- * that some bit is set, and then signals the wait queue of the other agent.
+ * Otherwise the caller sets the bit of the stream's slot in the state table. It also sets a summary word, which
+ * indicates that some bit is set, and then signals the wait queue of the other agent.
  *
  * @hot
  */

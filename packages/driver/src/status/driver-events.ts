@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The event log of the driver's agents. If the process has loaded @aeron/agent, each thread finds the memory for events
- * by itself. Otherwise all events stay disabled.
+ * automatically. Otherwise all events stay disabled.
  */
 import {
   type DriverEventName,

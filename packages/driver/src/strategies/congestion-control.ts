@@ -20,7 +20,7 @@ export interface CongestionControl {
   readonly maxWindowLength: number;
   /** The window to offer, in bytes, as of the last `onTrackRebuild`. */
   readonly windowLength: number;
-  /** @returns whether a status message has to go out at once. */
+  /** @returns whether a status message must be sent immediately. */
   onTrackRebuild(progress: RebuildProgress, nowNs: number): boolean;
   /** Whether to measure the round trip now. Returning true starts the interval until the next measurement. */
   shouldMeasureRtt(nowNs: number): boolean;
@@ -41,7 +41,7 @@ export interface CongestionControlRequest {
   readonly nowNs: number;
 }
 
-/** Makes the strategy of one image. @source aeron-driver/CongestionControlSupplier */
+/** Creates the strategy of one image. @source aeron-driver/CongestionControlSupplier */
 export type CongestionControlSupplier = (request: CongestionControlRequest) => CongestionControl;
 
 /** A window of constant length. @source aeron-driver/StaticWindowCongestionControl */
@@ -98,7 +98,7 @@ const PATH_GAIN = 2;
 const RECOVERY_STEPS_PER_WINDOW = 16;
 
 /**
- * The window of a cluster's log. It has three parts, and the socket buffer needs room only for the first. See
+ * The window of a cluster's log. It has three parts, and the socket buffer needs capacity only for the first. See
  * docs/internals/consensus.md#replication.
  *
  *     initial window + what is on the path (rate times round trip) + backlog (what has arrived and is unread)
@@ -170,7 +170,7 @@ export class BacklogCongestionControl implements CongestionControl {
     this.#maxPathLength = this.#hasLost
       ? this.#pathLength >> 1
       : Math.min(this.#maxPathLength + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
-    // The path length shrinks only slowly, because a short pause of the sender says nothing about the path.
+    // The path length shrinks only slowly, because a short pause of the sender reveals nothing about the path.
     const targetLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
     this.#pathLength = Math.min(targetLength, this.#maxPathLength) | 0;
     this.#hasLost = false;

@@ -41,13 +41,13 @@ export interface FlowControlRequest {
   readonly listener: FlowControlListener;
 }
 
-/** Makes the strategy of one publication. @source aeron-driver/FlowControlSupplier */
+/** Creates the strategy of one publication. @source aeron-driver/FlowControlSupplier */
 export type FlowControlSupplier = (request: FlowControlRequest, config: FlowControlConfig) => FlowControl;
 
 /**
  * Returns the name of a stream's strategy. A stream with a single receiver always gets `unicast`.
  *
- * @throws AeronError INVALID_ARGUMENT for a parameter that can't be read.
+ * @throws AeronError INVALID_ARGUMENT for a parameter that can't be parsed.
  */
 export function flowControlName(
   { isMulticastSemantics, flowControl }: Pick<FlowControlRequest, 'isMulticastSemantics' | 'flowControl'>,
@@ -58,7 +58,7 @@ export function flowControlName(
 }
 
 /**
- * @throws AeronError INVALID_ARGUMENT for a parameter that can't be read.
+ * @throws AeronError INVALID_ARGUMENT for a parameter that can't be parsed.
  * @source aeron-driver/DefaultUnicastFlowControlSupplier, aeron-driver/DefaultMulticastFlowControlSupplier
  */
 export function createFlowControl(request: FlowControlRequest, config: FlowControlConfig): FlowControl {
@@ -101,8 +101,8 @@ const STRATEGIES = ['max', 'min', 'tagged'] as const;
 const INT64_BITS = 64;
 
 /**
- * @throws AeronError INVALID_ARGUMENT naming the part that is wrong. Unknown options are refused, as the C driver does:
- * the Java driver ignores them, which hides spelling mistakes.
+ * @throws AeronError INVALID_ARGUMENT naming the invalid part. Unknown options are rejected, as the C driver does: the
+ * Java driver ignores them, which hides spelling mistakes.
  */
 export function parseFlowControl(text: string): FlowControlParameter {
   const [name, ...options] = text.split(',');

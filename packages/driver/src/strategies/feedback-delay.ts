@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How long a receiver waits before it sends a NAK, and before it repeats it. A single receiver sends it at once. In a
- * group each receiver waits a random time, so that one NAK, which all of them see, serves the whole group.
+ * How long a receiver waits before it sends a NAK, and before it repeats it. A single receiver sends it immediately. In
+ * a group each receiver waits a random time, so that one NAK, which all of them see, serves the whole group.
  */
 
 /** @source aeron-driver/FeedbackDelayGenerator */

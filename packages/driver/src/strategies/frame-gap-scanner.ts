@@ -24,7 +24,7 @@ export class FrameGapScanner {
   /**
    * Finds the first gap, and stores its length in `gapLength`.
    *
-   * @param termOffset the offset at which the scan begins. A frame starts there, or should start there.
+   * @param termOffset the offset at which the scan starts. A frame starts there, or should start there.
    * @returns the offset at which the gap starts. If there is no gap, the result is `limitOffset` or more.
    */
   scan(term: AtomicBuffer, termId: number, termOffset: number, limitOffset: number): number {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Simulated packet loss, for tests and for debugging a deployment. An endpoint with a generator asks it about every
+ * Simulated packet loss, for tests and for debugging a deployment. An endpoint with a generator consults it for every
  * datagram that it is about to send or has received, and drops the ones that the generator selects. A generator belongs
  * to one direction of one endpoint. Runs in the sender or the receiver.
  *
@@ -28,7 +28,7 @@ export interface EndpointLoss {
 
 export const NO_LOSS: EndpointLoss = { data: undefined, control: undefined };
 
-/** The value of the seed setting that asks for a random seed. */
+/** The value of the seed setting that selects a random seed. */
 export const RANDOM_SEED = -1;
 /** Maximum number of streams that one generator tracks. Further streams have no loss. */
 export const MAX_FOLLOWED_STREAMS = 4096;

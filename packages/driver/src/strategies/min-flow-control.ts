@@ -6,7 +6,7 @@
  *   status message ─▶ known receiver: update     ┐
  *                     new, close enough: track it ├▶ limit = max(limit, slowest receiver's window end)
  *                     leaving or untagged: no     ┘
- *   idle pass      ─▶ drop the silent and the leaving ─▶ limit = slowest receiver's window end, exactly
+ *   idle pass      ─▶ drop inactive and leaving ones ─▶ limit = slowest receiver's window end, exactly
  *
  * A receiver that requests a SETUP from a running stream would be overrun before its first status message. So the limit
  * stays where it was at the time of the SETUP, until a receiver joins or the receiver timeout has passed.

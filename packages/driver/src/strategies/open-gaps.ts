@@ -37,7 +37,7 @@ export class GapTable {
   readonly lastNakNs = new Float64Array(MAX_OPEN_GAPS);
   /** When the next NAK is due. */
   readonly dueNs = new Float64Array(MAX_OPEN_GAPS);
-  /** When to repeat the same NAK, and the interval to the following repetition. */
+  /** When to repeat the same NAK, and the interval to the next retry. */
   readonly retryAtNs = new Float64Array(MAX_OPEN_GAPS);
   readonly retryDelaysNs = new Float64Array(MAX_OPEN_GAPS);
 
@@ -71,7 +71,7 @@ export class OpenGaps {
   private spare: GapTable | undefined = undefined;
   private readonly repairTime: RepairTime;
   private readonly scanner = new FrameGapScanner();
-  /** The sequence numbers of the last NAK sent, and of the last NAK that the sender is known to have answered. */
+  /** The sequence numbers of the last NAK sent, and of the last NAK that the sender is known to have served. */
   private nakNumber = 0;
   private completedNumber = 0;
 
@@ -88,7 +88,7 @@ export class OpenGaps {
     return (this.table as GapTable).starts[0] as number;
   }
 
-  /** @returns whether there was room. */
+  /** @returns whether the table had a free slot. */
   add(start: number, end: number, dueNs: number): boolean {
     this.table ??= createTable();
     this.spare ??= createTable();
@@ -170,7 +170,7 @@ export class OpenGaps {
   }
 
   /**
-   * Finds the gaps whose retransmission was lost, and brings their next NAK forward. A sender answers NAKs in order. So
+   * Finds the gaps whose retransmission was lost, and brings their next NAK forward. A sender serves NAKs in order. So
    * if data for a later NAK has arrived, the retransmissions for earlier NAKs are lost.
    */
   private findLostResends(now: CycleTime): void {
@@ -195,7 +195,7 @@ export class OpenGaps {
     const end = table.ends[index] as number;
     const laterCount = table.count - index - 1;
     for (let offset = firstOffset; offset < end; offset = scanner.scan(term, termId, offset, end)) {
-      // If the table has room for only one more part, that part covers the whole rest of the gap, including repaired
+      // If the table has space for only one more part, that part covers the whole rest of the gap, including repaired
       // ranges.
       const isLastSlot = spare.count + laterCount + 1 >= MAX_OPEN_GAPS;
       const partEnd = isLastSlot ? end : offset + scanner.gapLength;

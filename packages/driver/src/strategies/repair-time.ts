@@ -61,8 +61,8 @@ export class RepairTime {
   }
 
   /**
-   * How long to wait for a frame that later frames have overtaken, before the frame counts as lost. The time is the
-   * same fraction of the round trip as in TCP (RFC 8985). It is zero while frames arrive in order.
+   * How long to wait for a reordered frame, before the frame counts as lost. The time is the same fraction of the round
+   * trip as in TCP (RFC 8985). It is zero while frames arrive in order.
    */
   get reorderingNs(): number {
     return this.#reorderingCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;
@@ -100,8 +100,8 @@ export class RepairTime {
 
   /**
    * Called when a gap is repaired after a repeated NAK. Such a repair can raise the estimate. It is unknown which NAK
-   * was answered, but the repair took at most the time since the first NAK, so the estimate is not raised above that
-   * time. Without this bound, the estimate would keep growing on a path that loses many NAKs.
+   * caused the repair, but the repair took at most the time since the first NAK, so the estimate is not raised above
+   * that time. Without this bound, the estimate would keep growing on a path that loses many NAKs.
    *
    * @param elapsedNs time since the first NAK.
    */

@@ -2,22 +2,22 @@
 /**
  * Requests all gaps of the current term of an image in parallel, for a stream with one receiver. Runs in the conductor.
  *
- * The Java sender remembers one range: the one that it resent last. It ignores NAKs for that range for a while
- * (its linger), and answers a NAK for any other range at once. A receiver that requests several ranges must therefore
+ * The Java sender remembers one range: the one that it resent last. It ignores NAKs for that range for a while (its
+ * linger), and serves a NAK for any other range immediately. A receiver that requests several ranges must therefore
  * wait until a retransmission can have arrived. Otherwise each lost datagram would be sent many times. The rules:
  *
  * - Each gap is requested after the configured delay. If frames have arrived out of order before, further gaps get some
  *   extra time, because most of them are filled without a NAK.
  * - Retransmissions arrive in the order of the NAKs. So when one arrives, those for earlier NAKs are lost and are
- *   requested again at once, or after the extra time if frames arrive out of order.
+ *   requested again immediately, or after the extra time if frames arrive out of order.
  * - The NAK for a single gap is repeated after the configured retry delay, then after twice that time, and so on. A
- *   sender that got the first NAK ignores the repetition. Java Aeron repeats its one NAK at a constant delay. Here
- *   that would do harm: if NAKs arrive out of order, the sender remembers another range than the receiver expects, and
- *   answers each of them.
+ *   sender that got the first NAK ignores the duplicate. Java Aeron repeats its one NAK at a constant delay. Here that
+ *   would do harm: if NAKs arrive out of order, the sender remembers another range than the receiver expects, and
+ *   serves each of them.
  * - A gap whose repair takes longer than usual on this path is requested again. The interval doubles each time, up to
- *   the interval at which the Java sender would answer.
+ *   the interval at which the Java sender would respond.
  * - The sender ignores a repeated NAK for the range that it resent last. So the receiver first sends a NAK for 32 bytes
- *   at the start of the frame behind the gap. No frame fits into that range, so the sender resends nothing but now
+ *   at the start of the frame after the gap. No frame fits into that range, so the sender resends nothing but now
  *   remembers that range instead.
  *
  * @hot
@@ -31,11 +31,11 @@ import type { ImageLossDetector, RebuildState } from './image-loss-detector.ts';
 import { type GapTable, OpenGaps } from './open-gaps.ts';
 import { RepairTime, UNMEASURED_REPAIR_NS } from './repair-time.ts';
 
-/** Length of the shortest frame. */
+/** Length of the smallest frame. */
 const RESET_NAK_BYTES = 32;
 const NONE = -1;
 
-/** Sends NAKs. Each method returns whether the NAK was accepted; if not, the next pass tries again. */
+/** Sends NAKs. Each method returns whether the NAK was accepted; if not, the next pass retries. */
 export interface GapRequests {
   /** Sends the first NAK for a gap. */
   request(termId: number, termOffset: number, length: number): boolean;
@@ -101,7 +101,7 @@ export class WindowLossDetector implements ImageLossDetector {
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
     if (this.scannedOffset === this.scanStopOffset && limitOffset > this.scanStopOffset) {
       // The last scan stopped at the reserved position, so the last gap may end inside a frame. A sender resends only
-      // whole frames, so a NAK for either part of that frame would never bring it. Therefore the gaps are searched
+      // whole frames, so a NAK for either part of that frame would never repair it. Therefore the gaps are searched
       // again.
       this.gaps.clear();
       this.scannedOffset = this.completeOffset;
@@ -193,8 +193,8 @@ export class WindowLossDetector implements ImageLossDetector {
 
   /**
    * The sender ignores NAKs for the range that it resent last. This method sends a short NAK for another range, so that
-   * the sender forgets that range and answers NAKs for it again. It does so only on a fast network, where a repair
-   * takes less time than waiting for the sender to forget.
+   * the sender resets its linger and serves NAKs for the first range again. It does so only on a fast network, where a
+   * repair takes less time than waiting for the linger to expire.
    *
    * @returns whether the NAK was accepted.
    */

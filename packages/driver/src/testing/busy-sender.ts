@@ -25,8 +25,8 @@ export const GROUP_TAG = 7n;
 /** The length of the range that the NAK requests, which is one of the two published messages. */
 const LOST_LENGTH = 1056;
 /**
- * After this many passes (3 s), the NAK switches to the other message. If the same range were requested for ever, the
- * sender would report a fault.
+ * After this many passes (3 s), the NAK switches to the other message. If the same range were requested indefinitely,
+ * the sender would report a fault.
  */
 const PASSES_PER_RANGE = 150;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A conductor and its native-resource agent in a simulated world, driven manually. The test writes commands to the ring
- * buffer and reads events from the broadcast buffer, like a client. It also plays sender and receiver. For tests.
+ * buffer and reads events from the broadcast buffer, like a client. It also acts as sender and receiver. For tests.
  */
 
 import {

@@ -21,7 +21,7 @@ export const FRAME = 1024;
 /** The initial term id of the image. */
 export const TERM_ID = 9;
 
-/** The booking of a log that is not sparse, which limits nothing. */
+/** The reservation of a log that is not sparse, which limits nothing. */
 export function wholeLogReservation(): LogReservation {
   const platform = new SimulatedWorld(1).platform('host');
   const counter = new AtomicCounter(AtomicBuffer.allocate(128), 0);

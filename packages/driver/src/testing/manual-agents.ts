@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Replaces the sender and the receiver in tests of the conductor. It records the conductor's commands, and answers them
- * unless `respondsAutomatically` is false. A test can also send any command to the conductor through it.
+ * Replaces the sender and the receiver in tests of the conductor. It records the conductor's commands, and responds to
+ * them unless `respondsAutomatically` is false. A test can also send any command to the conductor through it.
  */
 import type { SocketAddress } from '@aeron/core/internal';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from '../shared/agent-commands.ts';
@@ -19,7 +19,7 @@ const FIRST_FREE_PORT = 30_000;
 export class ManualAgents {
   /** All commands, oldest first. */
   readonly commands: Command[] = [];
-  /** Whether commands are answered automatically. */
+  /** Whether commands get a response automatically. */
   respondsAutomatically = true;
   readonly #queues: DriverQueues;
   readonly #stateMemory: SharedArrayBuffer;

@@ -55,7 +55,7 @@ const RECEIVER_CONFIG: ReceiverConfig = {
   receiverCycleThresholdNs: 100 * MS,
 };
 
-/** An image that the stand-in for the conductor has created in answer to `create-image`. */
+/** An image that the stand-in for the conductor created in response to `create-image`. */
 export interface CreatedImage {
   readonly spec: ReceiverImageSpec;
   readonly log: LogBuffers;

@@ -189,7 +189,7 @@ export class Wiretap {
     });
   }
 
-  /** Sends a datagram with any source address. It arrives at once. */
+  /** Sends a datagram with any source address. It arrives immediately. */
   inject({ content, source, target }: SeenDatagram): void {
     this.#world.network.inject({
       content,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: a sender in a simulated world. The test plays the conductor and the publisher. An ordinary socket stands
+ * For tests: a sender in a simulated world. The test acts as the conductor and the publisher. An ordinary socket stands
  * in for the receiver. That socket records what arrives, and the test can send any frame from it.
  */
 

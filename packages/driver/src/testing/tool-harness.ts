@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A harness for tests of the tools. A test fills the directory of a driver on a simulated host by hand, and then calls
+ * A harness for tests of the tools. A test fills the directory of a driver on a simulated host manually, and then calls
  * tools that inspect the directory.
  */
 import {
@@ -127,7 +127,7 @@ export class ToolHarness {
     return work;
   }
 
-  /** Runs a tool to its end, and returns all text that it prints. */
+  /** Runs a tool to completion, and returns all text that it prints. */
   textOf(text: AsyncIterable<string> | Iterable<string>): Promise<string> {
     return this.run(collected(text));
   }

@@ -62,7 +62,7 @@ export function filtered(snapshot: DriverSnapshot, filter: CounterFilter): Drive
   return { ...snapshot, counters: snapshot.counters.filter((row) => passesFilter(filter, row)) };
 }
 
-// `aeron-stat --explain`: watches a driver for a moment, and prints the findings that aeron-view shows.
+// `aeron-stat --explain`: watches a driver briefly, and prints the findings that aeron-view shows.
 
 const SAMPLE_INTERVAL_MS = 500;
 const SHOWN_SYMPTOM_COUNT = 5;

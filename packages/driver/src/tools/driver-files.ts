@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Opens the command-and-control file of a driver, for reading or for a single write. The driver may be ours, or that of
- * Java or C Aeron. Waits for a driver that is starting.
+ * Opens the command-and-control file of a driver, for reading or for a single write. The driver may be from this
+ * implementation, or from Java or C Aeron. Waits for a driver that is starting.
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { AeronError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';

@@ -147,7 +147,7 @@ export function screenLines(view: ScreenView): ScreenLine[] {
   return lines.slice(0, rows).map(({ text, style }) => ({ text: text.slice(0, columns), style }));
 }
 
-/** Returns the header and the separator line below it. If the driver is not running, the separator line says so. */
+/** Returns the header and the separator line below it. If the driver is not running, the separator line shows that. */
 function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
   const text = statHeader(snapshot);
   const rule = '='.repeat(RULE_LENGTH);

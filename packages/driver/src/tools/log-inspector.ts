@@ -231,12 +231,12 @@ function tailInfo({ metadata, termLength, initialTermId }: LogBuffers, index: nu
   };
 }
 
-// Iterates over the frames of a term in any state: while it is written, after a loss, or damaged.
-// Reads only, and never beyond the term.
+// Iterates over the frames of a term in any state: while it is written, after a loss, or corrupt. Reads only, and never
+// beyond the term.
 
 /**
  * - `frame`: complete.
- * - `zeros`: no frame; the iteration continues behind it.
+ * - `zeros`: no frame; the iteration continues after it.
  * - `rest`: no frame, or an incomplete one; the iteration ends.
  */
 export type FrameSlotKind = 'frame' | 'zeros' | 'rest';
@@ -275,7 +275,7 @@ export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generato
 }
 
 /**
- * Rounds a frame length up to the frame alignment. It uses no bit masks, because they could turn a very large, damaged
+ * Rounds a frame length up to the frame alignment. It uses no bit masks, because they could turn a very large, corrupt
  * length into a negative number.
  */
 function alignedLength(frameLength: number): number {

@@ -75,8 +75,8 @@ function nameOfLabel(label: string): string {
 }
 
 /**
- * Extracts the channel from a counter's label, which has room for more of a long URI than the key has. A subscriber's
- * label ends with the join position, which this function removes.
+ * Extracts the channel from a counter's label, which fits more of a long URI than the key. A subscriber's label ends
+ * with the join position, which this function removes.
  */
 function channelOfLabel({ typeId, label }: StreamCounter): string {
   const start = label.indexOf('aeron:');

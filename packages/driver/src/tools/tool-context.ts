@@ -32,11 +32,11 @@ export interface ToolContext {
   readonly json: boolean;
   /** Aborted when the user stops the tool. */
   readonly signal: AbortSignal;
-  /** Prints a remark to standard error. */
+  /** Prints a warning to standard error. */
   readonly printWarning: (text: string) => void;
 }
 
-/** Adds a line end to each line. */
+/** Adds a line terminator to each line. */
 export function joinLines(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
@@ -91,7 +91,7 @@ function noDriverAdvice(platform: ToolPlatform, directory: string): string[] {
   return others.length === 0 ? advice : [...advice, `Other directories with driver files: ${others.join(' ')}`];
 }
 
-// Settings of the tools. Options have precedence over properties (`-D`) and the environment.
+// Settings of the tools. Options take precedence over properties (`-D`) and the environment.
 
 /** How to find the driver. */
 export const toolSettings = settingsTable({
