@@ -6,7 +6,7 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     register: 'src/register.ts',
-    // Beside the index: the entries of threads are found in the folder of who starts them.
+    // Next to the index, because thread entry points are resolved relative to the module that starts them.
     'reader-thread': 'src/bin/reader-thread.ts',
     'bin/aeron-agent': 'src/bin/aeron-agent.ts',
   }),

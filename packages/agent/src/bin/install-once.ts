@@ -11,7 +11,7 @@ import { loadModule } from './load-module.ts';
 
 const INSTALLED = Symbol.for('@aeron/agent');
 /**
- * The key of a global function that installs event logging. Each program in `PROGRAMS_WITH_PROPERTIES` first reads its
+ * The key of a global function that installs event logging. Each command in `PROGRAMS_WITH_PROPERTIES` first reads its
  * properties files, and then calls that function with its settings.
  */
 const INSTALL_HOOK_KEY = Symbol.for('@aeron/agent/settings');
@@ -37,7 +37,7 @@ export function installEventLog(options: AgentOptions = {}): EventLog {
 }
 
 /**
- * Installs event logging for the program that node was started with. If that program reads properties files, the
+ * Installs event logging for the script that node was started with. If that script reads properties files, the
  * installation waits until it has done so.
  *
  * @throws ConfigurationError listing every invalid setting.
@@ -61,19 +61,21 @@ function installOnce(sources: AgentSources): EventLog {
     });
     shared[INSTALLED] = log;
     process.on('exit', () => {
-      log.stop(EXIT_TIMEOUT_MS); // writes the pending events before the process ends
+      log.stop(EXIT_TIMEOUT_MS); // writes the pending events before the process exits
     });
   }
   return shared[INSTALLED];
 }
 
-/** Whether the program is a server with properties files among its arguments. */
+/** Whether the script is a server with properties files among its arguments. */
 export function readsProperties([, program = '', ...args]: readonly string[]): boolean {
   const hasFiles = args.some((each, i) => !each.startsWith('-') && args[i - 1] !== '-D');
   return hasFiles && PROGRAMS_WITH_PROPERTIES.has(parse(program).name);
 }
 
-/** Collects the settings from the environment and the command line. As in aeronmd, the command line wins. */
+/**
+ * Collects the settings from the environment and the command line. As in aeronmd, the command line takes precedence.
+ */
 export function collectSettings(args: readonly string[], environment: Settings['environment']): Settings {
   const properties = parseDefineArgs(args);
   const defined = Object.entries(properties).map(([name, value]) => [environmentNameOf(name), value]);
@@ -94,8 +96,8 @@ function parseDefineArgs(args: readonly string[]): Record<string, string> {
 }
 
 /**
- * Finds the built script of the reader thread. It lies beside this file, or one folder up when this file runs from a
- * subfolder.
+ * Finds the built script of the reader thread. It is next to this file, or one directory up if this file runs from a
+ * subdirectory.
  */
 function readerModule(): string {
   const file = ['./reader-thread.js', '../reader-thread.js']

@@ -5,10 +5,10 @@
  * checks it first.
  *
  *     request generation   even: a request is complete (0: none yet)   odd: a request is being written
- *     answer generation    generation of the last request that was answered
+ *     response generation  generation of the last request that got a response
  *
- *     client  claims (even → odd) ─▶ writes request ─▶ releases (odd → even) ─▶ waits for the answer
- *     reader  sees an even generation without an answer ─▶ executes ─▶ writes answer ─▶ stores the generation
+ *     client  claims (even → odd) ─▶ writes request ─▶ releases (odd → even) ─▶ waits for the response
+ *     reader  sees an even generation without a response ─▶ executes ─▶ writes response ─▶ stores the generation
  */
 import {
   AeronError,
@@ -135,17 +135,17 @@ export class ControlFile {
     return this.#buffer.compareAndSetInt32(REQUEST_GENERATION_OFFSET, from, to);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT when the text is too long. */
+  /** @throws AeronError INVALID_ARGUMENT when the request is too long. */
   putRequest(text: string): void {
     this.#put(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH, text);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT if the text length that is stored in the file is invalid. */
+  /** @throws AeronError INVALID_ARGUMENT if the request length that is stored in the file is invalid. */
   request(): string {
     return this.#get(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT when the text is too long. */
+  /** @throws AeronError INVALID_ARGUMENT when the request is too long. */
   putResponse(text: string, generation: number): void {
     this.#put(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH, text);
     this.#buffer.putInt32Release(RESPONSE_GENERATION_OFFSET, generation);

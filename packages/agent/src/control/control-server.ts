@@ -30,7 +30,7 @@ export class ControlServer {
     this.#options = options;
   }
 
-  /** @returns number of requests answered. */
+  /** @returns number of requests handled. */
   doWork(): number {
     this.#syncDirectories();
     const nowMs = this.#options.platform.clock.epochMs();
@@ -71,7 +71,7 @@ export class ControlServer {
     }
   }
 
-  /** Stops serving the directory of a driver that has ended. Deleting the directory is left to the driver. */
+  /** Stops serving the directory of a driver that has stopped. Deleting the directory is left to the driver. */
   #removeDirectory(id: number): void {
     const file = this.#served.get(id)?.file;
     this.#served.delete(id);
@@ -132,7 +132,7 @@ export class ControlActions {
   }
 
   /**
-   * Changes the selection of events as the request says.
+   * Changes the selection of events as requested.
    *
    * @returns the problem if the request is invalid. In that case nothing has changed.
    */

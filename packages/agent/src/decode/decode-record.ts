@@ -155,7 +155,7 @@ class CborInput {
   /**
    * Moves past `length` bytes.
    *
-   * @returns the offset at which those bytes begin.
+   * @returns the offset at which those bytes start.
    * @throws MalformedRecordError if the record has fewer bytes left.
    */
   #take(length: number): number {

@@ -63,7 +63,7 @@ export class EventLogReader implements Agent {
     const { ring } = this.#options.memory;
     const end = ring.producerPosition;
     let position = -1;
-    // Ends when all is read, or when the next record is incomplete.
+    // Stops when everything is read, or when the next record is incomplete.
     while (ring.consumerPosition < end && ring.consumerPosition !== position) {
       position = ring.consumerPosition;
       this.doWork();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The event log of this process, as a program uses it: select events, and read what was collected. */
+/** The event log of this process, as an application uses it: select events, and read what was collected. */
 import { type EventMemory, type EventRows, EventSource, type EventTable } from '@aeron/codecs/internal';
 import { AeronError, type Platform, type ThreadHandle, withFields } from '@aeron/core/internal';
 import { selectEvents } from '../config/event-selection.ts';
@@ -9,7 +9,7 @@ const RESPONSE_TIMEOUT_MS = 10_000;
 
 type RequestWithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 
-/** What an event log needs. */
+/** The dependencies of an event log. */
 export interface EventLogDependencies {
   readonly platform: Platform;
   /** The reader thread. */
@@ -125,9 +125,9 @@ export class EventLog {
   }
 
   /**
-   * Writes all pending events and ends the reader. Blocks for up to `timeoutMs`.
+   * Writes all pending events and stops the reader. Blocks for up to `timeoutMs`.
    *
-   * @returns whether the reader has ended.
+   * @returns whether the reader has stopped.
    */
   stop(timeoutMs = 2000): boolean {
     return this.#isReaderRunning && this.memory.stopReader(timeoutMs);

@@ -7,7 +7,8 @@ import type { EventTable } from '@aeron/codecs/internal';
 import { ConfigurationError, withFields } from '@aeron/core/internal';
 
 /**
- * Loads a module synchronously. The specifier is a path relative to the working directory, or a package of the program.
+ * Loads a module synchronously. The specifier is a path relative to the working directory, or a package of the
+ * application.
  */
 export type LoadModule = (specifier: string) => unknown;
 

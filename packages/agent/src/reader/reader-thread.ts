@@ -61,7 +61,7 @@ export class ReaderThread {
     writer.flush?.();
   }
 
-  /** Runs until the process ends. @param onEnd called after writing all events. */
+  /** Runs until the process exits. @param onEnd called after writing all events. */
   run(onEnd: () => void): void {
     if (this.#memory.isStopping) {
       this.#end();

@@ -25,8 +25,8 @@ const INT32_BITS = 32n;
  */
 const MAX_CLASSIC_CAPTURE_LENGTH = 4079;
 /**
- * The fixed number of bytes that each kind of value takes in a record of Java Aeron up to 1.52. The content of a text
- * or of a byte array comes on top.
+ * The fixed number of bytes that each kind of value takes in a record of Java Aeron up to 1.52. The content of a string
+ * or a byte array is additional.
  */
 const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
   i8: 1,

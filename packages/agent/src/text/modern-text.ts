@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats log lines as Java Aeron does from 1.53 on:
- * `[12.345678900] DRIVER: RESEND sessionId=7 … channel="aeron:udp?…"`. Unlike Java Aeron, escapes quotes in texts.
+ * Formats log lines as Java Aeron does from 1.53 on: `[12.345678900] DRIVER: RESEND sessionId=7 …
+ * channel="aeron:udp?…"`. Unlike Java Aeron, escapes quotes in strings.
  *
  * @source aeron-client/PrintLoggerEventCallback
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Building blocks of log text. Escapes external input, so that it can't end a quoted text or start a new line. */
+/** Building blocks of log text. Escapes external input, so that it can't end a quoted string or start a new line. */
 import { formatFullIpv6, formatIpAddress } from '@aeron/codecs/internal';
 import { NS_PER_SECOND, printable } from '@aeron/core/internal';
 
@@ -12,7 +12,7 @@ export function timestamp(timeNs: number): string {
   return `[${seconds}.${String(timeNs - seconds * NS_PER_SECOND).padStart(9, '0')}]`;
 }
 
-/** Quotes a text, and escapes its quotes, backslashes and control characters. */
+/** Quotes a string, and escapes its quotes, backslashes and control characters. */
 export function quoteString(text: string): string {
   return printable(JSON.stringify(text));
 }

@@ -7,7 +7,7 @@ export interface LineOutput {
   close(): void;
 }
 
-/** Writes lines in batches. The first line says when the log started. */
+/** Writes lines in batches. The first line shows when the log started. */
 export class StreamOutput implements LineOutput {
   readonly #put: (bytes: Uint8Array) => void;
   #pending: string[];

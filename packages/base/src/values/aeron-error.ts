@@ -200,10 +200,10 @@ export function isAeronError(error: unknown, code?: AeronErrorCode): error is Ae
     : error.code === code;
 }
 
-/** The most causes that are followed, because a chain of causes can be circular. */
+/** The maximum number of causes to follow, because a chain of causes can be circular. */
 export const CAUSE_DEPTH_LIMIT = 8;
 
-/** Finds the error of the operating system, such as `EACCES`, in an error or among its causes. */
+/** Finds the operating system error, such as `EACCES`, in an error or among its causes. */
 export function systemErrorOf(error: unknown): (Error & { readonly code: string; readonly path?: string }) | undefined {
   let each = error;
   for (let depth = 0; depth <= CAUSE_DEPTH_LIMIT && each instanceof Error; depth++, each = each.cause) {
@@ -214,7 +214,7 @@ export function systemErrorOf(error: unknown): (Error & { readonly code: string;
   return undefined;
 }
 
-/** Whether the operating system has denied access. Windows uses EPERM for that. */
+/** Whether the operating system denied access. Windows uses EPERM for that. */
 export function isPermissionError(error: unknown): boolean {
   return ['EACCES', 'EPERM'].includes(systemErrorOf(error)?.code ?? '');
 }
@@ -223,7 +223,7 @@ export function isPermissionError(error: unknown): boolean {
 export class ConfigurationError extends AeronError {
   override readonly name = 'ConfigurationError';
 
-  /** @param message the text of the error. It should name the settings as the user wrote them, and their values. */
+  /** @param message the error message. It should name the settings as the user wrote them, and their values. */
   constructor(message: MessageText, options: AeronErrorOptions = {}) {
     super('CONFIGURATION', message, options);
   }
@@ -274,8 +274,8 @@ export function toError(thrown: unknown): Error {
 }
 
 /**
- * Converts a thrown value to text, and never throws itself. `String` alone would throw for an object without a usable
- * `toString`.
+ * Converts a thrown value to a string, and never throws itself. `String` alone would throw for an object without a
+ * usable `toString`.
  */
 export function describeThrown(thrown: unknown): string {
   try {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The checks of what an application passes to a public function (docs/internals/transport.md#arguments). JavaScript
- * has no compiler that would find these mistakes, and a conversion would turn them into a valid request for something
- * else. So a check refuses, and never converts.
+ * Validates the arguments that an application passes to a public function (docs/internals/transport.md#arguments).
+ * JavaScript has no compiler to catch these mistakes, and coercion would turn them into a valid request for something
+ * else. So a check rejects, and never coerces.
  */
 import { AeronError } from './aeron-error.ts';
 import { nearestName } from './nearest-name.ts';
@@ -19,7 +19,7 @@ export interface ArgumentKind {
   readonly isSecret?: boolean;
 }
 
-/** The kind of each option. The compiler refuses a table that lacks one. */
+/** The kind of each option. The compiler rejects a table with a missing option. */
 export type OptionKinds<Options> = { readonly [Name in keyof Options]-?: ArgumentKind };
 
 const MAX_SHOWN_LENGTH = 80;
@@ -40,7 +40,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
-/** `instanceof` would refuse an array from another realm, such as the sandbox of a test. */
+/** `instanceof` would reject an array from another realm, such as the sandbox of a test. */
 function isBytes(value: unknown): boolean {
   return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
 }
@@ -51,14 +51,14 @@ function isDuration(value: unknown, maxMs: number): boolean {
     : typeof value === 'number' && value >= 0 && value <= maxMs;
 }
 
-// The table is made by a function, so that a bundler can drop it from a program that does not use it.
+// The table is created by a function, so that a bundler can drop it from an application that does not use it.
 const argumentKinds = () =>
   ({
     boolean: kind('true or false', (value) => typeof value === 'boolean'),
     function: kind('a function', (value) => typeof value === 'function'),
     text: kind('a string', (value) => typeof value === 'string'),
     ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
-    /** Also a path, which would be the working directory if it were empty. */
+    /** Also used for paths, because an empty path would mean the working directory. */
     name: kind('a non-empty string', (value) => typeof value === 'string' && value !== ''),
     bytes: { ...kind('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
     date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
@@ -79,7 +79,7 @@ const argumentKinds = () =>
     bigint64: kind('a 64-bit bigint', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
     /** A position, an id, an index or a length. */
     nonNegativeInteger: integer(0),
-    /** The most that a call may do. Any huge value means all that there is. */
+    /** An upper limit on a call's work. Any very large value means unlimited. */
     limit: (min: number): ArgumentKind =>
       kind(
         `an integer of ${min} or more, or Infinity`,
@@ -89,7 +89,7 @@ const argumentKinds = () =>
       kind(`a number from ${min} to ${max}`, (value) => typeof value === 'number' && value >= min && value <= max),
 
     duration: kind(`0 or more ms, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.MAX_SAFE_INTEGER)),
-    /** A duration for which any huge value means never. */
+    /** A duration for which any very large value means no timeout. */
     timeout: kind(`0 or more ms, Infinity, or ${DURATION_FORMS}`, (value) =>
       isDuration(value, Number.POSITIVE_INFINITY),
     ),
@@ -107,7 +107,7 @@ const argumentKinds = () =>
         `an array in which each element is ${element.expected}`,
         (value) => Array.isArray(value) && Array.from(value).every((each) => element.accepts(each)),
       ),
-    /** An object that has these members. Its class does not matter, so a test may pass a stand-in. */
+    /** An object that has these members. Its class does not matter, so a test may pass a stub. */
     object: (what: string, ...members: readonly string[]): ArgumentKind =>
       kind(what, (value) => isObject(value) && !(value instanceof Date) && members.every((member) => member in value)),
     optional: (argument: ArgumentKind): ArgumentKind => ({
@@ -117,7 +117,7 @@ const argumentKinds = () =>
     required: (option: ArgumentKind): ArgumentKind => ({ ...option, isRequired: true }),
   }) as const;
 
-/** The kinds of argument, and the functions that make further ones. */
+/** The kinds of argument, and the functions that create further kinds. */
 export const Expect = /* @__PURE__ */ argumentKinds();
 
 /** The options of each call that waits. */
@@ -181,8 +181,8 @@ function hasRequired(table: Readonly<Record<string, ArgumentKind>>): boolean {
 }
 
 /**
- * Runs a call that returns a promise, and turns what it throws into a rejection. Unlike an async function, it returns
- * the call's own promise, and so costs no further turns.
+ * Runs a call that returns a promise, and turns a synchronous exception into a rejection. Unlike an async function, it
+ * returns the call's own promise, and so costs no extra microtasks.
  */
 export function rejectOnThrow<Result>(call: () => Promise<Result>): Promise<Result> {
   try {
@@ -192,7 +192,7 @@ export function rejectOnThrow<Result>(call: () => Promise<Result>): Promise<Resu
   }
 }
 
-/** The options of a call without those that only this call knows, to be passed on to another call that waits. */
+/** Returns only the wait options of a call, so that they can be passed to another call that waits. */
 export function pickWaitOptions<Timeout>(options: {
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: Timeout | undefined;
@@ -223,7 +223,10 @@ export function throwInvalidArgument(
   throw new AeronError('INVALID_ARGUMENT', `${name} must be ${kind.expected}: ${name}=${shown}`);
 }
 
-/** A short text for any value. Quotes tell `"7"` from `7`. It runs no code of the value, so it can't throw. */
+/**
+ * A short description of any value. Quotes distinguish `"7"` from `7`. It never calls into the value, so it can't
+ * throw.
+ */
 export function describeValue(value: unknown): string {
   switch (typeof value) {
     case 'string':

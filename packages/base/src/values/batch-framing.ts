@@ -9,18 +9,18 @@ import { fnv1a } from './replicated-hashes.ts';
 /** The type codes of a command and a query. `envelope.ts` defines the same numbers, and a test compares them. */
 const COMMAND_TYPE = 1;
 const QUERY_TYPE = 2;
-/** The most calls that a batch may have. A longer batch is invalid. */
+/** The maximum number of calls in a batch. A larger batch is invalid. */
 const MAX_COMMAND_COUNT = 1000;
-/** The most bytes that `putBatchHeader` writes. */
+/** The maximum number of bytes that `putBatchHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
 /** The kind of a message that has no readable name. */
 const UNNAMED_CALL_KIND = -1;
 /** The number of fields between the type and the name of a call. */
 const COMMAND_FIELD_COUNT = 5;
 const QUERY_FIELD_COUNT = 1;
-/** The longest message that enters the log without a time limit for its schemas. No valid batch is longer. */
+/** The largest message that enters the log without a timeout on its schema validation. No valid batch is larger. */
 const MAX_UNCHECKED_LENGTH = 8192;
-/** The names of built-in calls begin with these bytes, and no service may use such a name. */
+/** The names of built-in calls start with these bytes, and no service may use such a name. */
 const BUILT_IN_PREFIX = Array.from('aeron.', (letter) => letter.charCodeAt(0));
 
 /** For each MessagePack marker from 0xc0 to 0xdf, the fixed number of bytes that follow the marker. */
@@ -29,9 +29,9 @@ const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 
 const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
 
 /**
- * Steps over MessagePack values without decoding them.
+ * Skips MessagePack values without decoding them.
  *
- * @returns the offset just after `count` values. It is greater than `end` if the values are cut off.
+ * @returns the offset just after `count` values. It is greater than `end` if the values are truncated.
  */
 export function skipPackedValues(bytes: Uint8Array, offset: number, end: number, count: number): number {
   let position = offset;
@@ -54,7 +54,7 @@ export function skipPackedValues(bytes: Uint8Array, offset: number, end: number,
   return missingCount === 0 ? position : end + 1;
 }
 
-/** @returns the length of the array header that begins with this marker; 0 if the marker begins no array. */
+/** @returns the length of the array header that starts with this marker; 0 if the marker does not start an array. */
 function arrayHeaderLength(marker = 0): number {
   return marker >= 0x90 && marker < 0xa0 ? 1 : marker === 0xdc ? 3 : marker === 0xdd ? 5 : 0;
 }
@@ -77,7 +77,7 @@ export function batchHeaderLength(bytes: Uint8Array, offset: number): number {
   return arrayHeaderLength(bytes[offset]);
 }
 
-/** @returns the offset after the call that begins at `offset`; `end` if the call is malformed. */
+/** @returns the offset after the call that starts at `offset`; `end` if the call is malformed. */
 export function callEnd(bytes: Uint8Array, offset: number, end: number): number {
   return Math.min(skipPackedValues(bytes, offset, end, 1), end);
 }
@@ -122,7 +122,7 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
 }
 
 /**
- * Whether a message may make all members run a schema of the service on a long input. The leader has such a message
+ * Whether a message may make all members run a schema of the service on a large input. The leader has such a message
  * validated before it enters the log. Only a single query or built-in command in the usual encoding is exempt: one
  * member runs a query, and a built-in command has no schema of the service.
  */
@@ -152,7 +152,7 @@ function nameOffsetOf(bytes: Uint8Array, typeOffset: number, end: number): numbe
   return position + arrayHeaderLength(bytes[position]); // The name may be in an array, together with a traceparent.
 }
 
-/** @returns the length of the text header that begins with this marker; 0 if the marker begins no text. */
+/** @returns the length of the string header that starts with this marker; 0 if the marker does not start a string. */
 function textHeaderLength(marker = 0): number {
   return marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
 }

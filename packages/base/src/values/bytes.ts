@@ -4,7 +4,7 @@
 /** A `Buffer` in Node and Bun. In a browser it is a `Uint8Array` whose `toString()` decodes UTF-8 too. */
 export type Bytes = typeof globalThis extends {
   Buffer: {
-    /** Gives the type of Node's Buffer without naming it, so that a project needs no types of Node. */
+    /** Derives the type of Node's Buffer without naming it, so that a project needs no Node typings. */
     isBuffer(value: unknown): value is infer NodeBuffer;
   };
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The checks of what the callbacks of an application return (docs/internals/transport.md#callbacks). Where nobody
- * awaits a promise, it would count as true, its work would run on buffers that are gone, and its rejection would end
- * the process.
+ * Validates the results of application callbacks (docs/internals/transport.md#callbacks). A promise that is not awaited
+ * would count as true, its work would use buffers that are no longer valid, and its rejection would crash the process.
  */
 import { AeronError } from './aeron-error.ts';
 
@@ -11,7 +10,8 @@ export function isPromiseLike(value: unknown): value is PromiseLike<unknown> {
 }
 
 /**
- * Refuses a callback before it runs. It costs one load, so a poll can call it once instead of checking each result.
+ * Rejects an async callback before it runs. It costs one load, so a poll can call it once instead of checking each
+ * result.
  *
  * @throws AeronError INVALID_ARGUMENT for an async function or a generator function.
  */
@@ -23,9 +23,9 @@ export function checkSynchronous(name: string, callback: unknown): void {
 }
 
 /**
- * Returns the result of a callback that nobody awaits.
+ * Returns the result of a callback that is not awaited.
  *
- * @param onRejection gets the reason if a refused promise rejects. By default the refusal is the only report.
+ * @param onRejection gets the reason if the returned promise rejects. By default only the thrown error is reported.
  * @throws AeronError INVALID_ARGUMENT for a promise or an async iterator.
  */
 export function requireSyncResult<Result>(
@@ -45,9 +45,7 @@ export function requireSyncResult<Result>(
   return result;
 }
 
-/**
- * Returns the work count that a callback has returned. Any other result means no work. @throws as `requireSyncResult`.
- */
+/** Returns the work count that a callback returned. Any other result means no work. @throws as `requireSyncResult`. */
 export function workCountOf(name: string, result: unknown): number {
   if (typeof result === 'number') {
     return result > 0 ? result : 0;

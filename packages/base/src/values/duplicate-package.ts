@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Recognises objects from a second copy of one of our packages, for which `instanceof` fails. */
+/** Recognises objects from a second copy of an Aeron package, for which `instanceof` fails. */
 
 import { AeronError } from './aeron-error.ts';
 import { joinMessages, withFields } from './message-text.ts';
 
 /**
  * Throws if `value` is an instance of another copy of one of `classes`. A hot path calls it only when it is about to
- * refuse the value anyway.
+ * reject the value anyway.
  *
  * @param classes each has a getter `Symbol.for('aeron.class')` for its name, because bundlers rename classes.
  * @throws AeronError INVALID_ARGUMENT.

@@ -3,8 +3,8 @@
 import { widenStrings } from './widen-strings.ts';
 
 /**
- * The codes of the log records with the level `info`. Each is a change of state. What happens for each message or
- * session belongs to the event log or to a counter.
+ * The codes of log messages with the level `info`. Each is a state change. Per-message and per-session events belong in
+ * the event log or in a counter.
  */
 export const INFO_CODES = /* @__PURE__ */ widenStrings({
   // Any component.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The records of the log that operators read. They are plain data, so that they can pass between threads. */
+/** The log messages that operators read. They are plain data, so that they can pass between threads. */
 
 import { type AeronErrorCode, CAUSE_DEPTH_LIMIT, isAeronError } from './aeron-error.ts';
 import type { INFO_CODES } from './info-codes.ts';
@@ -7,36 +7,36 @@ import type { LogFields } from './message-text.ts';
 import { nodeModule } from './node-module.ts';
 import { printableLines, type TextLimits, truncateMiddle } from './printable.ts';
 
-/** `error` needs a person now, `warn` needs one if it lasts, and `info` is a change of state. */
+/** `error` needs attention now, `warn` needs attention if it persists, and `info` is a state change. */
 export type LogLevel = 'info' | 'warn' | 'error';
 
-/** The code of a log record. The meaning of a code never changes. */
+/** The code of a log message. The meaning of a code never changes. */
 export type LogCode = AeronErrorCode | keyof typeof INFO_CODES;
 
 /** The first argument of the methods of a {@link Logger}. */
 export interface LogDetails {
-  /** When it happened, in ms since 1970. The record of another thread reaches the logger later. */
+  /** When it happened, in ms since 1970. A message from another thread reaches the logger later. */
   readonly timeMs: number;
   readonly code: LogCode;
   /** Such as `driver`, `archive`, `consensus`, `service` or `gateway`. */
   readonly component: string;
-  /** The member of a cluster that has written the record, once it knows its id. */
+  /** The cluster member that logged the message, once it knows its id. */
   readonly memberId?: number | undefined;
   /** The values that the message names. */
   readonly fields: LogFields;
-  /** The name of the error, if the record reports one that an `errorHandler` would get. */
+  /** The name of the error, if the message reports one that an `errorHandler` would get. */
   readonly errorName?: string | undefined;
   /** The stack of the root cause, if an error is unexpected or comes from a service. A warning has none. */
   readonly stack?: string | undefined;
 }
 
-/** Receives log records. An instance of pino fits. If a method throws, only that record is lost. */
+/** Receives log messages. A pino logger is compatible. If a method throws, only that message is lost. */
 export interface Logger {
-  /** A state has changed. */
+  /** Reports a state change. */
   info(details: LogDetails, message: string): void;
-  /** Something needs a person if it lasts. */
+  /** Reports a problem that needs attention if it persists. */
   warn(details: LogDetails, message: string): void;
-  /** Something needs a person now. */
+  /** Reports a problem that needs attention now. */
   error(details: LogDetails, message: string): void;
 }
 
@@ -45,12 +45,12 @@ export interface LogMessage extends LogDetails {
   readonly message: string;
 }
 
-/** The list of all settings is long, and no peer has written it. */
+/** The list of all settings is long, and contains no input from peers. */
 const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
 const MAX_NAME_LENGTH = 100;
 const MAX_FIELD_COUNT = 32;
 const FIELD_LIMITS: TextLimits = { maxLength: 1024, maxLineCount: 8 };
-/** These causes are decisions, so their stack says nothing. */
+/** These causes are deliberate, so their stack trace is not useful. */
 const EXPECTED_ERROR_CODES = [
   'CONFIGURATION',
   'FORMAT_TOO_NEW',
@@ -62,14 +62,14 @@ const EXPECTED_ERROR_CODES = [
 /** The syslog priorities that journald takes from the start of a line. See sd-daemon(3). */
 const JOURNAL_PREFIXES: Readonly<Record<LogLevel, string>> = { info: '<6>', warn: '<4>', error: '<3>' };
 
-/** Returns a logger that passes whole records to one function. */
+/** Returns a logger that passes whole log messages to one function. */
 export function loggerFromSink(write: (record: LogMessage) => unknown): Logger {
   const at = (level: LogLevel) => (details: LogDetails, message: string) => write({ ...details, level, message });
   return { info: at('info'), warn: at('warn'), error: at('error') };
 }
 
 /**
- * Gives a record to a logger. All records pass here, so here their size is bounded.
+ * Passes a message to a logger. All log messages pass through here, so their size is limited here.
  *
  * @returns what the logger returns, which may be a promise.
  */
@@ -96,7 +96,7 @@ function boundedFields(fields: LogFields): LogFields {
 
 export function errorLogMessage(error: Error, component: string, timeMs: number): LogMessage {
   const { code, category } = isAeronError(error) ? error : ({ code: 'AERON', category: 'ERROR' } as const);
-  // The end of an outage is an error object only so that it reaches the handler that was told of the beginning.
+  // The end of an outage is an error object only so that it reaches the handler that was notified of its start.
   const level = code.endsWith('_REACHABLE') ? 'info' : category === 'WARN' ? 'warn' : 'error';
   const message = String(error.message);
   const fields = isAeronError(error) ? { ...error.fields } : {};
@@ -115,8 +115,8 @@ function rootCauseStack(error: Error): string | undefined {
 }
 
 /**
- * Formats a record for people. Each line has the time and the level, and control characters are escaped. So a filter
- * keeps a whole record, and the text of a peer can't pose as another record.
+ * Formats a log message for display. Each line has the time and the level, and control characters are escaped. So a
+ * filter keeps a whole message, and a peer's input can't forge another message.
  */
 export function formatLogMessage({ timeMs, level, code, component, memberId, message, stack }: LogMessage): string {
   const source = memberId === undefined ? component : `${component}[${memberId}]`;
@@ -127,7 +127,9 @@ export function formatLogMessage({ timeMs, level, code, component, memberId, mes
     .join('\n');
 }
 
-/** Prefixes each line with its priority if the descriptor leads to journald, which otherwise stores it as `info`. */
+/**
+ * Prefixes each line with its priority if the descriptor is connected to journald, which otherwise stores it as `info`.
+ */
 export function withJournalPriority(text: string, level: LogLevel, descriptor: 1 | 2): string {
   const prefix = JOURNAL_PREFIXES[level];
   return isJournal(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Says what loopback is. Three rules of security accept less, and each has its own name: `allowsPlaintext` for gateways
- * and their clients, `OWN_HOST_HEADER` for aeron-view, and `QUOTA_EXEMPT_ADDRESS` for the quotas of peers.
+ * Defines loopback addresses. Three security rules are stricter, and each has its own name: `allowsPlaintext` for
+ * gateways and their clients, `OWN_HOST_HEADER` for aeron-view, and `QUOTA_EXEMPT_ADDRESS` for the quotas of peers.
  */
 
 const LOOPBACK_IPV4 = /^127(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}$/;
@@ -21,7 +21,7 @@ export function isLoopback(host: string): boolean {
   try {
     return LOOPBACK_IPV6.test(new URL(`http://[${ipv6}]`).hostname);
   } catch {
-    return false; // it is no address
+    return false; // not an address
   }
 }
 

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages of log records and errors. A caller passes values, and the text is made from them. So no code needs to
- * read a value back out of a sentence, where a space in a path or a peer's text would mislead it.
+ * The text of log messages and errors. A caller passes values, and the text is built from them. So no code needs to
+ * parse a value out of a sentence, where a space in a path or a peer's input would mislead the parser.
  */
 
 /** The values that a message names, such as `{ peerId: 2, path: '/data/My Orders' }`. */
 export type LogFields = Readonly<Record<string, string | number | boolean>>;
 
-/** A text together with the values that it names. */
+/** A message together with the values that it names. */
 export interface TextWithFields {
-  /** The whole message, for people. */
+  /** The whole human-readable message. */
   readonly text: string;
-  /** Its values, for programs. */
+  /** The message's machine-readable values. */
   readonly fields: LogFields;
 }
 
-/** The message of an error or a log record. A plain string has no fields, whatever it contains. */
+/** The message of an error or a log line. A plain string has no fields, whatever it contains. */
 export type MessageText = string | TextWithFields;
 
 const NO_FIELDS: LogFields = /* @__PURE__ */ Object.freeze({});
 const NAME_CHARACTER = /[\w.-]/;
-/** For each template, the name that stands before each of its values. */
+/** For each template, the name that precedes each of its values. */
 const namesByTemplate = /* @__PURE__ */ new WeakMap<TemplateStringsArray, readonly (string | undefined)[]>();
 
 class FieldMessage implements TextWithFields {
@@ -39,10 +39,11 @@ class FieldMessage implements TextWithFields {
 
 /**
  * The tag for the template of a message. Each `name=${value}` becomes a field, and a message inside it adds its own
- * fields. The first of a name counts. Only the template's own words are searched for names, and never a value.
+ * fields. If a name repeats, the first value wins. Only the template's own words are searched for names, and never a
+ * value.
  *
  * ```ts
- * logger.log('FILE_CORRUPT', withFields`the catalog is damaged: path=${path} offset=${offset}`);
+ * logger.log('FILE_CORRUPT', withFields`the catalog is corrupt: path=${path} offset=${offset}`);
  * ```
  */
 export function withFields(literals: TemplateStringsArray, ...values: readonly unknown[]): TextWithFields {
@@ -78,7 +79,7 @@ export function joinMessages(messages: readonly MessageText[], separator = ' '):
   return new FieldMessage(messages.map(plainText).join(separator), fields);
 }
 
-/** The text of a message, for a place that has no fields, such as a terminal or the wire. */
+/** The text of a message, for an output that has no fields, such as a terminal or the wire. */
 export function plainText(message: MessageText): string {
   return hasFields(message) ? message.text : message;
 }
@@ -88,7 +89,7 @@ export function fieldsOf(message: MessageText): LogFields {
   return hasFields(message) ? message.fields : NO_FIELDS;
 }
 
-/** It looks at the shape, because a message loses its class on the way to another thread. */
+/** Checks the shape, because a message loses its class when it is sent to another thread. */
 function hasFields(value: unknown): value is TextWithFields {
   return typeof value === 'object' && value !== null && 'fields' in value && 'text' in value;
 }
@@ -105,7 +106,7 @@ function addField(fields: Record<string, LogFields[string]>, name: string, value
   }
 }
 
-/** @returns `path` for a literal that ends with `path=`. An option such as `--log-level=` is advice, and no field. */
+/** @returns `path` for a literal that ends with `path=`. An option such as `--log-level=` is advice, not a field. */
 function trailingFieldName(literal: string): string | undefined {
   if (!literal.endsWith('=')) {
     return undefined;
@@ -118,7 +119,7 @@ function trailingFieldName(literal: string): string | undefined {
   return /^[a-z]/.test(name) && /^[\s(]?$/.test(literal[start - 1] ?? '') ? name : undefined;
 }
 
-/** A field must survive JSON and the way between threads. */
+/** A field must survive JSON serialization and transfer between threads. */
 function fieldValueOf(value: unknown): LogFields[string] {
   if (typeof value === 'boolean' || Number.isFinite(value)) {
     return value as boolean | number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds misspelt names of settings and commands. Programs ignore properties that they do not know, as Java Aeron
-// does, because one properties file can serve a driver, a client and an archive. But a name that differs from a known
-// name by only a letter or two is treated as a mistake.
+// Finds misspelt names of settings and commands. Processes ignore properties that they do not know, as Java Aeron does,
+// because one properties file can serve a driver, a client and an archive. But a name that differs from a known name by
+// only a letter or two is treated as a mistake.
 
 /** Number of letters that may be missing, added or replaced. */
 const MAX_DISTANCE = 2;

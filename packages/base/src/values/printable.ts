@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes text safe to print. Any peer can choose a channel, a label or a part of an error, and we store and print those.
+ * Makes text safe to print. Any peer can choose a channel, a label or a part of an error, and those are stored and
+ * printed.
  */
 
 /**
- * A terminal acts on control characters, format characters can reverse the text around them, and some readers begin a
+ * A terminal acts on control characters, format characters can reverse the text around them, and some readers start a
  * new line at Unicode's separators.
  */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
@@ -17,7 +18,8 @@ export function printable(text: string): string {
 }
 
 /**
- * As `printable`, but keeps line ends and tabs. Clean a peer's text with `printable` before it becomes part of a line.
+ * As `printable`, but keeps line breaks and tabs. Sanitize a peer's input with `printable` before it becomes part of a
+ * line.
  */
 export function printableLines(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);
@@ -27,20 +29,20 @@ function escaped(unit: string): string {
   return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** The bounds of a text. */
+/** The size limits of a string. */
 export interface TextLimits {
   /** In UTF-16 code units, as `length` counts. */
   readonly maxLength: number;
   readonly maxLineCount: number;
 }
 
-/** For a message or a stack. Each line of a record gets a head, so the number of lines needs a bound too. */
+/** For a message or a stack. Each line of a log message gets a prefix, so the number of lines needs a bound too. */
 const ERROR_TEXT_LIMITS: TextLimits = { maxLength: 4096, maxLineCount: 32 };
-/** The room for the note that replaces the middle of a text. */
+/** The space for the note that replaces the middle of a string. */
 const ELISION_NOTE_LENGTH = 64;
 
 /**
- * Leaves out the middle of a long text. The end stays, because it has the advice of an error, or the frames of a stack.
+ * Removes the middle of a long string. The end stays, because it has the advice of an error, or the frames of a stack.
  */
 export function truncateMiddle(text: string, { maxLength, maxLineCount }: TextLimits = ERROR_TEXT_LIMITS): string {
   if (text.length <= maxLength && text.split('\n', maxLineCount + 1).length <= maxLineCount) {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The only parsers of sizes and durations (ADR 249). Options, settings, command lines and channel URIs all take a whole
- * number with a unit, such as `64k` or `7d`. Parsing returns undefined for a malformed text, so that the caller can
+ * number with a unit, such as `64k` or `7d`. Parsing returns undefined for a malformed string, so that the caller can
  * name it in an error.
  */
 import { AeronError } from './aeron-error.ts';
 
 /**
- * A length of time. It is either a text with a unit (`'500ms'`, `'30s'`, `'15m'`, `'12h'`, `'7d'`) or a number. A
+ * A length of time. It is either a string with a unit (`'500ms'`, `'30s'`, `'15m'`, `'12h'`, `'7d'`) or a number. A
  * number has the unit in the option's name, or is in ms if the name has no unit.
  */
 export type Duration = number | string;
 
-/** A number of bytes, or a text such as `'64k'`, `'8m'` or `'10g'`. */
+/** A number of bytes, or a string such as `'64k'`, `'8m'` or `'10g'`. */
 export type Size = number | string;
 
 /** Describes a valid duration. Error messages put it after the word "expected". */
@@ -33,7 +33,7 @@ const DURATION_UNITS = [
   ['ns', 1],
 ] as const;
 
-/** Units that we parse but never write, because Java Aeron does not know them. */
+/** Units that are parsed but never written, because Java Aeron does not know them. */
 const LONG_DURATION_UNITS = [
   ['d', 86_400e9],
   ['h', 3600e9],
@@ -60,7 +60,7 @@ export function parseSize(text: string): number | undefined {
 }
 
 /**
- * Reads a duration as the settings have it, such as `500ms` or `7d`.
+ * Parses a duration in the format of the settings, such as `500ms` or `7d`.
  *
  * @returns ns; undefined unless `text` is digits with an optional `ns`, `us`, `ms`, `s`, `m`, `h` or `d`, or if the
  * value does not fit into an int64. The default unit is ns. Above 2^53 ns (104 days) the value is rounded.
@@ -84,7 +84,7 @@ export function parseDurationMs(text: string): number | undefined {
 /**
  * Converts a duration option to ms. A number is returned as it is, so the caller must check its range.
  *
- * @throws AeronError INVALID_ARGUMENT for a malformed text.
+ * @throws AeronError INVALID_ARGUMENT for a malformed string.
  */
 export function toMilliseconds(name: string, given: Duration): number;
 /** As above, but returns undefined if the option is absent. */
@@ -98,7 +98,7 @@ export function toMilliseconds(name: string, given: Duration | undefined): numbe
 /**
  * Converts a size option to bytes. A number is returned as it is, so the caller must check its range.
  *
- * @throws AeronError INVALID_ARGUMENT for a malformed text.
+ * @throws AeronError INVALID_ARGUMENT for a malformed string.
  */
 export function toByteCount(name: string, given: Size): number;
 /** As above, but returns undefined if the option is absent. */
@@ -111,12 +111,12 @@ function throwInvalidQuantity(name: string, given: string, forms: string): never
   throw new AeronError('INVALID_ARGUMENT', `expected ${forms}: ${name}=${given}`);
 }
 
-/** Formats a number of bytes as the shortest exact text: `64k`, not `65536`. */
+/** Formats a number of bytes as the shortest exact string: `64k`, not `65536`. */
 export function formatSize(length: number): string {
   return formatWithUnit(length, SIZE_UNITS) ?? String(length);
 }
 
-/** Formats a duration as the shortest exact text: `1s`, `1500ms`, `0ns`. */
+/** Formats a duration as the shortest exact string: `1s`, `1500ms`, `0ns`. */
 export function formatDurationNs(durationNs: number): string {
   return formatWithUnit(durationNs, DURATION_UNITS) ?? `${durationNs}ns`;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The hashes that the members of a cluster store, or compare with each other. They find mistakes, and are no defence
- * against an attacker.
+ * The hashes that the members of a cluster store, or compare with each other. They detect accidental errors, and are no
+ * defence against an attacker.
  *
- * No result may ever change. Otherwise members with different builds would disagree, and a member would refuse its own
+ * No result may ever change. Otherwise members with different builds would disagree, and a member would reject its own
  * log. The test beside this file has test vectors for each function.
  */
 
@@ -32,7 +32,7 @@ export function mixHashWord(hash: number, word: number): number {
   return ((mixed ^ (mixed >>> 15)) + INCREMENT) | 0;
 }
 
-/** Adds the length of a text and its UTF-16 code units to a hash. */
+/** Adds the length of a string and its UTF-16 code units to a hash. */
 export function mixHashString(hash: number, text: string): number {
   let result = hash;
   for (let i = -1; i < text.length; i++) {
@@ -75,7 +75,7 @@ export function digestLong(hash: number, value: number | bigint): number {
   return high ^ (high >>> 15);
 }
 
-/** The longest range that `digestBytes` takes. Longer ranges are hashed by native code instead. */
+/** The largest range that `digestBytes` takes. Larger ranges are hashed by native code instead. */
 export const MAX_DIGEST_BYTES = 255;
 
 /** Adds a range to a digest: its length, its little-endian words, and then the remaining bytes. */

@@ -7,7 +7,7 @@ import { widenStrings } from './widen-strings.ts';
  * may be reported. A message must claim no more than that, and must word any other cause as possible. See
  * docs/internals/testing.md#testing-advice.
  *
- * These rows are apart from `ERROR_CODES`, so that a bundle for browsers does not carry their texts.
+ * These rows are separate from `ERROR_CODES`, so that a bundle for browsers does not carry their descriptions.
  */
 export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   // Any client.
@@ -18,7 +18,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   CLUSTER_REACHABLE: 'The cluster is reachable again after CLUSTER_UNREACHABLE.',
   LIMIT_REACHED: 'A peer exceeded a resource limit. The message names the limit, the peer and the setting.',
 
-  // The start and the end of any component.
+  // Startup and shutdown of any component.
   SETTING_NOT_APPLIED:
     'A setting or a default has no effect, or a different value is used. The message gives the reason.',
   THREAD_MODULE_MISSING: "A thread's module is missing from the bundle, so the thread's work runs in the event loop.",

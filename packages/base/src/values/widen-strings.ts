@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** The fields of a table's row that are written for people. */
+/** The fields of a table's row that are human-readable. */
 type TextField = 'doc' | 'advice' | 'label';
 
 /**
- * Returns a constant table unchanged, but widens the type of its texts to `string`, so that rewording a text does not
- * change the public API. Codes and numbers keep their literal types. A row is either a text, or an object with texts in
- * its `TextField`s.
+ * Returns a constant table unchanged, but widens the type of its strings to `string`, so that rewording a string does
+ * not change the public API. Codes and numbers keep their literal types. A row is either a string, or an object with
+ * strings in its `TextField`s.
  *
- * The return types are written inline. With a named generic type, the API reports would show the literal texts as its
+ * The return types are written inline. With a named generic type, the API reports would show the string literals as its
  * type argument.
  */
 export function widenStrings<Table extends Readonly<Record<string, string>>>(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps the values of an application's `AsyncLocalStorage` apart between the calls of a handler. */
+/** Isolates the values of an application's `AsyncLocalStorage` between the calls of a handler. */
 import { nodeModule } from '../values/node-module.ts';
 
 interface Scope {
@@ -7,8 +7,8 @@ interface Scope {
 }
 
 /**
- * Captures the async context of the caller. Without it, a handler would begin in the context of whatever has woken our
- * loop, such as the request of another tenant. A browser has no such contexts.
+ * Captures the async context of the caller. Without it, a handler would start in the context of whatever woke the
+ * polling loop, such as the request of another tenant. A browser has no such contexts.
  *
  * @returns a function that calls `run` in that context.
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One timer for the deadlines of many calls. The timer is reset only for an earlier deadline, so a call that ends in
- * time usually costs just one comparison.
+ * One timer for the deadlines of many calls. The timer is reset only for an earlier deadline, so a call that completes
+ * in time usually costs just one comparison.
  */
 import { type NanoClock, NS_PER_MS, type Scheduler } from './time.ts';
 
@@ -20,7 +20,7 @@ export class DeadlineTimer {
   #keepAlive = false;
   #handle: unknown;
 
-  /** @param expire ends the calls that are overdue, and calls `fireBy` for each of the others. */
+  /** @param expire fails the calls that are overdue, and calls `fireBy` for each of the others. */
   constructor(dependencies: TimerDependencies, expire: (nowNs: number) => void) {
     this.#dependencies = dependencies;
     this.#onDue = () => {

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a loop of awaited calls from starving the event loop. A promise that settles at once resumes its caller in a
- * microtask, so such a loop would never let timers and I/O run. Every awaited call therefore passes through here. Once
- * the event loop has been held up for a millisecond, the call's promise settles only in the next turn. The work of the
- * call is not delayed.
+ * Keeps a loop of awaited calls from starving the event loop. A promise that settles immediately resumes its caller in
+ * a microtask, so such a loop would never let timers and I/O run. Every awaited call therefore passes through here.
+ * Once the event loop has been blocked for a millisecond, the call's promise settles only in the next iteration. The
+ * work of the call is not delayed.
  */
 import type { NanoClock, Scheduler } from './time.ts';
 
-/** How long calls and polls may follow each other before the event loop must get a turn. */
+/** How long calls and polls may run back to back before they must yield to the event loop. */
 export const TIME_SLICE_NS = 1_000_000;
 /**
- * The most steps between two readings of the clock. A reading costs as much as a short call, so the clock is read less
- * often while steps are quick.
+ * The maximum number of steps between two clock reads. A read costs as much as a short call, so the clock is read less
+ * often while steps are fast.
  */
 const MAX_STRIDE = 16;
 const FAST_STRIDE_NS = TIME_SLICE_NS / 4;
 
 /**
- * The number of steps until the next reading of the clock.
+ * The number of steps until the next clock read.
  *
- * @param elapsedNs the time that the last `stride` steps have taken.
+ * @param elapsedNs the time that the last `stride` steps took.
  */
 export function nextStride(stride: number, elapsedNs: number): number {
   return elapsedNs < FAST_STRIDE_NS ? Math.min(2 * stride, MAX_STRIDE) : 1;
@@ -28,7 +28,7 @@ export function nextStride(stride: number, elapsedNs: number): number {
 export class EventLoopYielder {
   readonly #clock: NanoClock;
   readonly #scheduler: Pick<Scheduler, 'soon'>;
-  /** Resolves in the next turn. While it is defined, the event loop has not turned since `#sinceNs`. */
+  /** Resolves in the next event loop iteration. While it is defined, no iteration has started since `#sinceNs`. */
   #nextIteration: Promise<void> | undefined;
   #sinceNs: number;
   #lastReadNs: number;
@@ -41,14 +41,14 @@ export class EventLoopYielder {
     this.#sinceNs = this.#lastReadNs = clock.nanoTime();
   }
 
-  /** Counts a step. @returns a promise to await if this turn has used up its time; otherwise undefined. */
+  /** Counts a step. @returns a promise to await if the time slice is used up; otherwise undefined. */
   yieldIfDue(): Promise<void> | undefined {
     return --this.#countdown > 0 ? undefined : this.#check();
   }
 
   /**
-   * @returns a promise that settles as `result` does. If this turn has used up its time, it settles no earlier than the
-   * next turn.
+   * @returns a promise that settles as `result` does. If the time slice is used up, it settles no earlier than the next
+   * event loop iteration.
    */
   settleFairly<T>(result: Promise<T>): Promise<T> {
     const nextIteration = this.yieldIfDue();

@@ -4,7 +4,7 @@ import { nodeModule } from '../values/node-module.ts';
 const events = nodeModule<typeof import('node:events')>('node:events');
 
 /**
- * Calls `listener` when the signal fires. Does nothing for a signal that has fired before.
+ * Calls `listener` when the signal fires. Does nothing for a signal that has already fired.
  *
  * An application may use one signal for any number of pending calls. Node would warn of a leak at the eleventh
  * listener, so the limit is removed.

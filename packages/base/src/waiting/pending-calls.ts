@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The table of calls that wait for an answer, for requesters and for the clients of archive and cluster. Each call ends
- * exactly once: its owner takes it, its deadline passes, its signal fires, or its owner fails it.
+ * The table of calls that wait for a response, for requesters and for the clients of archive and cluster. Each call
+ * completes exactly once: its owner takes it, its deadline passes, its signal fires, or its owner fails it.
  */
 
 import { DeadlineTimer } from './deadline-timer.ts';
@@ -9,7 +9,7 @@ import { onAbort } from './on-abort.ts';
 import type { NanoClock, Scheduler } from './time.ts';
 
 /**
- * The pause between two scans for expired calls is at least this time, multiplied by the number of pending calls. That
+ * The delay between two scans for expired calls is at least this time, multiplied by the number of pending calls. That
  * bounds the CPU time of the scans.
  */
 const SCAN_DELAY_PER_CALL_NS = 1000;
@@ -25,10 +25,10 @@ export interface PendingCall {
 
 interface PendingCallsOwner<Call> {
   readonly clock: NanoClock;
-  /** With a scheduler, a timer ends overdue calls. Without one, the owner calls `expire`. */
+  /** With a scheduler, a timer fails overdue calls. Without one, the owner calls `expire`. */
   readonly scheduler?: Scheduler;
   timeoutError(call: Call): Error;
-  /** Called when the deadline of a call has passed. The call goes on if this moves the deadline into the future. */
+  /** Called when the deadline of a call has passed. The call continues if this moves the deadline into the future. */
   extend?(call: Call): void;
   /** Called when a call leaves the table, for whatever reason. */
   onRemoved?(call: Call): void;
@@ -90,7 +90,7 @@ export class PendingCalls<Call extends PendingCall> {
     }
   }
 
-  /** Removes a call, which the caller must then settle. @returns undefined if the call has already ended. */
+  /** Removes a call, which the caller must then settle. @returns undefined if the call has already completed. */
   take(key: unknown): Call | undefined {
     const slot = this.#slotByKey.get(key);
     if (slot === undefined) {
@@ -111,7 +111,7 @@ export class PendingCalls<Call extends PendingCall> {
     return call;
   }
 
-  /** Rejects a call, unless it has ended already. */
+  /** Rejects a call, unless it has already completed. */
   fail(call: Call, reason: unknown): void {
     if (this.get(call.key) === call) {
       this.take(call.key)?.reject(reason);

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The timers and clocks of the runtime, for all code that runs in a thread of the application. A test of the
- * application may fake the globals, but our peers keep living in real time. So the functions are looked up once, when
+ * application may fake the globals, but remote peers still run in real time. So the functions are looked up once, when
  * this module loads.
  */
 import { nodeModule } from '../values/node-module.ts';
 
 /**
  * Returns the original of a global that was faked before this module was loaded. Jest, Vitest and Sinon all use
- * `@sinonjs/fake-timers`, whose fakes lead to their originals in this way.
+ * `@sinonjs/fake-timers`, whose fakes refer to their originals in this way.
  */
 export function originalGlobal<Value>(name: string, value: Value): Value {
   return (value as { readonly clock?: Record<string, Value> } | undefined)?.clock?.[`_${name}`] ?? value;
@@ -18,7 +18,7 @@ export function originalGlobal<Value>(name: string, value: Value): Value {
 const timers = nodeModule<typeof globalThis>('node:timers') ?? globalThis;
 const realPerformance = originalGlobal('performance', globalThis.performance);
 
-/** A browser refuses a timer function that is called as a method of another object. */
+/** A browser rejects a timer function that is called as a method of another object. */
 function bound<Name extends keyof typeof globalThis>(owner: typeof globalThis, name: Name): (typeof globalThis)[Name] {
   return originalGlobal(name, owner[name])?.bind(globalThis);
 }

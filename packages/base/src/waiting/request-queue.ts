@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a client's requests to a cluster until they are answered. Requests are sent in the order of the calls, and each
- * answer settles one request. This file is in the base package, because both `ClusterClient` and the thin client use
- * it.
+ * Keeps a client's requests to a cluster until they get a response. Requests are sent in the order of the calls, and
+ * each response settles one request. This file is in the base package, because both `ClusterClient` and the thin client
+ * use it.
  */
 
 import { AeronError, toError } from '../values/aeron-error.ts';
@@ -14,7 +14,7 @@ import { realTime } from './real-time.ts';
 import { ResponseProgress } from './response-progress.ts';
 import { type NanoClock, NS_PER_MS } from './time.ts';
 
-/** A request fails once the service has closed this many sessions instead of answering it. */
+/** A request fails once the service has closed this many sessions instead of responding. */
 const MAX_SESSION_CLOSES = 3;
 /**
  * A query is not sent to the next leader if it has waited this long while the last leader was still connected. Such a
@@ -23,13 +23,13 @@ const MAX_SESSION_CLOSES = 3;
  */
 const POISON_QUERY_AFTER_NS = 7e9;
 
-/** A protocol in which one message can carry several requests or answers. */
+/** A protocol in which one message can carry several requests or responses. */
 export interface Envelope {
-  /** The greatest sum of the lengths of items that share a message. */
+  /** The maximum total length of items that share a message. */
   readonly maxListLength: number;
   /** Packs the items into one message. The result is valid until the next call. */
   pack(items: readonly Uint8Array[]): Uint8Array;
-  /** Calls `onResponse` for each answer in a message. */
+  /** Calls `onResponse` for each response in a message. */
   unpack(data: Bytes, onResponse: (id: number, response: unknown) => void): void;
 }
 
@@ -37,27 +37,27 @@ export interface Envelope {
 export interface RequestLimits {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
-  /** If `timeoutMs` is the rest of a timeout that the user gave, that option as `name=value`, for the error. */
+  /** If `timeoutMs` is the remainder of a timeout that the user gave, that option as `name=value`, for the error. */
   readonly timeoutOptionText?: MessageText | undefined;
-  /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
+  /** Whether the timeout restarts whenever an earlier request of this client gets a response. */
   readonly extendsTimeoutOnProgress: boolean;
   readonly idempotent: boolean;
   readonly isQuery: boolean;
-  /** Called each time that the request has been sent. */
+  /** Called each time that the request is sent. */
   readonly onSent: (() => void) | undefined;
   /**
    * For a request that the envelope packs as an item, the upper bound of its packed length in bytes. 0 if the request
-   * is sent as a message of its own.
+   * is sent as a separate message.
    */
   readonly itemLength: number;
   /**
-   * Whether the request may still be sent after the cluster's incarnation has changed. That is safe if its answer tells
-   * the caller what was lost.
+   * Whether the request may still be sent after the cluster's incarnation has changed. That is safe if its response
+   * tells the caller what was lost.
    */
   readonly survivesIncarnation?: boolean;
   /**
-   * Whether the service holds this query until it has something to report. If so, a long wait does not mean that the
-   * service hangs.
+   * Whether this is a long poll, which the service holds until it has something to report. If so, a long wait does not
+   * mean that the service hangs.
    */
   readonly isLongPoll?: boolean;
 }
@@ -79,16 +79,16 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   offer(message: Outgoing, isQuery: boolean): number;
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs(): number;
-  /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
+  /** Describes why responses don't arrive, as the end of an error message. Empty if the cause is unknown. */
   describeStall(): MessageText;
-  /** The longest message that the cluster takes, if that is known. */
+  /** The largest message that the cluster accepts, if that is known. */
   maxLength(): number | undefined;
-  /** Called when the last request that is matched by key has ended. */
+  /** Called when the last request that is matched by key completes. */
   onIdle?(): void;
 }
 
 export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
-  /** If set, a request that is matched by key resolves with the answer that the envelope has unpacked. */
+  /** If set, a request that is matched by key resolves with the response that the envelope unpacked. */
   envelope: Envelope | undefined;
   readonly #dependencies: RequestQueueDependencies<Outgoing, Incoming>;
   readonly #calls: PendingCalls<QueuedRequest>;
@@ -103,7 +103,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     }
   };
   #nextSequence = 0;
-  /** The sequence number of the earliest request that was answered since the last poll. */
+  /** The sequence number of the earliest request that got a response since the last poll. */
   #completedSequence = Number.POSITIVE_INFINITY;
   #keyedCount = 0;
   /**
@@ -143,7 +143,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return this.#calls.nextDeadlineNs;
   }
 
-  /** Whether a request that may change the service waits for its answer. */
+  /** Whether a request that may change the service waits for its response. */
   get hasPendingCommands(): boolean {
     return this.#calls.all().some(({ idempotent, itemLength }) => !idempotent || itemLength > 0);
   }
@@ -158,7 +158,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return (this.#dependencies.clock.nanoTime() - sinceNs) / NS_PER_MS;
   }
 
-  /** Whether an item with this key waits for its answer. */
+  /** Whether an item with this key waits for its response. */
   hasItem(key: RequestKey): boolean {
     return (this.#calls.get(normalizeKey(key))?.itemLength ?? 0) > 0;
   }
@@ -213,9 +213,9 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 
   /**
-   * Queues the repeatable requests for sending again, in front of later requests. A query that may have blocked the
-   * last leader's service fails instead, so that it can't block the next leader too. Failing a command would protect
-   * nobody: a command that has blocked the service is already in the log, so the next leader runs it anyway.
+   * Queues the idempotent requests for a retry, ahead of later requests. A query that may have blocked the last
+   * leader's service fails instead, so that it can't block the next leader too. Failing a command would not help: a
+   * command that has blocked the service is already in the log, so the next leader runs it anyway.
    */
   requeueIdempotent(): void {
     for (const request of this.#calls.all()) {
@@ -290,7 +290,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     }
   }
 
-  /** Sends the unsent requests until an offer is refused. @returns how many requests were sent. */
+  /** Sends the unsent requests until an offer is rejected. @returns how many requests were sent. */
   readonly send = (): number => {
     let count = 0;
     this.#isCollecting = false;
@@ -319,7 +319,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   };
 
   /**
-   * Throws if a message is too long for the cluster. If it were sent, the leader would close the session, and the
+   * Throws if a message is too large for the cluster. If it were sent, the leader would close the session, and the
    * outcome would be unknown.
    */
   #checkLength(length: number): void {
@@ -400,13 +400,13 @@ function normalizeKey<Key>(key: Key): Key | number {
 // A linked list of requests in the order of their calls. Unlike with a Set, finding the first request stays fast after
 // many removals.
 
-/** Names the request that a message answers. `1` and `1n` are the same key, and `'1'` is another. */
+/** Identifies the request that a message responds to. `1` and `1n` are the same key, and `'1'` is another. */
 export type RequestKey = number | bigint | string;
 
 /**
- * A request that waits for its answer. This is a class and not an object literal, because V8 allocates a literal's
- * objects in the old generation once many of them have survived. There, an answered request would keep its message, its
- * promise and its answer alive until the next full collection.
+ * A request that waits for its response. This is a class and not an object literal, because V8 allocates a literal's
+ * objects in the old generation once many of them have survived. There, a completed request would keep its message, its
+ * promise and its response alive until the next full collection.
  */
 class QueuedRequest implements PendingCall {
   readonly key: unknown;
@@ -433,7 +433,7 @@ class QueuedRequest implements PendingCall {
   readonly timeoutOptionText: MessageText | undefined;
   readonly resolve: (response: unknown) => void;
   readonly reject: (reason: unknown) => void;
-  /** The number of times that the service closed the session while this was the oldest unanswered request. */
+  /** The number of times that the service closed the session while this was the oldest pending request. */
   closeCount = 0;
   /** When a query was last sent. */
   sentAtNs = 0;

@@ -1,32 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Remembers when requests were answered, so that a queued request does not time out while earlier requests of its
- * client are still being answered. Answers to later requests do not count, so a request that was lost still times out.
+ * Records when requests got responses, so that a queued request does not time out while earlier requests of its client
+ * are still getting responses. Responses to later requests do not count, so a request that was lost still times out.
  * See docs/internals/consensus.md#admission.
  */
 
-/** The length of a period. All answers within one period share a record. */
+/** The length of a period. All responses within one period share a record. */
 const PERIOD_NS = 100_000_000;
 const MAX_PERIOD_COUNT = 1024;
 
 interface Period {
   readonly startNs: number;
-  /** The time of the last answer in this period. */
+  /** The time of the last response in this period. */
   readonly lastNs: number;
-  /** The sequence number of the earliest request that was answered in this period. */
+  /** The sequence number of the earliest request that got a response in this period. */
   readonly sequence: number;
 }
 
 export class ResponseProgress {
   /**
-   * The periods in which answers have arrived, oldest first. Each period has a higher `sequence` than the one before
-   * it.
+   * The periods in which responses arrived, oldest first. Each period has a higher `sequence` than the one before it.
    */
   readonly #periods: Period[] = [];
 
   /**
-   * Records that answers have arrived. Call it soon after they arrive, if other requests are still waiting.
-   * @param completedSequence the sequence number of the earliest request that was answered.
+   * Records that responses have arrived. Call it soon after they arrive, if other requests are still waiting.
+   * @param completedSequence the sequence number of the earliest request that got a response.
    */
   recordResponse(nowNs: number, completedSequence: number): void {
     const periods = this.#periods;
@@ -41,7 +40,7 @@ export class ResponseProgress {
     }
   }
 
-  /** The last time at which a request with a lower sequence number was answered. */
+  /** The last time at which a request with a lower sequence number got a response. */
   lastBefore(sequence: number): number {
     return this.#periods.findLast((period) => period.sequence < sequence)?.lastNs ?? Number.NEGATIVE_INFINITY;
   }

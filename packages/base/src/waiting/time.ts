@@ -11,7 +11,7 @@ export interface NanoClock {
 /** Runs callbacks later, on the event loop or in virtual time. */
 export interface Scheduler {
   /**
-   * Runs the callback in the next turn of the event loop.
+   * Runs the callback in the next event loop iteration.
    *
    * @param keepAlive whether the process stays alive for it; default true.
    * @returns a handle for `cancel`.
