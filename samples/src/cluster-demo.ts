@@ -19,7 +19,7 @@ const SERVICE = fileURLToPath(new URL('./counting-service.js', import.meta.url))
 await runProgram('cluster-demo', async (interruption) => {
   const options = parseOptions({
     name: 'cluster-demo',
-    description: 'Counts through a cluster of three nodes on this machine, kills the leader, and damages its log.',
+    description: 'Runs a counter on a cluster of three nodes on this machine, kills the leader, and corrupts its log.',
     options: ['messages'],
     defaults: {
       'aeron.sample.messages': '10000',
@@ -37,38 +37,40 @@ await runProgram('cluster-demo', async (interruption) => {
   console.log(`Watch them live at ${view.url} (they run as long as you watch)`);
   const stopping = AbortSignal.any([interruption, cluster.failed]);
   await cluster.awaitOutput(/member \d+ leads/, stopping);
-  console.log(`They have elected a leader after ${seconds(performance.now() - startMs)}.`);
+  console.log(`They elected a leader after ${seconds(performance.now() - startMs)}.`);
 
   await using session = await connect(options, stopping);
   const { ingressEndpoints } = cluster;
   await using client = await connectCluster(session, { ...options, settings: { ...settings, ingressEndpoints } });
-  console.log(`Counting to ${total}. A number counts when a majority of the nodes has it.`);
+  console.log(`Counting to ${total}. A number is counted once a majority of the nodes has it.`);
   let leader = 0;
   const { counted, duplicates, repeated, outageMs } = await count(client, {
     total,
     signal: session.stopping,
     onHalf: () => {
       leader = client.session?.leaderMemberId ?? 0;
-      console.log(`Half of them are answered. Killing the leader, member ${leader}: kill -9 ${cluster.kill(leader)}`);
+      console.log(
+        `Half of them are acknowledged. Killing the leader, member ${leader}: kill -9 ${cluster.kill(leader)}`,
+      );
     },
   });
 
-  console.log(`The outage lasted ${seconds(outageMs)}. The others have noticed its silence, and elected a new leader.`);
-  console.log(`The client has sent ${repeated} numbers again, because the leader died before it answered them.`);
+  console.log(`The outage lasted ${seconds(outageMs)}. The others missed its heartbeats and elected a new leader.`);
+  console.log(`The client resent ${repeated} numbers, because the leader died before it acknowledged them.`);
   const isIntact = counted === total && duplicates === 0;
   console.log(
     isIntact
-      ? `Nothing was lost, and nothing came twice: ${counted} of ${total} numbers are counted.`
-      : `FAILED: ${counted} of ${total} numbers are counted, and ${duplicates} messages came twice.`,
+      ? `Nothing was lost, and nothing was duplicated: ${counted} of ${total} numbers are counted.`
+      : `FAILED: ${counted} of ${total} numbers are counted, and ${duplicates} messages were duplicated.`,
   );
   process.exitCode = isIntact ? 0 : 1;
 
-  console.log(`Flipping one bit in the log of member ${leader}, and starting it again.`);
+  console.log(`Flipping one bit in the log of member ${leader}, and restarting it.`);
   const corruptMs = performance.now();
   await cluster.corruptAndRestart(leader);
   console.log(`It does not vote, because ${await cluster.awaitOutput(/the log is corrupt: .*/, stopping)}`);
   await cluster.awaitOutput(/repair complete/, stopping);
-  console.log(`It has repaired its log from the others after ${seconds(performance.now() - corruptMs)}.`);
+  console.log(`It repaired its log from the others after ${seconds(performance.now() - corruptMs)}.`);
   while (view.isWatched && !stopping.aborted) {
     await setTimeout(200);
   }

@@ -17,7 +17,7 @@ const TIMEOUT_MS = 60_000;
 await runProgram('echo-client', async (interruption) => {
   const options = parseOptions({
     name: 'echo-client',
-    description: 'Sends a greeting a second to a cluster with the echo-service.',
+    description: 'Sends a greeting every second to a cluster with the echo-service.',
     options: ['ingressEndpoints', 'messages'],
   });
   const { messages } = options.settings;

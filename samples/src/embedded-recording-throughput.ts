@@ -8,7 +8,7 @@ import { printRate, recordMessages, runArchiveThroughput } from './embedded/arch
 
 await runArchiveThroughput(
   'embedded-recording-throughput',
-  'Measures how many messages a second are recorded.',
+  'Measures how many messages per second are recorded.',
   async (archive, options, stopping) => {
     const startMs = performance.now();
     await recordMessages(archive, options, stopping);

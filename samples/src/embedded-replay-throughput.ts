@@ -8,7 +8,7 @@ import { printRate, recordMessages, runArchiveThroughput } from './embedded/arch
 
 await runArchiveThroughput(
   'embedded-replay-throughput',
-  'Measures how many messages a second are replayed.',
+  'Measures how many messages per second are replayed.',
   async (archive, options, stopping) => {
     const { recording } = await recordMessages(archive, options, stopping);
     const startMs = performance.now();

@@ -156,7 +156,7 @@ async function transfer(job: Job, route: Route): Promise<boolean> {
 /** @returns whether the subscriber has got the same. */
 async function replayToLateSubscriber(job: Job): Promise<boolean> {
   console.log(
-    '\nArchive: recording the same file, and replaying it to a subscriber that comes after the publisher has gone. The rate counts both',
+    '\nArchive: recording the same file, and replaying it to a subscriber that joins after the publisher closed. The throughput includes both steps',
   );
   const startMs = performance.now();
   const { sentSha256, replayed } = await recordAndReplay(job, job, job.signal);
@@ -195,7 +195,7 @@ function startReceiver(aeronDirectoryName: string, stopping: AbortController): C
   receiver.once('error', (error) => stopping.abort(error));
   receiver.once('exit', (code, signal) => {
     if (code !== 0) {
-      stopping.abort(new Error(`the receiving process exited early: ${signal ?? `status ${code}`}`));
+      stopping.abort(new Error(`the receiving process exited early: ${signal ?? `exit code ${code}`}`));
     }
   });
   return receiver;

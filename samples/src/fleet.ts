@@ -14,7 +14,9 @@ program.addArgument(new Argument('<role>').choices(['vehicle', 'journal', 'billi
 program
   .option('--url <urls...>', 'gateways of the topic server', ['http://localhost:9080'])
   .option('--database <path>', 'SQLite', 'fleet.db');
-program.option('--name <name>', 'of the vehicle', 'taxi-1').option('--trips <count>', 'that it makes', Number, 1000);
+program
+  .option('--name <name>', 'name of the vehicle', 'taxi-1')
+  .option('--trips <count>', 'number of trips', Number, 1000);
 program
   .option('--pause <ms>', 'between its trips', Number, 500)
   .option('--http <host:port>', 'the page', 'localhost:8080');

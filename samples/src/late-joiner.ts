@@ -21,7 +21,7 @@ interface Prices {
 await runProgram('late-joiner', async (stopping) => {
   const options = parseOptions({
     name: 'late-joiner',
-    description: 'Joins a stream of prices late, and gets a snapshot first and then each later update.',
+    description: 'Joins a stream of prices late, and receives a snapshot followed by each later update.',
     options: ['messages'],
     defaults: { 'aeron.sample.messages': '10' },
   });

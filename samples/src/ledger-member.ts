@@ -6,7 +6,7 @@ import { program } from 'commander';
 import { createApi } from './ledger/api.ts';
 import { v1, v2 } from './ledger/ledger.ts';
 
-program.option('--self <host:port>', 'this member').option('--members <addresses>', 'all members, with commas');
+program.option('--self <host:port>', 'this member').option('--members <addresses>', 'all members, comma-separated');
 program.option('--join <host:port>', 'a member of a running cluster');
 program.option('--http <host:port>', 'API and page', 'localhost:8080').option('--health <host:port>', 'probes');
 program.option('--directory <path>', 'log and snapshots', 'ledger-data').option('--v1', 'run version 1');

@@ -35,7 +35,7 @@ await runProgram('persistent-subscriber', async (interruption) => {
     listener: {
       onLiveJoined: () => console.log('Joined the live stream'),
       onLiveLeft: () => console.log('Left the live stream'),
-      onError: (error) => console.log(`Trying again: ${error.message}`),
+      onError: (error) => console.log(`Retrying: ${error.message}`),
     },
   });
   const poll = (): number => {

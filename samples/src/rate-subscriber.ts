@@ -15,7 +15,7 @@ import { RateReporter } from './support/rate-reporter.ts';
 await runProgram('rate-subscriber', async (interruption) => {
   const options = parseOptions({
     name: 'rate-subscriber',
-    description: 'Receives messages and prints the rate.',
+    description: 'Receives messages and prints the throughput.',
     options: ['channel', 'streamId', 'fragmentLimit'],
   });
   const { channel, streamId, fragmentLimit, idleStrategy } = options.settings;

@@ -16,7 +16,7 @@ const PAUSE_MS = 1000;
 await runProgram('recorded-basic-publisher', async (interruption) => {
   const options = parseOptions({
     name: 'recorded-basic-publisher',
-    description: 'Publishes a greeting a second and records them.',
+    description: 'Publishes a greeting every second and records them.',
     options: ['channel', 'streamId', 'messages', 'controlChannel'],
   });
   const { channel, streamId, messages } = options.settings;

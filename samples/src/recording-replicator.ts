@@ -15,7 +15,7 @@ const SOURCE_CONTROL_STREAM_ID = 10;
 await runProgram('recording-replicator', async (interruption) => {
   const options = parseOptions({
     name: 'recording-replicator',
-    description: 'Makes an archive copy a recording from another archive.',
+    description: 'Replicates a recording from another archive.',
     options: ['recordingId', 'controlChannel', 'sourceControlChannel'],
   });
   const { recordingId = 0, sourceControlChannel } = options.settings;
@@ -34,5 +34,5 @@ await runProgram('recording-replicator', async (interruption) => {
   });
   await archive.replicate(recordingId, SOURCE_CONTROL_STREAM_ID, sourceControlChannel);
   const copyId = await ended;
-  console.log(`Recording ${recordingId} of ${sourceControlChannel} is recording ${copyId} here`);
+  console.log(`Recording ${recordingId} of ${sourceControlChannel} was replicated as recording ${copyId}`);
 });

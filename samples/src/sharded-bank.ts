@@ -6,7 +6,11 @@ import { connect, serve } from '@aeron/typed';
 import { program } from 'commander';
 import { defineShard, relay, type Shard, shardOf } from './shards/bank.ts';
 
-program.option('--shards <addresses>', 'members with commas, shards with slashes', 'localhost:9000/localhost:9100');
+program.option(
+  '--shards <addresses>',
+  'members separated by commas, shards by slashes',
+  'localhost:9000/localhost:9100',
+);
 const clusters = (): string[][] =>
   String(program.opts()['shards'])
     .split('/')
@@ -33,7 +37,7 @@ program
   });
 program
   .command('relay')
-  .description('carries the payments between all shards')
+  .description('relays the payments between all shards')
   .action(async () => {
     const shards = await Promise.all(clusters().map((_, shard) => connectTo(shard)));
     const ids = [...shards.keys()];

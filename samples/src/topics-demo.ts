@@ -66,7 +66,7 @@ function startMember(self: string, shared: string[], directory: string, failure:
   });
   let output = '';
   member.stderr?.on('data', (text) => (output += text));
-  member.once('close', () => member.killed || failure.abort(new Error(`the member ${self} has ended:\n${output}`)));
+  member.once('close', () => member.killed || failure.abort(new Error(`member ${self} exited:\n${output}`)));
   return member;
 }
 
@@ -100,7 +100,7 @@ async function runFleet(
     console.log(`Half of the trips are in the journal. Killing the leader: kill -9 ${leader.pid}`);
     leader.kill('SIGKILL');
     await driving;
-    console.log('All trips are confirmed. Taxi 2 starts again, and sends its trips once more.');
+    console.log('All trips are acknowledged. Taxi 2 restarts and resends its trips.');
     await drive(sent, 'taxi-2', TRIPS_EACH, 0);
     await until(async () => (await trips.consumers()).every(({ lagMessages }) => lagMessages === 0));
   };
@@ -120,11 +120,11 @@ async function runFleet(
   const isIntact = ids.length === TOTAL && VEHICLES.every(isInOrder) && countOf('invoices') === TOTAL - 1;
   console.log(
     isIntact
-      ? `The journal has each of the ${TOTAL} trips once, and those of each taxi in their order.`
+      ? `The journal contains each of the ${TOTAL} trips once, in order for each taxi.`
       : `FAILED: the journal has ${ids.length} of ${TOTAL} trips, or they are out of order.`,
   );
   console.log(
-    `${countOf('invoices')} trips are billed. The dead letters have ${letter?.value?.id}: ${letter?.headers['aeron-error']}.`,
+    `${countOf('invoices')} trips are billed. Dead letter for ${letter?.value?.id}: ${letter?.headers['aeron-error']}.`,
   );
   process.exitCode = isIntact ? 0 : 1;
 }

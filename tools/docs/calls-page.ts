@@ -14,38 +14,38 @@ ${GENERATED}
 
 Every typed service has these calls, and a topic server has no others.
 [SERVICES](SERVICES.md#topics-in-the-envelope) describes how they are sent.
-The input of a command or a query is a map of its fields. A request has its fields in their order, behind its type.
-A call must have all of its fields, and no other.
+The input of a command or a query is a map of its fields. A request has its fields in order, after its type.
+A call must have all of its fields, and no others.
 
-What a call can make grow is a [resource with an owner and a quota](LIMITS.md#typed-services). Each command also stores its answer.
-The price is in the units of \`maxWork\`, and limits how many commands one entry of the log runs.
-Admission also charges each call the time that it has taken.`;
+Anything that a call can grow is a [resource with an owner and a quota](LIMITS.md#typed-services). Each command also stores its response.
+The cost is in units of \`maxWork\`, and limits how many commands run in one log entry.
+Admission also charges each call for its execution time.`;
 
-const PERMISSIONS = `## What a call needs
+const PERMISSIONS = `## Required permissions
 
-[The guide](../guides/topics/operating.md#decide-who-may-do-what) shows how a caller gets rights on topics.
-For the events of a service, [its permissions](SERVICES.md#permissions) decide instead.
-The key of a replica can't make any of the commands.`;
+[The guide](../guides/topics/operating.md#decide-who-may-do-what) shows how a caller gets permissions on topics.
+For the events of a service, [its permissions](SERVICES.md#permissions) apply instead.
+A replica key cannot send any of the commands.`;
 
 const code = (name: string): string => `\`${name}\``;
 
 export function callsPage(): string {
   const rows = Object.entries<CallRow>(BUILT_IN_CALLS);
   const overview = markdownTable(
-    ['call', 'kind', 'needs', 'can make grow', 'price'],
+    ['call', 'kind', 'needs', 'can grow', 'price'],
     rows.map(([name, row]) => [code(name), row.kind, code(row.permission), row.grows.map(code).join(', '), row.work]),
   );
   const rejected = rows.filter(([, row]) => needsFreeDisk(row)).map(([name]) => code(name));
-  const atFullDisk = `At a full disk, only these calls are refused: ${rejected.join(', ')}.`;
+  const atFullDisk = `When the disk is full, only these calls are rejected: ${rejected.join(', ')}.`;
   const rights = markdownTable(
-    ['needs', 'who fulfils that'],
+    ['needs', 'who is allowed'],
     Object.entries(REQUIRED_PERMISSIONS).map(([name, doc]) => [code(name), doc]),
   );
   const sections = [
     '## Fields and results',
     'A call returns nothing unless its section names a result.',
     ...rows.map(sectionOf),
-    '## Values of the fields',
+    '## Field types',
     valuesTable(rows),
   ];
   return `${[INTRODUCTION, overview, atFullDisk, PERMISSIONS, rights, ...sections].join('\n\n')}\n`;

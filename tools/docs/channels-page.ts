@@ -9,11 +9,11 @@ ${GENERATED} Examples of each kind of channel: [IPC](../guides/aeron/ipc.md), [U
 
 A channel is a URI: \`aeron:ipc\` or \`aeron:udp\`, a question mark, and parameters with \`|\` between them:
 \`aeron:udp?endpoint=224.20.30.39:24326|interface=localhost|term-length=64k\`. A spy has \`aeron-spy:\` in front. \`channelUri({ … })\` and
-\`ChannelUriStringBuilder\` write one from the names of the second column, and check it. A parameter that is not in this table is ignored, as in Java Aeron;
-when a channel is refused the message names those too.
+\`ChannelUriStringBuilder\` build and validate one from the names in the second column. A parameter that is not in this table is ignored, as in Java Aeron;
+if a channel is rejected, the error lists the unknown parameters too.
 
-**For**: P publications, S subscriptions, D destinations, C clients. [Durations and sizes](CONFIG.md#durations-and-sizes) are written as everywhere else. What holds
-where a channel says nothing is a setting of the driver: [CONFIG](CONFIG.md) names the parameter beside it.`;
+**For**: P publications, S subscriptions, D destinations, C clients. [Durations and sizes](CONFIG.md#durations-and-sizes) are written as everywhere else. If a channel
+omits a parameter, a driver setting applies: [CONFIG](CONFIG.md) lists the parameter next to that setting.`;
 
 export function channelsPage(): string {
   const rows = Object.entries(URI_PARAMETERS).map(([key, { name, kind, sides, doc }]) => [

@@ -38,11 +38,11 @@ const INTRODUCTION = `# Counters
 
 ${GENERATED} Type ids, labels and keys are those of the Java and C drivers.
 
-Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for people, and a key of at most 112
-bytes for programs. [\`aeron-stat\`](TOOLS.md#aeron-stat) shows them live. Programs read them with \`aeron.countersReader\`.
+Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for humans, and a key of at most 112
+bytes for applications. [\`aeron-stat\`](TOOLS.md#aeron-stat) shows them live. Applications read them with \`aeron.countersReader\`.
 [Metrics](../guides/operating/monitoring.md#metrics) export them to Prometheus and OpenTelemetry, under the names in the last column.
 
-A \`count\` only grows. A \`gauge\` can also fall. Metrics convert ns and ms to seconds. Two metrics do not come from counters: \`aeron_up\`, and
+A \`count\` only increases. A \`gauge\` can also decrease. Metrics convert ns and ms to seconds. Two metrics do not come from counters: \`aeron_up\`, and
 \`aeron_driver_heartbeat_age_seconds\`.`;
 
 const SYSTEM = `## System counters
@@ -53,30 +53,30 @@ threading mode or a threshold. These counters belong to no client.`;
 const DRIVER = `## Counters of streams, channels and clients
 
 Each publication, image, channel and client has its own counters. Several rows can share a type id. The label of a stream's counter ends
-with *registration id, session id, stream id, channel*. **Owner** says whose id is in the counter's owner field: the client that
+with *registration id, session id, stream id, channel*. **Owner** is the id in the counter's owner field: the client that
 added the publication or subscription, or none (0 or -1).`;
 
 const OTHERS = `## Other counters of the driver
 
-Only this implementation has the first one. The C driver has the second one, too.`;
+Only this implementation has the first counter. The C driver also has the second.`;
 
 const ARCHIVE = `## Archive
 
 The counters of archives, and those of clients with a \`PersistentSubscription\`. They are in the \`cnc.dat\` of the media driver that the archive uses. Labels end
-with the id of the archive, which is also the key, as an int64, unless the row names another.`;
+with the id of the archive, which is also the key, as an int64, unless the row specifies a different key.`;
 
 const CLUSTER = `## Cluster
 
-The counters of consensus modules, services and backups. They are in the \`cnc.dat\` of the node's media driver. A key begins with the int32 cluster id,
+The counters of consensus modules, services and backups. They are in the \`cnc.dat\` of the node's media driver. A key starts with the int32 cluster id,
 except that of the recovery counter. The int32 service id or the int64 session id follows.
 
-A Java member has the counters below 10000, and gets the same metrics. They have the label \`cluster_id\`, and those of a service also \`service_id\`. \`aeron_cluster_up\` and \`aeron_cluster_ready\` follow from the states.`;
+A Java member has the counters below 10000, and gets the same metrics. They have the label \`cluster_id\`, and those of a service also \`service_id\`. \`aeron_cluster_up\` and \`aeron_cluster_ready\` are derived from the states.`;
 
 const TYPED = `## Typed services
 
-A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/typed/operating.md#metrics) has them, the system counters,
+A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/typed/operating.md#metrics) exports them, the system counters,
 the counters of [limits](LIMITS.md), and those of the cluster, except the sessions.
-Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. That of a member or an archive has \`aeron_disk_free_bytes\`.`;
+Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. The endpoint of a member or an archive also has \`aeron_disk_free_bytes\`.`;
 
 /** What a row says about its key. The introduction names the usual one. */
 const ARCHIVE_KEYS: Readonly<Record<ArchiveCounterKeyKind, string>> = {
@@ -93,8 +93,8 @@ Keys are little-endian. A channel that is too long is truncated.`;
 
 const APPLICATION = `## Counters of applications
 
-\`aeron.addCounter(typeId, …)\` accepts type ids from ${FIRST_APPLICATION_COUNTER_TYPE_ID} on. These counters become the metric \`aeron_counter\` with labels, or a metric with
-[a name of your choice](../guides/operating/monitoring.md#metrics). Lower type ids belong to parts of Aeron:`;
+\`aeron.addCounter(typeId, …)\` accepts type ids of ${FIRST_APPLICATION_COUNTER_TYPE_ID} and above. These counters become the metric \`aeron_counter\` with labels, or a metric with
+[a name of your choice](../guides/operating/monitoring.md#metrics). Lower type ids are reserved for Aeron's components:`;
 
 /** Names of the keys in the page, and their layouts. */
 const KEY_NAMES: Readonly<Record<CounterKeyKind, string>> = {

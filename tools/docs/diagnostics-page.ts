@@ -6,15 +6,15 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Diagnostics channels
 
-${GENERATED} How to listen: [diagnostics](../guides/operating/monitoring.md#diagnostics-and-metrics).`;
+${GENERATED} To subscribe, see [diagnostics](../guides/operating/monitoring.md#diagnostics-and-metrics).`;
 
-const CLIENT = `## Of a client
+const CLIENT = `## Client channels
 
 Each message also has \`clientId\`, \`clientName\` and \`aeronDirectory\`. Types: \`ClientDiagnosticMessages\` of \`@aeron/client/low-level\`.`;
 
-const DRIVER = `## Of a driver
+const DRIVER = `## Driver channels
 
-In the thread that launched it. Each message also has \`aeronDirectory\`, \`pid\` and \`threadingMode\`. Types: \`DriverDiagnosticMessages\` of
+These are published in the thread that launched the driver. Each message also has \`aeronDirectory\`, \`pid\` and \`threadingMode\`. Types: \`DriverDiagnosticMessages\` of
 \`@aeron/driver\`.`;
 
 export function diagnosticsPage(): string {

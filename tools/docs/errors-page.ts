@@ -23,33 +23,33 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Errors
 
-${GENERATED} What newcomers meet first, and what to do about it: [troubleshooting](../guides/operating/troubleshooting.md).`;
+${GENERATED} For common errors and their fixes, see [troubleshooting](../guides/operating/troubleshooting.md).`;
 
 const AERON_ERRORS = `## AeronError
 
-Failures in operation are \`AeronError\`s. Their \`code\` never changes its meaning: decide by it, with \`isAeronError(error, 'TIMEOUT')\`, not by
-class or message. \`message\` names what failed, with \`name=value\` pairs, and often what to do; \`cause\` is what lay behind it. \`category\`
-is \`FATAL\` when the client or driver can't go on, \`ERROR\`, or \`WARN\`. Some codes have a class that carries more.
+Operational failures are \`AeronError\`s. Their \`code\` never changes its meaning: check it with \`isAeronError(error, 'TIMEOUT')\`, not the
+class or message. \`message\` states what failed, with \`name=value\` pairs, and often what to do; \`cause\` is the underlying error. \`category\`
+is \`FATAL\` when the client or driver cannot continue, \`ERROR\`, or \`WARN\`. Some codes have a subclass with more fields.
 
-Wrong types, and states that can't be, are no \`AeronError\`: they are mistakes of a program (\`TypeError\`, \`AssertionError\`).`;
+Wrong types and impossible states do not throw an \`AeronError\`: they are programming errors (\`TypeError\`, \`AssertionError\`).`;
 
 const WARNINGS = `## Warnings
 
-A warning is an \`AeronError\` too. Its code stands in [the log](../guides/operating/monitoring.md#the-log), also with each reason why a member is not ready.`;
+A warning is an \`AeronError\` too. Its code appears in [the log](../guides/operating/monitoring.md#the-log), as does the code of each reason why a member is not ready.`;
 
-const DRIVER_ERRORS = `## Reasons of the driver
+const DRIVER_ERRORS = `## Driver error codes
 
-A \`RegistrationError\` has the driver's reason: its name in \`errorCode\`, its number in \`errorCodeValue\`. The numbers are Aeron's. They are
-also in error frames, by which a receiver tells a publisher that it was rejected.`;
+A \`RegistrationError\` has the driver's error code: its name in \`errorCode\`, its number in \`errorCodeValue\`. The numbers are Aeron's. They are
+also used in error frames, with which a receiver tells a publisher that it was rejected.`;
 
-const ARCHIVE_ERRORS = `## Reasons of an archive
+const ARCHIVE_ERRORS = `## Archive error codes
 
-An \`ArchiveError\` has the reason of the archive: its name in \`errorCode\`, its number in \`errorCodeValue\`. The numbers are Aeron's.`;
+An \`ArchiveError\` has the archive's error code: its name in \`errorCode\`, its number in \`errorCodeValue\`. The numbers are Aeron's.`;
 
 const OFFERS = `## Results of an offer
 
-\`offer\` and \`tryClaim\` do not throw when a message can't be written now. They return the stream position behind the message, or one of these.
-\`errorString(result)\` is the name, \`isRetryable(result)\` says whether it may pass.`;
+\`offer\` and \`tryClaim\` do not throw when a message cannot be written now. They return the stream position after the message, or one of these codes.
+\`errorString(result)\` returns the name, and \`isRetryable(result)\` returns whether a retry may succeed.`;
 
 /** Error code → properties besides those of every AeronError. */
 const CLASSES: readonly AeronError[] = [
@@ -71,7 +71,7 @@ export function errorsPage(): string {
     markdownTable(['code', 'category', 'meaning', 'class'], codes.map(codeRow)),
     WARNINGS,
     conditionsTable(WARNING_CODES),
-    '## Changes of state\n\nThese log records have the level `info`.',
+    '## State changes\n\nThese log messages have the level `info`.',
     conditionsTable(INFO_CODES),
     '## Findings\n\n`aeron-stat --explain` and [`aeron-view`](../guides/operating/monitoring.md) report these.',
     conditionsTable(FINDING_CODES),
@@ -81,7 +81,7 @@ export function errorsPage(): string {
     reasonsTable(ARCHIVE_ERROR_CODES),
     OFFERS,
     markdownTable(
-      ['number', 'name', 'retryable', 'why, and what to do'],
+      ['number', 'name', 'retryable', 'cause and fix'],
       OFFER_RESULTS.map(({ code, name, isRetryable, advice }) => [
         code,
         `\`${name}\``,

@@ -6,10 +6,10 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Log events
 
-${GENERATED} How to switch events on:
+${GENERATED} To enable events, see
 [event logging](../guides/operating/event-logging.md).
 
-The ids and names are those of Java Aeron, and never change. Fields stand in the order of the lines of releases from 1.53 on. The lines of
+The ids and names are those of Java Aeron, and never change. Fields are listed in the order in which release 1.53 and later log them. The log lines of
 releases up to 1.52, and of the C driver, have the same values in the order of the last column; \`{field}\` is the value without its name.
 A field without a type is an int64. The \`CMD_IN\` events of an archive are the requests of its clients.`;
 
@@ -48,7 +48,7 @@ function tableText(table: EventTable): string {
   ];
   return [
     head,
-    markdownTable(['id', 'event', 'when', 'fields', 'older line'], others),
+    markdownTable(['id', 'event', 'when', 'fields', 'older format'], others),
     ...(messages.length > 0 ? ofMessages : []),
   ].join('\n\n');
 }
@@ -59,6 +59,6 @@ function isMessage({ fields, classic }: LogEventRow): boolean {
 
 function cellsOf([name, { id, doc, fields, classic }]: [string, LogEventRow]): (string | number)[] {
   const kinds = Object.entries(fields).map(([field, kind]) => (kind === 'i64' ? field : `${field}: ${KINDS[kind]}`));
-  const older = classic.text === Object.keys(fields).join(' ') ? 'the same' : `\`${classic.text}\``;
+  const older = classic.text === Object.keys(fields).join(' ') ? 'unchanged' : `\`${classic.text}\``;
   return [id, name, doc, kinds.join(', '), older];
 }

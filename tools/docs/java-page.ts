@@ -17,9 +17,9 @@ Search this page for a name of Aeron 1.51, of its agent 1.44, or of Agrona. [Com
 
 - A member with Java's name is a method if it is shown with \`()\`, and otherwise a property or an option: \`publication.isConnected\`.
 - A method that blocks in Java returns a promise.
-- What Java's compiler refuses is refused at run time, with \`INVALID_ARGUMENT\`: \`undefined\`, \`NaN\`, a text or a fraction for an integer, and an unknown option. A bad or unknown setting of a \`connect\` or a \`launch\` has the code \`CONFIGURATION\`. \`AtomicBuffer\`, the flyweights and the descriptors of logs and frames check no types.
-- A \`long\` is a number up to 2^53, and a bigint beyond. \`Infinity\` and any huge number stand for \`MAX_VALUE\` as a count, a limit of a poll, the length of a replay, a \`timeoutMs\` or the deadline of a timer.
-- A negative limit of a poll, and a channel that is not ASCII, are refused. Java reads nothing, and writes \`?\` for such characters.
+- What Java's compiler rejects is rejected at run time, with \`INVALID_ARGUMENT\`: \`undefined\`, \`NaN\`, a string or a fraction for an integer, and an unknown option. An invalid or unknown setting of a \`connect\` or a \`launch\` has the code \`CONFIGURATION\`. \`AtomicBuffer\`, the flyweights and the descriptors of logs and frames do not check types.
+- A \`long\` is a number up to 2^53, and a bigint beyond. \`Infinity\` and any huge number stand for \`MAX_VALUE\` as a count, a poll limit, a replay length, a \`timeoutMs\` or a timer deadline.
+- A negative poll limit and a non-ASCII channel are rejected. Java reads nothing, and writes \`?\` for such characters.
 - A \`Context\` is a plain object of [options](CONFIG.md).
 - \`(client)\` after a name means that \`@aeron/client\` exports it.
 
@@ -31,19 +31,19 @@ ${PACKAGES.map(packageSection).join('\n\n')}
 
 ## Methods and constants
 
-Each section begins with the members that have kept their names. A list then names Java's other members, and what takes their place.
+Each section starts with the members that keep their names. A list then names Java's other members, and their replacements.
 
 ${CLASSES.map(classSection).join('\n\n')}
 `;
 }
 
 function packageSection({ title, same, other }: PackageMap): string {
-  const rows = Object.entries(same).map(([entry, names]): AdviceRow => [names, `The same, in \`@aeron/${entry}\`.`]);
+  const rows = Object.entries(same).map(([entry, names]): AdviceRow => [names, `Same name, in \`@aeron/${entry}\`.`]);
   return `### ${title}\n\n${adviceTable([...rows, ...other])}`;
 }
 
 function classSection({ java, ours, same, other, differences = [] }: ClassMap): string {
-  const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'takes its place' : `has ${codeList(same)}`}.`;
+  const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'replacement' : `has ${codeList(same)}`}.`;
   // Most classes have only a few such members, which need no table with a header of its own.
   const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice)}`).join('\n');
   const list =

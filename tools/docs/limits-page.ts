@@ -17,51 +17,51 @@ import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/service-protocol
 import { RESOURCES } from '../../packages/service-protocol/src/wire/resources.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
-const INTRODUCTION = `# What a peer can make a node spend
+const INTRODUCTION = `# Resource limits
 
 ${GENERATED}
 
-Each limit is checked before the cost arises, and is counted for each identity. An identity is the name of a [key](../guides/operating/security.md), or an IP address on a
-channel without keys. Addresses can be forged, so only keys keep peers apart for certain. Members with keys and local clients have no limits of their own.
+Each limit is checked before the resource is allocated, and is counted per identity. An identity is the name of a [key](../guides/operating/security.md), or an IP address on a
+channel without keys. Addresses can be forged, so only keys reliably distinguish peers. Members with keys and local clients have no individual limits.
 
 Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. A driver also has [fixed bounds](TRANSPORT.md#bounds-of-a-driver).`;
 
 const QUOTAS = `## Quotas
 
-A quota is the part of a limit that one peer or caller may use. Three mechanisms keep quotas, each with its own formula:
+A quota is the part of a limit that one peer or caller may use. Three mechanisms enforce quotas, each with its own formula:
 
-| class | what it limits | for whom | one of them may use | replicated |
+| class | what it limits | for whom | quota | replicated |
 | --- | --- | --- | --- | --- |
-| \`PeerQuotas\` | [streams, memory and sessions](#drivers-archives-and-members) of a driver, an archive or a consensus module | each identity of a peer | a fixed amount, as long as all peers together stay within their limit | no, each process counts for itself |
-| \`CallerQuotas\` | [the resources of a typed service](#typed-services), such as the bytes of topics | each caller | the limit, minus half of what the others use | yes, except for \`readers\` and \`reserveLogBytes\`, which the member that answers counts |
-| \`GatewayQuotas\` | [the connections and buffers of a gateway](GATEWAY.md#limits) | each caller that a token names | three quarters of what the others have left; a full gateway takes from the caller that holds most | no, each gateway counts for itself |
+| \`PeerQuotas\` | [streams, memory and sessions](#drivers-archives-and-members) of a driver, an archive or a consensus module | each identity of a peer | a fixed amount, as long as all peers together stay within their limit | no, each process counts separately |
+| \`CallerQuotas\` | [the resources of a typed service](#typed-services), such as the bytes of topics | each caller | the limit, minus half of what the others use | yes, except for \`readers\` and \`reserveLogBytes\`, which the responding member counts |
+| \`GatewayQuotas\` | [the connections and buffers of a gateway](GATEWAY.md#limits) | each caller that a token names | three quarters of what the others leave free; a full gateway reclaims from the caller that uses the most | no, each gateway counts separately |
 
 ## Drivers, archives and members`;
 
 const TYPED = `## Typed services
 
-All that callers can make grow belongs to one of the following resources.
+Everything that callers can grow belongs to one of the following resources.
 One owner may use the limit of a resource, minus half of what all other owners use together.
 With a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB.
-A resource whose owner is the service has one limit for all, and in \`consumerMetrics\` the owners take turns.
+A resource whose owner is the service has one shared limit, and in \`consumerMetrics\` the slots are assigned to the owners round-robin.
 
 Each resource has the gauges \`aeron_service_used{name="…"}\` and \`aeron_service_limit{name="…"}\`, for the owner that is nearest to its limit.
 At 80 % of that limit, a member logs a warning that names the owner.
-Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`, unless the leader has refused them before the log.
-[SERVICES](SERVICES.md#limits) says which limits you can change, and [CALLS](CALLS.md) says which call makes which resource grow.`;
+Rejected calls are counted in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`, unless the leader rejected them before appending them to the log.
+[SERVICES](SERVICES.md#limits) lists the limits you can change, and [CALLS](CALLS.md) lists the resources that each call can grow.`;
 
 const TYPED_ROWS = [
-  ['commands in one message', MAX_LIST_COUNT, 'The message is refused.'],
+  ['commands in one message', MAX_LIST_COUNT, 'The message is rejected.'],
   [
-    'waiting reads of one caller that one entry serves',
+    'pending reads of one caller that are served per log entry',
     '256, or 4 MiB',
-    'The others end without messages, and their clients ask again.',
+    'The other reads return no messages, and their clients retry.',
   ],
-  ['bytes of a message that has several commands', MAX_LIST_LENGTH, 'The message is refused.'],
+  ['bytes of a message that has several commands', MAX_LIST_LENGTH, 'The message is rejected.'],
   [
-    'bytes of memory for the messages that one shared consumer has looked at, and that are not done',
-    '4 MiB: 10,000 keys, or 250,000 messages behind them',
-    'The consumer gets no newer messages until some are done.',
+    'bytes of memory for the loaded but unacknowledged messages of one shared consumer',
+    '4 MiB: 10,000 keys, or 250,000 messages queued behind them',
+    'The consumer receives no newer messages until some are acknowledged.',
   ],
 ];
 
@@ -86,10 +86,10 @@ export function limitsPage(): string {
       doc,
     ],
   );
-  const columns = ['part', 'counter', 'default and setting for one identity', 'for all together', 'at the limit'];
+  const columns = ['part', 'counter', 'default and setting per identity', 'total for all identities', 'at the limit'];
   const typed = markdownTable(['what', 'default and setting', 'at the limit'], TYPED_ROWS);
   const resources = markdownTable(
-    ['resource', 'what it holds', 'owner', 'limit', 'at the limit'],
+    ['resource', 'what it counts', 'owner', 'limit', 'at the limit'],
     Object.entries(RESOURCES).map(([name, { what, owner, limit, atLimit }]) => [
       `\`${name}\``,
       what,
@@ -98,7 +98,7 @@ export function limitsPage(): string {
       atLimit,
     ]),
   );
-  return `${INTRODUCTION}\n\n${QUOTAS}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${resources}\n\nBesides [\`maxWork\`](SERVICES.md#limits), these limits hold for each single call or consumer:\n\n${typed}\n`;
+  return `${INTRODUCTION}\n\n${QUOTAS}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${resources}\n\nBesides [\`maxWork\`](SERVICES.md#limits), these limits apply to each call or consumer:\n\n${typed}\n`;
 }
 
 /** @throws Error if the setting does not exist, or nothing describes its default. */

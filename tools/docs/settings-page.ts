@@ -21,43 +21,43 @@ const INTRODUCTION = `# Settings
 
 ${GENERATED}
 
-Most programs run with the defaults. The basic settings are those that a team should know for production: directories, addresses, keys, health, memory, disks, retention and timeouts.
-\`--help\` of a server shows its basic settings, and \`--help-all\` shows all. On this page, the others are folded, [further down](#client).
+Most applications run with the defaults. The basic settings are those that a team should know for production: directories, addresses, keys, health, memory, disks, retention and timeouts.
+\`--help\` of a server shows its basic settings, and \`--help-all\` shows all. On this page, the others are collapsed, [further down](#client).
 
-Each property is also an environment variable, in upper case and with underscores: \`aeron.dir\` is \`AERON_DIR\`. The tables name the exceptions.
+Each property is also an environment variable, in upper case and with underscores: \`aeron.dir\` is \`AERON_DIR\`. The tables list the exceptions.
 
 ## Basic settings`;
 
-const RULES = `## Which source wins
+const RULES = `## Precedence
 
-In code, an option overrides the environment, and the environment overrides \`properties\`. For a program such as \`aeronmd\`, a properties file
+In code, an option overrides the environment, and the environment overrides \`properties\`. For a command such as \`aeronmd\`, a properties file
 overrides \`-D\`, and \`-D\` overrides the environment. The names are Aeron's. \`@null\` or an empty value unsets a setting: then the
-default holds, whatever a lower source says.
+default applies, regardless of lower-priority sources.
 
-Launchers such as \`aeron-cluster dev\`, \`serve\` and \`connect\` have some defaults of their own. Every source above overrides those. The exception is what a launcher plans
+Launchers such as \`aeron-cluster dev\`, \`serve\` and \`connect\` have some defaults of their own. Every source above overrides those. The exception is what a launcher assigns
 so that the nodes of one machine do not collide: the directories, the members and their ids, and the archive's control channel, which is the member's archive endpoint.
 
 ## Durations and sizes
 
-Options in code, properties, environment variables, command lines and channel URIs take the same texts: a whole number and a unit, in upper or lower case.
+Options in code, properties, environment variables, command lines and channel URIs use the same format: an integer and a unit, in upper or lower case.
 
 | | units | examples |
 | --- | --- | --- |
 | duration | \`ns\`, \`us\`, \`ms\`, \`s\`, \`m\` (minutes), \`h\`, \`d\` | \`{ timeoutMs: '30s' }\`, \`--max-age 7d\`, \`aeron:ipc?linger=1m\` |
 | size | \`k\`, \`m\`, \`g\`, in steps of 1024 | \`{ maxBytes: '10g' }\`, \`AERON_MTU_LENGTH=8k\`, \`aeron:ipc?term-length=64k\` |
 
-A size without a unit is bytes. A duration without a unit depends on its place, so always write the unit:
+A size without a unit is bytes. A duration without a unit depends on where it is set, so always write the unit:
 
-| place | \`5\` means |
+| where | \`5\` means |
 | --- | --- |
 | an option in code whose name ends in \`Ns\`, a property, an environment variable, a channel URI | 5 ns, as in Java Aeron |
-| any other option in code, \`aeron.driver.timeout\`, an option of a program that \`--help\` shows with \`<ms>\` | 5 ms |
-| an option of a program that \`--help\` shows with \`<duration>\` | nothing: it is refused |
+| any other option in code, \`aeron.driver.timeout\`, a command-line option that \`--help\` shows with \`<ms>\` | 5 ms |
+| a command-line option that \`--help\` shows with \`<duration>\` | nothing: it is rejected |
 
 Java does not know the units \`m\`, \`h\` and \`d\`. Our clients therefore write them as seconds when they pass a channel to a driver, an archive or a cluster: \`linger=1m\` arrives as \`linger=60s\`.
 Use seconds in a properties file that a Java process reads too.
 
-Booleans are \`true\` or \`false\`, also \`1\`/\`on\` and \`0\`/\`off\`. A number beyond its bounds is refused. Where Aeron's C driver takes the nearest bound of a property or variable instead, our driver does the same, and prints a warning.`;
+Booleans are \`true\` or \`false\`, also \`1\`/\`on\` and \`0\`/\`off\`. A number out of range is rejected. Where Aeron's C driver clamps a property or variable to the range instead, our driver does the same, and prints a warning.`;
 
 interface Part {
   readonly title: string;
@@ -104,7 +104,7 @@ export const PARTS: readonly Part[] = [
   },
   {
     title: 'Event logging',
-    text: 'Of our servers if `@aeron/agent` is installed, of any process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',
+    text: 'Settings of our servers if `@aeron/agent` is installed and of any process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',
     tables: [agentSettings],
   },
 ];
@@ -143,7 +143,7 @@ export function settingsPage(): string {
       ...tables.flatMap(({ groups }) => groups.flatMap((group) => folded(group, title, described))),
     ]),
     '## Without effect',
-    'These settings of Aeron are accepted, but do nothing here. A component that is given one says so at its start.',
+    'These Aeron settings are accepted but have no effect. A component reports them at startup.',
     ignoredTable(),
   ]
     .join('\n\n')

@@ -70,5 +70,5 @@ export async function count(client: ClusterClient, { total, signal, onHalf }: Co
     }
     sendMore();
   }
-  throw new Error('the cluster client was closed before all numbers were answered');
+  throw new Error('the cluster client was closed before all numbers were acknowledged');
 }

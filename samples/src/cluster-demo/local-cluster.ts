@@ -31,7 +31,7 @@ export class LocalCluster implements AsyncDisposable {
     this.failed = this.#failure.signal;
     this.directory = directory;
     this.#launcher = launcher;
-    launcher.once('exit', () => this.#fail('the nodes have ended'));
+    launcher.once('exit', () => this.#fail('the nodes exited'));
     for (const stream of [launcher.stdout, launcher.stderr]) {
       if (stream !== null) {
         createInterface({ input: stream }).on('line', (line) => this.#onLine(line));
@@ -90,7 +90,7 @@ export class LocalCluster implements AsyncDisposable {
   kill(memberId: number): number {
     const pid = this.#pids.get(memberId);
     if (pid === undefined) {
-      throw new Error(`no node of this cluster: memberId=${memberId}`);
+      throw new Error(`node not found in this cluster: memberId=${memberId}`);
     }
     this.#killed.add(memberId);
     process.kill(pid, 'SIGKILL');

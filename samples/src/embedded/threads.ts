@@ -85,7 +85,7 @@ function endOf(thread: Worker): Promise<void> {
       if (status === 0) {
         resolve();
       } else {
-        reject(new Error(`thread exited with status ${status}`));
+        reject(new Error(`thread exited with code ${status}`));
       }
     });
   });

@@ -46,7 +46,7 @@ export class IncomingFiles {
       throw new Error(`correlation id is in use: correlationId=${correlationId}`);
     }
     if (this.#files.size >= FILES_LIMIT) {
-      throw new Error(`too many files at once: limit=${FILES_LIMIT} name=${name}`);
+      throw new Error(`too many concurrent files: limit=${FILES_LIMIT} name=${name}`);
     }
     // A name with a path could overwrite any file of the user.
     if (name === '' || name === '.' || name === '..' || basename(name) !== name || /[\\\0]/.test(name)) {

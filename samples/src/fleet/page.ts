@@ -22,11 +22,11 @@ try {
   showProblem('');
   await Promise.all([showTrips(trips), showLag(trips)]);
 } catch (error) {
-  showProblem(`Load this page again. ${error}`);
+  showProblem(`Reload this page. ${error}`);
 }
 
 function onConnectionChange({ isConnected }: ConnectionChange): void {
-  showProblem(isConnected ? '' : 'There is no connection, so this page may be old.');
+  showProblem(isConnected ? '' : 'There is no connection, so this page may be out of date.');
 }
 
 async function showTrips(trips: Trips): Promise<void> {

@@ -11,7 +11,7 @@ const MESSAGE_LENGTH_MIN = 8;
 
 export const sampleSettings = settingsTable(
   {
-    aeronDirectoryName: text({ doc: 'Directory of the media driver. Default: the default directory of the user.' }),
+    aeronDirectoryName: text({ doc: "Directory of the media driver. Default: the user's default directory." }),
     channel: text({
       property: 'aeron.sample.channel',
       default: 'aeron:udp?endpoint=localhost:20121',
@@ -70,13 +70,13 @@ export const sampleSettings = settingsTable(
     }),
     lingerNs: duration({
       default: '0ns',
-      doc: 'How long to wait after the last message. A number without a unit is in ns.',
+      doc: 'Time to wait after the last message. A number without a unit is in ns.',
     }),
     lingerTimeoutMs: integer({
       property: 'aeron.sample.lingerTimeout',
       default: 0,
       min: 0,
-      doc: 'The same in ms.',
+      doc: 'Time to wait after the last message, in ms.',
     }),
     embeddedMediaDriver: boolean({
       property: 'aeron.sample.embeddedMediaDriver',
@@ -84,15 +84,15 @@ export const sampleSettings = settingsTable(
       doc: 'Launch a media driver inside the sample.',
     }),
     fill: boolean({ default: false, doc: 'Send messages that fill the MTU.' }),
-    progress: boolean({ default: false, doc: 'Print the rate every second.' }),
+    progress: boolean({ default: false, doc: 'Print the throughput every second.' }),
     exclusivePublications: boolean({
       property: 'aeron.sample.exclusive.publications',
       default: false,
       doc: 'Use exclusive publications.',
     }),
-    recordingId: integer({ min: 0, doc: 'Recording to read; unset: the newest of the stream.' }),
+    recordingId: integer({ min: 0, doc: "Recording to read. Default: the stream's latest recording." }),
     controlChannel: text({
-      doc: 'Channel on which the archive accepts clients; unset: as the archive client decides.',
+      doc: "Channel on which the archive accepts clients. Default: the archive client's default.",
     }),
     sourceControlChannel: text({
       default: 'aeron:udp?endpoint=localhost:8010',
@@ -101,7 +101,7 @@ export const sampleSettings = settingsTable(
     ingressEndpoints: text({
       property: 'aeron.cluster.ingress.endpoints',
       default: '0=localhost:9002,1=localhost:9102,2=localhost:9202',
-      doc: 'Where the members of the cluster accept clients. The default is that of `aeron-cluster dev --nodes 3`.',
+      doc: 'Ingress endpoints of the cluster members. The default matches `aeron-cluster dev --nodes 3`.',
     }),
     idleStrategy: text({
       property: 'aeron.sample.idleStrategy',

@@ -21,7 +21,7 @@ export async function findRecording(
 ): Promise<number> {
   let recordingId = settings.recordingId ?? (await newestRecording(archive, settings.streamId));
   if (recordingId === undefined) {
-    console.log(`Waiting for a recording of stream ${settings.streamId}, such as that of recorded-basic-publisher`);
+    console.log(`Waiting for a recording of stream ${settings.streamId}, for example from recorded-basic-publisher`);
   }
   while (recordingId === undefined) {
     await pause(POLL_MS, stopping);

@@ -9,8 +9,8 @@ export async function connectCluster({ aeron, stopping }: Session, options: Samp
   const { ingressEndpoints } = settings;
   const client = await ClusterClient.connect({ aeron, properties, ingressEndpoints, signal: stopping });
   console.log(`Connected to member ${client.session?.leaderMemberId}`);
-  client.on('leaderChanged', ({ leaderMemberId }) => console.log(`Member ${leaderMemberId} leads now`));
+  client.on('leaderChanged', ({ leaderMemberId }) => console.log(`Member ${leaderMemberId} is the new leader`));
   client.on('sessionLost', ({ message }) => console.log(`Disconnected: ${message}`));
-  client.on('sessionRestored', ({ leaderMemberId }) => console.log(`Connected again, to member ${leaderMemberId}`));
+  client.on('sessionRestored', ({ leaderMemberId }) => console.log(`Reconnected to member ${leaderMemberId}`));
   return client;
 }

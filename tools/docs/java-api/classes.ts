@@ -27,15 +27,15 @@ export const PACKAGES: readonly PackageMap[] = [
     other: [
       ['Aeron.Context Aeron.Configuration', '{client:AeronOptions}'],
       ['CommonContext CncFileDescriptor', '{client:DriverDirectory}'],
-      ['CommonContext.InferableBoolean', "Give the setting's value as text."],
+      ['CommonContext.InferableBoolean', "Give the setting's value as a string."],
       ['AeronCounters', '{client/low-level:DRIVER_COUNTERS}, and [the other type ids](COUNTERS.md).'],
-      ['AeronVersion', 'Run a program with `--version`.'],
+      ['AeronVersion', 'Run any command with `--version`.'],
       ['CounterProvider', '{client:Aeron.addCounter}'],
       ['RethrowingErrorHandler', 'Throw in {client:AeronOptions.subscriberErrorHandler}.'],
       ['ControlledFragmentHandler.Action', '{client/low-level:ControlledAction}'],
       [
         'AeronException AeronEvent ControlProtocolException StorageSpaceException TimeoutException',
-        '{client:AeronError}, whose [`code`](ERRORS.md) names the kind.',
+        '{client:AeronError}, whose [`code`](ERRORS.md) identifies the kind of error.',
       ],
       ['AeronException.Category', '{client/low-level:ErrorCategory}'],
       ['ChannelEndpointException', '{client:ChannelEndpointError}'],
@@ -60,7 +60,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'TermReader TermScanner TermGapScanner TermGapScanner.GapHandler',
-        'Create one with `new`. Its second result is in {client/low-level:TermReader.offset}, {client/low-level:TermScanner.padding} or {client/low-level:TermGapScanner.gapLength}.',
+        'Create one with `new`. Its secondary result is in {client/low-level:TermReader.offset}, {client/low-level:TermScanner.padding} or {client/low-level:TermGapScanner.gapLength}.',
       ],
       [
         'HeaderWriter LogBufferUnblocker TermGapFiller TermRebuilder TermUnblocker.Status TermUnblocker',
@@ -123,14 +123,14 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'DefaultAllowTerminationValidator DefaultDenyTerminationValidator',
-        'Give this class name in {driver:MediaDriverOptions.terminationValidator}.',
+        'Pass this class name in {driver:MediaDriverOptions.terminationValidator}.',
       ],
-      ['DefaultNameResolver', 'It applies unless you give {driver:DriverSuppliers.nameResolver}.'],
+      ['DefaultNameResolver', 'This is the default unless you set {driver:DriverSuppliers.nameResolver}.'],
       [
         `DebugChannelEndpointConfiguration DebugReceiveChannelEndpoint DebugReceiveChannelEndpointSupplier
         DebugSendChannelEndpoint DebugSendChannelEndpointSupplier DefaultReceiveChannelEndpointSupplier
         DefaultSendChannelEndpointSupplier ReceiveChannelEndpointSupplier SendChannelEndpointSupplier`,
-        "Endpoints can't be replaced. Inject loss with {driver:DriverSuppliers.sendEndpointLoss} and {driver:DriverSuppliers.receiveEndpointLoss}.",
+        'Endpoints cannot be replaced. Inject loss with {driver:DriverSuppliers.sendEndpointLoss} and {driver:DriverSuppliers.receiveEndpointLoss}.',
       ],
       [
         'FeedbackDelayGenerator OptimalMulticastDelayGenerator StaticDelayGenerator',
@@ -167,7 +167,7 @@ export const PACKAGES: readonly PackageMap[] = [
         ReceiveChannelEndpointThreadLocals ReceiveDestinationTransport SendChannelEndpoint
         UdpChannelTransport UdpNameResolutionTransport.UdpFrameHandler UdpNameResolutionTransport
         UdpTransportPoller`,
-        'These are internal. Run a {driver:MediaDriver}, and watch it with the [tools](TOOLS.md).',
+        'These are internal. Run a {driver:MediaDriver}, and monitor it with the [tools](TOOLS.md).',
       ],
     ],
   },
@@ -266,7 +266,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ['ClusterBackup.State', '{cluster:ClusterBackupState}'],
       [
         'ClusterBackupEventsListener',
-        '{cluster:ClusterBackupEvents}. `onBackupQuery` is the state BACKUP_QUERY. Members come as text, and progress has no counter id.',
+        '{cluster:ClusterBackupEvents}. `onBackupQuery` is the state BACKUP_QUERY. Members are passed as a string, and progress has no counter id.',
       ],
       [
         'ClusterBackupAgent ClusterBackupMediaDriver',
@@ -278,7 +278,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'AllowBackupAndStandbyAuthorisationService',
-        'It applies unless you give {cluster:ConsensusModuleOptions.authorisationService}.',
+        'This is the default unless you set {cluster:ConsensusModuleOptions.authorisationService}.',
       ],
       ['ClusterClientSession ConsensusControlState', 'An extension gets a {cluster:ConsensusModuleControl}.'],
       ['ConsensusModuleProxy', 'A service calls its {cluster:Cluster}.'],
@@ -300,11 +300,11 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'NodeStateFile.CandidateTerm NodeStateFile',
-        'This file is internal. {cluster:ClusterTool.members} gives the state of the members.',
+        'This file is internal. {cluster:ClusterTool.members} returns the state of the members.',
       ],
       [
         'ConsensusModuleSnapshotPendingServiceMessagesPatch',
-        'If your Java snapshots need this patch, apply it before you move them.',
+        'If your Java snapshots need this patch, apply it before you migrate them.',
       ],
       ['ClusterCounters ConsensusModule.State ElectionState RecoveryState SnapshotDurationTracker', READ_COUNTERS],
     ],
@@ -339,7 +339,7 @@ export const PACKAGES: readonly PackageMap[] = [
       ],
       [
         'ExpandableArrayBuffer ExpandableDirectByteBuffer',
-        'Append to a {client/low-level:BufferBuilder}, or allocate the longest message once. An `AtomicBuffer` never grows.',
+        'Append to a {client/low-level:BufferBuilder}, or allocate a buffer for the largest message once. An `AtomicBuffer` never grows.',
       ],
       ['AgentInvoker', 'Call {client/low-level:Agent.doWork} from your own loop.'],
       [

@@ -37,7 +37,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
     other: [
       [
         'clientId filePageSize interServiceTimeoutNs',
-        'The driver decides these. Read {client:Aeron.clientId} and {client:Aeron.filePageSize}.',
+        'The driver sets these. Read {client:Aeron.clientId} and {client:Aeron.filePageSize}.',
       ],
       [
         `conclude clientLock epochClock nanoClock toClientBuffer toDriverBuffer driverProxy threadFactory
@@ -57,7 +57,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
         FALLBACK_LOGGER_PROP_NAME SECURE_RANDOM_ALGORITHM_PROP_NAME DEFAULT_DRIVER_TIMEOUT_MS
         DRIVER_TIMEOUT_MS aeronDirectoryName driverTimeoutMs enableExperimentalFeatures fallbackLogger
         shouldPrintConfigurationOnStart checkDebugTimeout setupErrorHandler`,
-        'Use {client:AeronOptions}, or the [property](CONFIG.md) as text.',
+        'Use {client:AeronOptions}, or the [property](CONFIG.md) as a string.',
       ],
       ['NULL_SESSION_ID', '{client:Aeron.NULL_VALUE}'],
       ['SECURE_RANDOM_ALGORITHM_DEFAULT getSecureRandomAlgorithm', 'Node chooses the algorithm.'],
@@ -76,7 +76,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
         PROTOTYPE_CORRELATION_ID NAK_DELAY_PARAM_NAME UNTETHERED_WINDOW_LIMIT_TIMEOUT_PARAM_NAME
         UNTETHERED_LINGER_TIMEOUT_PARAM_NAME UNTETHERED_RESTING_TIMEOUT_PARAM_NAME MAX_RESEND_PARAM_NAME
         STREAM_ID_PARAM_NAME PUBLICATION_WINDOW_LENGTH_PARAM_NAME`,
-        "Write the [channel](CHANNELS.md) as text, such as `'aeron:ipc'`, or call {client:channelUri}.",
+        "Write the [channel](CHANNELS.md) as a string, such as `'aeron:ipc'`, or call {client:channelUri}.",
       ],
       ['getAeronDirectoryName aeronDirectory', '{path}'],
       ['generateRandomDirName', '{random}'],
@@ -87,7 +87,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       ['driverFilePageSize', '{client:Aeron.filePageSize}'],
       [
         'conclude isConcluded concludeAeronDirectory close',
-        'Leave these out. The object knows its directory, and keeps no file open.',
+        'Omit these. The object knows its directory, and keeps no file open.',
       ],
     ],
   },
@@ -216,7 +216,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       ['TAG_PREFIX', "Call {taggedSessionId}, or write `'tag:'`."],
       [
         'untetheredWindowLimitTimeoutNs untetheredLingerTimeoutNs untetheredRestingTimeoutNs',
-        '{untetheredWindowLimitTimeout}, {untetheredLingerTimeout} and {untetheredRestingTimeout} also take nanoseconds.',
+        '{untetheredWindowLimitTimeout}, {untetheredLingerTimeout} and {untetheredRestingTimeout} also accept nanoseconds.',
       ],
     ],
   },
@@ -289,7 +289,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
         'parseNaturalIntAscii parseNaturalLongAscii parseIntAscii parseLongAscii',
         'Pass the result of {getAscii} to `Number` or `BigInt`.',
       ],
-      ['wrap', 'A buffer keeps its memory. Create another one, or call {slice}.'],
+      ['wrap', 'A buffer cannot be rewrapped. Create another one, or call {slice}.'],
       ['addressOffset byteArray byteBuffer wrapAdjustment', '{bytes}'],
       ['STR_HEADER_LEN', 'Write 4.'],
       [
@@ -311,7 +311,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       ['putLong', '{putBigInt64}, or {putInt64Unaligned} for a number.'],
       [
         'putBytes',
-        '{putBytes} copies from an `AtomicBuffer`, and {putUint8Array} from an array. One type for each keeps both fast.',
+        '{putBytes} copies from an `AtomicBuffer`, and {putUint8Array} from an array. Each accepts only one type, which keeps both fast.',
       ],
       ['putStringWithoutLengthAscii putStringWithoutLengthUtf8', '{putAscii}, {putUtf8}'],
       [
@@ -366,7 +366,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
     other: [
       [
         'TOMBSTONE RETRY_CLOSE_TIMEOUT_MS startOnThread thread',
-        "Call {run}. JavaScript can't move an object to another thread, so the agent runs on the caller's event loop.",
+        "Call {run}. JavaScript cannot move an object to another thread, so the agent runs on the caller's event loop.",
       ],
     ],
   },
@@ -404,14 +404,17 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       getCounterRegistrationId() getCounterOwnerId() getCounterReferenceId() getCounterState()
       getCounterTypeId() getCounterLabel()`,
     other: [
-      ['getFreeForReuseDeadline NOT_FREE_TO_REUSE', '{getFreeForReuseDeadlineMs}, because our times name their unit.'],
+      [
+        'getFreeForReuseDeadline NOT_FREE_TO_REUSE',
+        '{getFreeForReuseDeadlineMs}, because names of time values include their unit.',
+      ],
       ['DEFAULT_TYPE_ID DEFAULT_REGISTRATION_ID DEFAULT_OWNER_ID DEFAULT_REFERENCE_ID', 'Write 0.'],
       ['labelCharset', '{getCounterLabel} decodes the label.'],
       [
         `REGISTRATION_ID_OFFSET OWNER_ID_OFFSET REFERENCE_ID_OFFSET TYPE_ID_OFFSET
         FREE_FOR_REUSE_DEADLINE_OFFSET KEY_OFFSET LABEL_OFFSET FULL_LABEL_LENGTH MAX_LABEL_LENGTH
         MAX_KEY_LENGTH METADATA_LENGTH COUNTER_LENGTH counterOffset metaDataOffset`,
-        'Call {getCounterKey}. Writers share the layout, so it is exported by itself: {core:counterOffset}, {core:counterMetadataOffset}, {core:COUNTER_KEY_OFFSET} and so on.',
+        'Call {getCounterKey}. Writers share the layout, so it is exported separately: {core:counterOffset}, {core:counterMetadataOffset}, {core:COUNTER_KEY_OFFSET} and so on.',
       ],
     ],
   },
@@ -424,7 +427,7 @@ export const CLIENT_CLASSES: readonly ClassMap[] = [
       ['getAndSet', '{compareAndSet}'],
       [
         'disconnectCountersManager updateKey',
-        'The driver manages the counter. Give the key to {client:Aeron.addCounter}.',
+        'The driver manages the counter. Pass the key to {client:Aeron.addCounter}.',
       ],
       [
         `incrementOrdered incrementOpaque incrementPlain decrementOrdered decrementRelease decrementOpaque

@@ -42,8 +42,8 @@ export function withoutPackage(javaName: string): string {
 }
 
 // Advice that several rows share.
-export const LEAVE_OUT = 'Leave these out. The component manages such parts itself.';
+export const LEAVE_OUT = 'Omit these. The component manages them internally.';
 export const READ_COUNTERS = 'Read these [counters](COUNTERS.md) with {client:Aeron.countersReader}.';
 export const CLOSE_YOUR_OWN =
-  'The client closes only an `Aeron` that it has connected itself. Close your own with `await using`.';
-export const WAITING = 'Leave it out. The client waits with promises, on the event loop.';
+  'The client closes only an `Aeron` that it connected itself. Close your own with `await using`.';
+export const WAITING = 'Omit it. The client waits with promises, on the event loop.';

@@ -147,16 +147,16 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'addRecordedPublication addRecordedExclusivePublication',
-        'As in Java, offers can succeed after the recording has ended. {archive:ArchiveClient} prevents that.',
+        'As in Java, offers can succeed after the recording stops. {archive:ArchiveClient} prevents that.',
       ],
       [
         'asyncConnect',
-        'Poll an {archive/low-level:AsyncConnect}. It gives an {archive/low-level:ArchiveSession}, which needs no promises.',
+        'Poll an {archive/low-level:AsyncConnect}. It returns an {archive/low-level:ArchiveSession}, which needs no promises.',
       ],
       [
         `archiveProxy lastCorrelationId controlResponsePoller recordingDescriptorPoller
         recordingSubscriptionDescriptorPoller`,
-        'Several requests can be open at once, so {archive/low-level:ArchiveSession.request} returns an {archive/low-level:ArchiveRequest} for each.',
+        'Several requests can be pending concurrently, so {archive/low-level:ArchiveSession.request} returns an {archive/low-level:ArchiveRequest} for each.',
       ],
       [
         'pollForErrorResponse checkForErrorResponse pollForRecordingSignals NOT_CONNECTED_MSG',
@@ -164,7 +164,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'listRecording listRecordings listRecordingsForUri listRecordingSubscriptions',
-        'The promise has the descriptors, so there is no consumer. In place of `applyStreamId`, leave the stream id out.',
+        'The promise resolves to the descriptors, so there is no consumer. Instead of `applyStreamId`, omit the stream id.',
       ],
       ['replay', '{replay} waits for the image, so it takes no image handlers. Read {archive:Replay.subscription}.'],
       [
@@ -205,14 +205,14 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     ours: 'archive/low-level:ReplayMerge',
     same: 'LIVE_ADD_MAX_WINDOW close() subscription doWork() poll() isMerged hasFailed image isLiveAdded',
     differences: [
-      'The constructor refuses a replay channel without a `session-id`. In Java, such a merge never ends.',
-      'The merge fails if the live stream does not arrive within the progress timeout, or if the image does not begin at the start position. Java goes on replaying.',
-      'It merges once both streams arrive, also while the publisher is busy. Merges can share a session.',
+      'The constructor rejects a replay channel without a `session-id`. In Java, such a merge never completes.',
+      'The merge fails if the live stream does not arrive within the progress timeout, or if the image does not start at the start position. Java continues replaying.',
+      'It merges once both streams arrive, even while the publisher is busy. Merges can share a session.',
     ],
     other: [
       [
         'new',
-        '`new ReplayMerge` takes {archive/low-level:ReplayMergeOptions}, because three channels in a row are easily swapped. For `archive`, pass `session: archive.session`.',
+        '`new ReplayMerge` takes {archive/low-level:ReplayMergeOptions}, because three positional channel arguments are easily swapped. For `archive`, pass `session: archive.session`.',
       ],
     ],
   },
@@ -222,13 +222,13 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     same: `FROM_START FROM_LIVE create() poll() controlledPoll() isLive isReplaying hasFailed failureReason
       close()`,
     differences: [
-      '`poll` returns the number of fragments, and counts no other work. An error of the handler goes to the error handler, also if the subscription has its own Aeron client.',
-      '`failureReason` is always a `FollowError`, with any other error as its `cause`. Most messages have other words. Without `onError`, errors go to the error handler.',
-      'The live subscription names the recorded session, so it never joins another publisher, or a successor that is not recorded. If another publisher is at an earlier position, it fails after 2 s, and not at once.',
-      'If the live stream is ahead of a stopped recording, Java fails at once. Ours first waits for an extension: for 2 s, or for `reconnectTimeoutNs` once it has had to connect again.',
-      'Each further replay reads the last messages again, and fails with `RECORDING_REWRITTEN` if they differ. A replay is reliable, whatever the default of the driver is.',
-      'It tries again after `MAX_REPLAYS`, where Java fails. It fails if no replay of a connected archive arrives for `reconnectTimeoutNs`, or if three in a row break off before their first message, where Java tries again.',
-      'The state counter skips the states `SEND_…` and `ADD_…`. The counters get their values with the first polls.',
+      '`poll` returns the number of fragments, and counts no other work. An error thrown by the handler goes to the error handler, even if the subscription has its own Aeron client.',
+      '`failureReason` is always a `FollowError`, with any other error as its `cause`. Most messages are worded differently. Without `onError`, errors go to the error handler.',
+      'The live subscription specifies the recorded session, so it never joins another publisher, or a successor that is not recorded. If another publisher is at an earlier position, it fails after 2 s instead of immediately.',
+      'If the live stream is ahead of a stopped recording, Java fails immediately. This implementation first waits for an extension: for 2 s, or for `reconnectTimeoutNs` after a reconnect.',
+      "Each subsequent replay rereads the last messages, and fails with `RECORDING_REWRITTEN` if they differ. A replay is reliable, regardless of the driver's default.",
+      'It retries after `MAX_REPLAYS`, where Java fails. It fails if no replay arrives from a connected archive within `reconnectTimeoutNs`, or if three consecutive replays end before their first message, where Java retries.',
+      'The state counter skips the states `SEND_…` and `ADD_…`. The counters get their values during the first polls.',
     ],
     other: [],
   },
@@ -237,7 +237,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     ours: 'archive/low-level:PersistentSubscriptionOptions',
     same: 'recordingId startPosition liveChannel liveStreamId replayChannel replayStreamId listener',
     other: [
-      ['aeron aeronDirectoryName aeronArchiveContext ownsAeronClient', '{archive} has all options of the connection.'],
+      ['aeron aeronDirectoryName aeronArchiveContext ownsAeronClient', '{archive} holds all connection options.'],
       ['stateCounter joinDifferenceCounter liveLeftCounter liveJoinedCounter', READ_COUNTERS],
       ['conclude isConcluded close', LEAVE_OUT],
     ],
@@ -252,7 +252,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     java: 'io.aeron.archive.client.RecordingEventsListener',
     ours: 'archive/low-level:RecordingEventsListener',
     same: 'onStart() onProgress() onStop()',
-    other: [['onStart onProgress onStop', 'These events are rare, so each comes as one object with named fields.']],
+    other: [['onStart onProgress onStop', 'These events are rare, so each is passed as one object with named fields.']],
   },
   {
     java: 'io.aeron.archive.status.RecordingPos',
@@ -280,7 +280,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'controlledPollEgress',
-        'It calls the same listener as {pollEgress}. Only this method takes the result for a {client/low-level:ControlledAction}.',
+        'It calls the same listener as {pollEgress}. Only this method interprets the result as a {client/low-level:ControlledAction}.',
       ],
       [
         'egressListenerExtension controlledEgressListenerExtension',
@@ -292,14 +292,17 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'offer tryClaim',
-        'Between two leaders they return `NOT_CONNECTED`, so `CLOSED` is final. An array of parts needs no free slot for the header.',
+        'During a leader change they return `NOT_CONNECTED`, so `CLOSED` is final. An array of parts needs no free slot for the header.',
       ],
-      ['tryClaim', 'The claim begins behind the session header, so do not add {SESSION_HEADER_LENGTH} to an offset.'],
+      ['tryClaim', 'The claim starts after the session header, so do not add {SESSION_HEADER_LENGTH} to an offset.'],
       [
         'sendKeepAlive sendAdminRequestToTakeASnapshot',
-        'They return false between two leaders and at the maximum position, where Java may throw.',
+        'They return false during a leader change and at the maximum position, where Java may throw.',
       ],
-      ['isClosed', 'It is true as soon as the session ends, and not only after the next poll. {closeReason} says why.'],
+      [
+        'isClosed',
+        'It is true as soon as the session closes, and not only after the next poll. {closeReason} gives the reason.',
+      ],
     ],
   },
   {
@@ -325,7 +328,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     other: [
       [
         'onSessionEvent onNewLeader onAdminResponse',
-        'These events are rare, so each comes as one object with named fields. Compare its `code` with {cluster/low-level:EventCode} or {cluster/low-level:AdminResponseCode}.',
+        'These events are rare, so each is passed as one object with named fields. Compare its `code` with {cluster/low-level:EventCode} or {cluster/low-level:AdminResponseCode}.',
       ],
     ],
   },
@@ -341,7 +344,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ],
       [
         'onSessionMessage',
-        'It gets copies of the message and of its header, so the session header is not in front of the message.',
+        'It receives copies of the message and of its header, so the session header is not in front of the message.',
       ],
       ['onNewLeadershipTermEvent', '{onNewLeadershipTerm}'],
     ],
@@ -352,12 +355,15 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
     same: 'memberId role logPosition aeron context time timeUnit scheduleTimer() cancelTimer() offer()',
     other: [
       ['getClientSession', '{session}'],
-      ['closeClientSession', '{closeSession} does nothing for a session that has gone, where Java throws.'],
+      ['closeClientSession', '{closeSession} does nothing for a session that no longer exists, where Java throws.'],
       [
         'clientSessions forEachClientSession',
         '{sessions} can be iterated any number of times. Its size is {sessionCount}.',
       ],
-      ['tryClaim', '{claim} lends a buffer with only the message, and copies it when the function has returned.'],
+      [
+        'tryClaim',
+        '{claim} provides a temporary buffer for just the message, and copies it when the function returns.',
+      ],
       [
         'idleStrategy',
         'Drop the retry loop. {offer}, {scheduleTimer} and {cancelTimer} queue their work, and return nothing.',
@@ -473,7 +479,7 @@ export const SERVER_CLASSES: readonly ClassMap[] = [
       ['context conductorAgentInvoker', 'The backup runs on the event loop. Read {state} and {logPosition}.'],
       [
         'launch',
-        'A later query skips LIVE_LOG_RECORD and LIVE_LOG_REPLAY. A member that refuses or is unreachable is reported only if no other one serves. A stalled copy of the log is reported too.',
+        'A later query skips LIVE_LOG_RECORD and LIVE_LOG_REPLAY. A member that rejects the query or is unreachable is reported only if no other member can serve the backup. A stalled copy of the log is reported too.',
       ],
     ],
   },

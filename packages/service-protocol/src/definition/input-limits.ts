@@ -32,7 +32,7 @@ export const UNDECODED_INPUT = Symbol('an input with too many values');
 /** @returns why an input is rejected before any permission or schema runs. */
 export function inputSizeProblem(input: unknown, maxInputValues: number): string | undefined {
   return input === UNDECODED_INPUT || valueCountOf(input, maxInputValues, MAX_DEPTH) > maxInputValues
-    ? `invalid input: it has too many values, or is nested too deeply: maxInputValues=${maxInputValues} maxDepth=${MAX_DEPTH}`
+    ? `invalid input: too many values, or nested too deeply: maxInputValues=${maxInputValues} maxDepth=${MAX_DEPTH}`
     : undefined;
 }
 
@@ -59,7 +59,7 @@ export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: (
   if (ended === undefined) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`invalid input: its schema needs too much time for it: limitMs=${limitMs}`,
+      withFields`invalid input: schema validation took too long: limitMs=${limitMs}`,
     );
   }
   return ended.result;
@@ -90,7 +90,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
       const details = withFields`values=${valueCount} maxReads=${maxReads} maxFieldReads=${maxFieldReads} maxInputValues=${maxInputValues}`;
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`invalid input: its schema needs too many reads for it: ${details}`,
+        withFields`invalid input: schema validation needed too many property reads: ${details}`,
       );
     }
   };

@@ -116,11 +116,11 @@ export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
  */
 export function limitProblem(name: string, length: number | null): string | undefined {
   if (!LIMIT_NAMES.some((each) => each === name)) {
-    return `an operator can't set this limit: name=${name} known=${LIMIT_NAMES}`;
+    return `this limit cannot be set by an operator: name=${name} known=${LIMIT_NAMES}`;
   }
   return length === null || (isCount(length) && length >= MIN_LIMIT_LENGTH)
     ? undefined
-    : `a limit must be a whole number of at least ${MIN_LIMIT_LENGTH} bytes: ${name}=${length}`;
+    : `a limit must be an integer of at least ${MIN_LIMIT_LENGTH} bytes: ${name}=${length}`;
 }
 
 /** Returns the smallest heap that is safe for these limits, in bytes and as a command-line option of Node. */

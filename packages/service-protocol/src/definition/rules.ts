@@ -109,7 +109,7 @@ export function nextRules(
   const { version, state = {}, events = {}, errors = {}, migrate, activation = 'automatic' } = options;
   check(
     Number.isSafeInteger(version) && version > previous.version,
-    withFields`version must be a whole number above ${previous.version}: version=${version}`,
+    withFields`version must be an integer greater than ${previous.version}: version=${version}`,
   );
   check(
     ['automatic', 'manual'].includes(activation),
@@ -122,12 +122,12 @@ export function nextRules(
   const code = Object.keys(errors).find((each) => Object.hasOwn(CALL_ERRORS, each));
   check(code === undefined, withFields`this error code is reserved: code=${code}`);
   const name = PERMISSION_NAMES.find((each) => each in events);
-  check(name === undefined, withFields`this name of an event is reserved: name=${name}`);
+  check(name === undefined, withFields`this event name is reserved: name=${name}`);
   const hasTopics = options.topics ?? previous.hasTopics;
   const publishes = new Map([...previous.publishes, ...Object.entries(options.publishes ?? {})]);
   for (const [topic, schema] of publishes) {
     check(hasTopics, withFields`a service that publishes needs topics: true in its definition: topic=${topic}`);
-    check(PLAIN_NAME.accepts(topic), withFields`the name of a topic must have ${TOPIC_NAME_RULE}: topic=${topic}`);
+    check(PLAIN_NAME.accepts(topic), withFields`a topic name must have ${TOPIC_NAME_RULE}: topic=${topic}`);
     check(schema === 'bytes' || isSchema(schema), withFields`expected a Standard Schema, or 'bytes': topic=${topic}`);
   }
   return {
@@ -161,7 +161,7 @@ function resolveLimits(previous: ServiceLimits, written: object): ServiceLimits 
       name in NO_RULES.limits,
       withFields`unknown limit: name=${name} known=${Object.keys(NO_RULES.limits).join()}`,
     );
-    check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a whole number above 0: ${name}=${limit}`);
+    check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a positive integer: ${name}=${limit}`);
   }
   check(
     ['drop', 'reject'].includes(whenEventsFull),
@@ -169,8 +169,8 @@ function resolveLimits(previous: ServiceLimits, written: object): ServiceLimits 
   );
   const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
   const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in given));
-  check(isAge, withFields`expected from 1 s to 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
-  check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be below keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
+  check(isAge, withFields`expected a value between 1 s and 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
+  check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be less than keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
   return limits;
 }
 
@@ -182,18 +182,15 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
   const indexes = new Map<string, IndexSpec>();
   for (const [name, spec] of declared.indexes) {
     const details = withFields`table=${tableName} index=${name} fields=${spec.fields}`;
-    check(
-      isValidName(name) && !indexes.has(name),
-      withFields`each index of a table needs a name of its own: ${details}`,
-    );
+    check(isValidName(name) && !indexes.has(name), withFields`each index of a table needs a unique name: ${details}`);
     check(
       Array.isArray(spec.fields) && spec.fields.every(isValidName),
-      withFields`expected a list of names of fields: ${details}`,
+      withFields`expected a list of field names: ${details}`,
     );
     const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
     check(
       count > 0 && count === spec.fields.length,
-      withFields`an index needs at least one field, and each only once: ${details}`,
+      withFields`an index needs at least one field, and no duplicate fields: ${details}`,
     );
     indexes.set(name, spec);
   }
@@ -216,15 +213,18 @@ export function withPermission(
     typeof permission === 'function',
     withFields`a permission must be a function: name=${name} type=${typeof permission}`,
   );
-  check(count > 0, withFields`a permission must follow the command, query or event with this name: name=${name}`);
-  check(count === 1, withFields`a permission needs a name that only one call or event has: name=${name}`);
+  check(
+    count > 0,
+    withFields`a permission must be defined after the command, query or event with this name: name=${name}`,
+  );
+  check(count === 1, withFields`ambiguous permission: several calls or events have this name: name=${name}`);
   check(kind === 'permissions' || isCall, withFields`allowInput takes the name of a command or a query: name=${name}`);
   check(
     kind === 'inputPermissions' || !(isCall || name === '*') || permission.length < 2,
-    withFields`this permission runs before the schema, so it gets no input. Use allowInput with the name of a call: name=${name}`,
+    withFields`this permission runs before schema validation, so it receives no input. Use allowInput with the name of a call: name=${name}`,
   );
   const isNew = rules[kind].get(name) === rules.previous?.[kind].get(name);
-  check(isNew, withFields`a version has two permissions for a name: name=${name}`);
+  check(isNew, withFields`a version defines two permissions for the same name: name=${name}`);
   return { ...rules, [kind]: new Map(rules[kind]).set(name, permission) };
 }
 
@@ -245,7 +245,7 @@ export function withHandler(rules: Rules, kind: HandlerKind, name: string, handl
   );
   check(
     rules[kind].get(name) === rules.previous?.[kind].get(name),
-    withFields`a version defines a name twice: name=${name}`,
+    withFields`a version defines the same name twice: name=${name}`,
   );
   if (kind !== 'timers') {
     const others = kind === 'commands' ? rules.queries : rules.commands;
@@ -270,7 +270,7 @@ export function versionsOf(rules: Rules): Rules[] {
 const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
   commands: ({ commands, hasTopics, publishes }) => [
     ...commands.keys(),
-    ...(hasTopics ? ['those for topics'] : []),
+    ...(hasTopics ? ['the built-in topic commands'] : []),
     ...Array.from(publishes, ([topic, schema]) => `${schema === 'bytes' ? 'bytes' : 'values'} for the topic ${topic}`),
   ],
   timers: ({ timers }) => timers.keys(),
@@ -312,7 +312,7 @@ function checkSchema(name: string, schema: unknown): void {
   check(isValidName(name), withFields`a name must have ${NAME_RULE}: name=${name}`);
   check(
     !name.startsWith(RESERVED_PREFIX),
-    withFields`names that begin with ${RESERVED_PREFIX} are reserved: name=${name}`,
+    withFields`names that start with ${RESERVED_PREFIX} are reserved: name=${name}`,
   );
   check(
     isSchema(schema),

@@ -456,7 +456,7 @@ export function validate(schema: Schema, value: unknown, what: string, hasFewVal
   const result = hasFewValues ? schema['~standard'].validate(value) : validateUntilFirstIssue(schema, value);
   if ('then' in result) {
     result.catch(() => undefined); // avoids an unhandled rejection; the error below is more useful
-    throw new AeronError('INVALID_ARGUMENT', `the schema of the ${what} is asynchronous, so members could differ`);
+    throw new AeronError('INVALID_ARGUMENT', `the schema of the ${what} is asynchronous, so members could diverge`);
   }
   if (result.issues === undefined) {
     return result.value;

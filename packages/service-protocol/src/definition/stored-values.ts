@@ -26,8 +26,8 @@ export function storedValueOf(schema: Schema, value: unknown, maxLength: number)
   if (output === value || isSame(plain, value) || isStable(schema, plain)) {
     return plain;
   }
-  const problem = 'the schema transforms the value, and would refuse or change its own output when that is read';
-  const advice = 'Publish with a schema that only checks, and give the one that transforms to the readers';
+  const problem = 'the schema transforms the value, and would reject or change its own output on a read';
+  const advice = 'Publish with a schema that only validates, and use the transforming schema in the readers';
   throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
 }
 

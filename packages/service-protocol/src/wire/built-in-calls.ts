@@ -68,17 +68,18 @@ import {
  * `Guard` has a rule for each.
  */
 export const REQUIRED_PERMISSIONS = {
-  none: 'Every caller that can connect.',
+  none: 'Any caller that can connect.',
   member: 'A member.',
-  admin: "A caller that the service's permission `'admin'` allows. If there is no such permission, a member.",
-  create: 'A caller that has the right `create` for the name.',
-  see: 'A caller that has the right `read`, `manage` or `publish`. For dead letters, `publish` is not enough.',
-  publish: 'A caller that has the right `publish`. Nobody may publish events or dead letters.',
-  read: 'A caller that has the right `read`. A call that names a consumer needs as much as for `consume`.',
+  admin:
+    "A caller allowed by the service's `'admin'` permission, or a member if the service defines no such permission.",
+  create: 'A caller with the `create` permission for the topic name.',
+  see: 'A caller with the `read`, `manage` or `publish` permission. For dead letters, `publish` is not enough.',
+  publish: 'A caller with the `publish` permission. No caller may publish events or dead letters.',
+  read: 'A caller with the `read` permission. A call that names a consumer has the same requirements as `consume`.',
   consume:
-    'A caller that has the rights `read` and `consume`. For the consumer or the dead letters of another caller, it also needs `share`.',
-  manage: 'A caller that has the right `manage`.',
-  delete: 'A caller that has the right `manage`. For dead letters, also a caller that may use their consumer.',
+    "A caller with the `read` and `consume` permissions. Using another caller's consumer or dead letters also requires `share`.",
+  manage: 'A caller with the `manage` permission.',
+  delete: 'A caller with the `manage` permission. For dead letters, also a caller that may use their consumer.',
 } as const;
 
 export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
@@ -163,16 +164,16 @@ const SERVICE_STATUS = plain<unknown>('a `ServiceStatus`');
 export const BUILT_IN_CALLS = {
   hello: {
     kind: 'request',
-    doc: 'Registers a client, whose answers the service then stores.',
+    doc: 'Registers a client, so that the service stores its responses.',
     fields: { id: COUNT, protocolVersion: COUNT, secret: COUNT },
-    result: plain<number>('the id of the caller'),
+    result: plain<number>("the caller's id"),
     permission: 'none',
     grows: ['responseMemoryBytes'],
     work: 0,
   },
   status: {
     kind: 'request',
-    doc: 'Tells the version and the limits of the service.',
+    doc: 'Returns the version and the limits of the service.',
     fields: { id: COUNT },
     result: SERVICE_STATUS,
     permission: 'none',
@@ -181,7 +182,7 @@ export const BUILT_IN_CALLS = {
   },
   announce: {
     kind: 'request',
-    doc: 'Says that a member has the code of the next version, or of a higher feature level. The other one may be 0.',
+    doc: 'Announces that a member has the code for the next version or for a higher feature level. The unused field may be 0.',
     fields: {
       memberId: COUNT,
       voterIds: listOf(MAX_VOTER_COUNT, COUNT),
@@ -199,7 +200,7 @@ export const BUILT_IN_CALLS = {
   },
   activate: {
     kind: 'request',
-    doc: 'Begins a version that waits for an operator.',
+    doc: 'Activates a version that is waiting for manual activation.',
     fields: { id: COUNT, version: COUNT },
     result: NOTHING,
     permission: 'admin',
@@ -217,7 +218,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.create': {
     kind: 'command',
-    doc: 'Creates a topic that the caller owns. If the topic exists, it answers as `aeron.topic` does.',
+    doc: 'Creates a topic that the caller owns. If the topic exists, it returns the same as `aeron.topic`.',
     fields: { topic: PLAIN_NAME, settings: SETTINGS },
     result: OPENED,
     permission: 'create',
@@ -226,7 +227,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.configure': {
     kind: 'command',
-    doc: 'Changes the settings that are given. From then on, `aeron.declare` leaves them alone.',
+    doc: 'Changes the given settings. After that, `aeron.declare` no longer changes them.',
     fields: { ...OF_TOPIC, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
@@ -235,7 +236,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.declare': {
     kind: 'command',
-    doc: 'Takes the settings that a program wants, where nobody has chosen any, or they keep more than those of other programs.',
+    doc: 'Applies the settings that an application declares, if they are not set yet or retain more than those declared by other applications.',
     fields: { ...OF_TOPIC, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
@@ -253,7 +254,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.publish': {
     kind: 'command',
-    doc: 'Appends a batch of records, which must have the encoding of the topic.',
+    doc: "Appends a batch of records, which must have the topic's encoding.",
     fields: { ...OF_TOPIC, records: BYTES },
     result: PUBLISH_RESULT,
     permission: 'publish',
@@ -262,10 +263,10 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.acquire': {
     kind: 'command',
-    doc: 'Gives the name of a single consumer to an instance, and creates that consumer if it is new and `from` is not nil.',
+    doc: 'Assigns a single consumer to an instance. Creates the consumer if it does not exist and `from` is not nil.',
     fields: { ...OF_CONSUMER, from: orNull(KNOWN_START), instance: COUNT, hasOwnCheckpoint: FLAG, ...ORIGIN },
     result: plain<Acquired | null>(
-      '`{ epoch, offset, initialOffset, isNew, lost, skipped }`, or nil while another has the name',
+      '`{ epoch, offset, initialOffset, isNew, lost, skipped }`, or nil while another instance holds the consumer',
     ),
     permission: 'consume',
     grows: ['consumerNames', 'topicConsumers', 'consumerMetrics'],
@@ -273,7 +274,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.commit': {
     kind: 'command',
-    doc: 'Stores the position of a single consumer. With `isLast`, it also frees the name. `error` says why the instance ends at this offset.',
+    doc: 'Stores the position of a single consumer. With `isLast`, it also releases the consumer. `error` is the reason why the instance stopped at this offset.',
     fields: {
       ...OF_CONSUMER,
       epoch: COUNT,
@@ -281,14 +282,16 @@ export const BUILT_IN_CALLS = {
       isLast: FLAG,
       error: orNull(stringUpTo(MAX_ERROR_SUFFIX_LENGTH)),
     },
-    result: plain<number>('the offset up to which an earlier instance has done the messages; 0 if none has come late'),
+    result: plain<number>(
+      'the offset up to which an earlier instance processed the messages, or 0 if there was no late commit',
+    ),
     permission: 'consume',
     grows: [],
     work: 2000,
   },
   'aeron.commitLate': {
     kind: 'command',
-    doc: 'Says how far an instance has come that has lost the name of its single consumer. Later instances pass over those messages.',
+    doc: 'Reports the progress of an instance that no longer holds its single consumer. Later instances skip those messages.',
     fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT },
     result: NOTHING,
     permission: 'consume',
@@ -297,7 +300,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.join': {
     kind: 'command',
-    doc: 'Adds a worker to a shared consumer, and creates that consumer if it is new and `from` is not nil. An option that is nil keeps the value of the other workers.',
+    doc: 'Adds a worker to a shared consumer. Creates the consumer if it does not exist and `from` is not nil. An option that is nil keeps the value set by the other workers.',
     fields: {
       ...OF_CONSUMER,
       from: orNull(KNOWN_START),
@@ -314,7 +317,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.take': {
     kind: 'command',
-    doc: 'Reports what has become of the messages of a worker, renews its leases, and leaves a credit for the lease after `received`. With `isStopping`, the worker is forgotten once it holds nothing.',
+    doc: "Reports the outcomes of a worker's messages, renews its leases, and grants credit for the lease after `received`. With `isStopping`, the worker is removed once it has no messages in flight.",
     fields: {
       ...OF_CONSUMER,
       instance: COUNT,
@@ -338,7 +341,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.finish': {
     kind: 'command',
-    doc: 'Ends one message of a worker, and appends what its handler has published, unless the message is done already. Each output has a topic of its own, and also needs the right `publish`. Its records have no ids.',
+    doc: 'Acknowledges one message of a worker and appends what its handler published, unless the message is already acknowledged. Each output must name a different topic, and also requires the `publish` permission. Its records have no ids.',
     fields: {
       ...OF_CONSUMER,
       ...LEASED,
@@ -351,7 +354,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.reset': {
     kind: 'command',
-    doc: 'Moves a consumer. One whose program stores its own checkpoint needs `isForced`.',
+    doc: 'Resets the position of a consumer. Requires `isForced` if the application stores its own checkpoint.',
     fields: { ...OF_CONSUMER, from: KNOWN_START, isForced: FLAG },
     result: plain<ConsumerProgress>(
       'a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`',
@@ -362,25 +365,25 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.dropConsumer': {
     kind: 'command',
-    doc: 'Forgets a consumer, but keeps its dead letters.',
+    doc: 'Removes a consumer, but keeps its dead letters.',
     fields: OF_CONSUMER,
-    result: plain<boolean>('whether there was one'),
+    result: plain<boolean>('whether the consumer existed'),
     permission: 'consume',
     grows: [],
     work: SCAN_WORK,
   },
   'aeron.redrive': {
     kind: 'command',
-    doc: 'Sends the dead letters of a shared consumer back to it.',
+    doc: 'Redrives the dead letters of a shared consumer, so that they are delivered to it again.',
     fields: OF_CONSUMER,
-    result: plain<number>('their number'),
+    result: plain<number>('the number of redriven messages'),
     permission: 'consume',
     grows: ['inFlightMemoryBytes'],
     work: SCAN_WORK,
   },
   'aeron.retryNow': {
     kind: 'command',
-    doc: 'Ends the wait of the message at `offset` for its retry or its time. With nil, it ends up to 10,000 waits for retries. `fromId` is 0, or the `nextId` of the call before.',
+    doc: 'Makes the delayed or retrying message at `offset` due immediately. With nil, does so for up to 10,000 retrying messages. `fromId` is 0, or the `nextId` of the previous call.',
     fields: { ...OF_CONSUMER, offset: orNull(COUNT), isRedriven: FLAG, fromId: COUNT },
     result: plain<{ readonly count: number; readonly nextId: number | null }>('`{ count, nextId }`'),
     permission: 'manage',
@@ -389,7 +392,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.skip': {
     kind: 'command',
-    doc: 'Lets a consumer go on without one message that waits for no earlier one. It writes no dead letter.',
+    doc: 'Makes a consumer skip one message, which must not be waiting for an earlier message. No dead letter is written.',
     fields: { ...OF_CONSUMER, offset: COUNT, isRedriven: FLAG },
     result: NOTHING,
     permission: 'manage',
@@ -398,7 +401,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.evict': {
     kind: 'command',
-    doc: 'Takes the messages or the name of a consumer away from an instance, whose loop then fails with `FENCED`.',
+    doc: 'Evicts an instance from a consumer. The instance loses its messages or its hold on the consumer, and its loop fails with `FENCED`.',
     fields: { ...OF_CONSUMER, instance: COUNT },
     result: NOTHING,
     permission: 'manage',
@@ -407,7 +410,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.grant': {
     kind: 'command',
-    doc: 'Gives a caller rights on the topics that match a pattern.',
+    doc: 'Grants a caller permissions on the topics that match a pattern.',
     fields: GRANT,
     result: NOTHING,
     permission: 'admin',
@@ -416,7 +419,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.revoke': {
     kind: 'command',
-    doc: 'Takes rights out of the grant that has this caller and this pattern.',
+    doc: 'Removes permissions from the grant for this caller and pattern.',
     fields: GRANT,
     result: NOTHING,
     permission: 'admin',
@@ -425,7 +428,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.removeCaller': {
     kind: 'command',
-    doc: 'Deletes what a caller holds, or passes it on to an heir. Send it again while `hasMore` is true.',
+    doc: "Deletes a caller's resources, or transfers them to a new owner. Repeat the call while `hasMore` is true.",
     fields: { caller: NAME, newOwner: orNull(NAME), isForced: FLAG },
     result: plain<Removed & { readonly hasMore: boolean }>('`{ topicCount, consumerCount, grantCount, hasMore }`'),
     permission: 'admin',
@@ -434,7 +437,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.acceptLoss': {
     kind: 'command',
-    doc: 'Gives up a part of a topic that `aeron.verify` has named. Readers and consumers then pass over its messages.',
+    doc: 'Accepts the loss of a corrupt range that `aeron.verify` reported. Readers and consumers then skip its messages.',
     fields: { ...OF_TOPIC, loss: LOSS },
     result: NOTHING,
     permission: 'admin',
@@ -443,16 +446,16 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.holdFeatureLevel': {
     kind: 'command',
-    doc: 'Keeps the feature level from rising, or lets it rise again.',
+    doc: 'Holds the feature level at its current value, or releases the hold.',
     fields: { isHeld: FLAG },
-    result: plain<number>('the present level'),
+    result: plain<number>('the current level'),
     permission: 'admin',
     grows: [],
     work: SCAN_WORK,
   },
   'aeron.topics': {
     kind: 'query',
-    doc: 'Lists the topics that the caller may see.',
+    doc: 'Lists the topics that the caller may describe.',
     fields: PAGED,
     result: plain<readonly TopicInfo[]>('a list of `TopicInfo`'),
     permission: 'none',
@@ -470,7 +473,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.consumers': {
     kind: 'query',
-    doc: 'Lists the consumers of a topic. Of the events, it lists only those that the caller may use.',
+    doc: 'Lists the consumers of a topic. For the events topic, it lists only those that the caller may use.',
     fields: { ...OF_TOPIC, ...PAGED },
     result: plain<readonly ConsumerInfo[]>('a list of `ConsumerInfo`'),
     permission: 'read',
@@ -479,7 +482,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.inspect': {
     kind: 'query',
-    doc: 'Shows the instances of a consumer, and the oldest messages that it has not done, without their values.',
+    doc: 'Shows the instances of a consumer, and its oldest unacknowledged messages, without their values.',
     fields: OF_CONSUMER,
     result: plain<Inspection>('an `Inspection`'),
     permission: 'manage',
@@ -488,7 +491,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.locate': {
     kind: 'query',
-    doc: 'Finds a place in a topic.',
+    doc: 'Resolves a position in a topic to a cursor.',
     fields: { ...OF_TOPIC, from: either(START, mapOf({ ageMs: COUNT })) },
     result: plain<TopicCursor>('`{ offset, fingerprint }`'),
     permission: 'read',
@@ -497,7 +500,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.follow': {
     kind: 'query',
-    doc: 'Tells a gateway whether the caller may share a read with others. With `hasSameVisibility`, all callers that get the same audience from one leader may see the same messages.',
+    doc: 'Tells a gateway whether the caller may share a read with other callers. With `hasSameVisibility`, all callers that get the same audience from one leader may see the same messages.',
     fields: { ...OF_TOPIC, from: START },
     result: plain<{
       readonly start: TopicCursor;
@@ -505,7 +508,7 @@ export const BUILT_IN_CALLS = {
       readonly audience: number;
       readonly hasSameVisibility: boolean;
     }>(
-      '`{ start, end, audience, hasSameVisibility }`. `hasSameVisibility` is false if the code of the service decides what the caller sees',
+      "`{ start, end, audience, hasSameVisibility }`. `hasSameVisibility` is false if the service's code decides what the caller sees",
     ),
     permission: 'read',
     grows: [],
@@ -513,7 +516,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.read': {
     kind: 'query',
-    doc: 'Reads messages. With `reader`, it waits for them, and goes on where the last answer to that reader has ended. With `consumer`, it fails when `epoch` is over. Otherwise `epoch` is 0, or an audience of `aeron.follow`, whose end fails a wait with `FENCED`. Such a wait can get one run without records, which ends the reader: the caller may see all messages up to `next`, and a gateway takes them from its cache.',
+    doc: 'Reads messages. With `reader`, it waits for them, and continues after the last response to that reader. With `consumer`, it fails when `epoch` is outdated. Otherwise `epoch` is 0, or an audience of `aeron.follow` (a waiting read fails with `FENCED` when that audience expires). Such a read can receive one empty batch, which closes the reader: the caller may see all messages up to `next`, and a gateway serves them from its cache.',
     fields: {
       ...OF_TOPIC,
       from: either(oneOf('last'), START),
@@ -530,7 +533,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.await': {
     kind: 'query',
-    doc: 'Waits until the name of a single consumer is free.',
+    doc: 'Waits until no instance holds a single consumer.',
     fields: { ...OF_CONSUMER, reader: COUNT },
     result: NOTHING,
     permission: 'consume',
@@ -539,7 +542,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.receive': {
     kind: 'query',
-    doc: 'Waits until a worker has a lease other than `received`, or has to send a take. Unless `knowsLimit` is true, it also ends when the consumer is at its limit.',
+    doc: 'Waits until a worker has a lease other than `received`, or has to send a take. Unless `knowsLimit` is true, it also returns when the consumer is at its limit.',
     fields: { ...OF_CONSUMER, instance: COUNT, received: COUNT, knowsLimit: FLAG, reader: COUNT },
     result: plain<Received>(
       '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, repeats, hidden, unread }`',
@@ -550,7 +553,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.precheck': {
     kind: 'query',
-    doc: 'Tells whether a call of the service would be refused with any input. A gateway asks before it runs a schema.',
+    doc: 'Checks whether a call to the service would be rejected regardless of its input. A gateway sends it before schema validation.',
     fields: { name: NAME, idempotencyKey: orNull(NAME) },
     result: plain<{ isForbidden: boolean; isKeyUsed: boolean; version: number }>(
       '`{ isForbidden, isKeyUsed, version }`, with the running version',
@@ -561,7 +564,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.stop': {
     kind: 'query',
-    doc: 'Ends the waits of a reader of this session.',
+    doc: 'Cancels the waiting reads of one reader in this session.',
     fields: { reader: COUNT },
     result: NOTHING,
     permission: 'none',
@@ -570,10 +573,10 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.verify': {
     kind: 'query',
-    doc: 'Reads a few MiB of a topic from the disk, and names the parts that no member could repair. Without an offset it reads nothing, and has the members asked again for the known damage.',
+    doc: 'Reads a few MiB of a topic from disk, and reports the ranges that no member could repair. Without an offset, it reads nothing and requests the known corrupt ranges from the members again.',
     fields: { ...OF_TOPIC, offset: orNull(COUNT) },
     result: plain<Verified>(
-      '`{ damage, nextOffset, firstOffset, endOffset }`. Each damage has the fields of a `loss`, `mayHaveCopy` and `problem`',
+      '`{ damage, nextOffset, firstOffset, endOffset }`. Each item of `damage` has the fields of a `loss`, `mayHaveCopy` and `problem`',
     ),
     permission: 'admin',
     grows: [],
@@ -581,7 +584,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.grants': {
     kind: 'query',
-    doc: 'Lists the grants. `after` is the caller and the pattern of the last one, with a space between them.',
+    doc: 'Lists the grants. `after` is the caller and the pattern of the last grant received, separated by a space.',
     fields: PAGED,
     result: plain<readonly Grant[]>('a list of `Grant`'),
     permission: 'admin',
@@ -590,7 +593,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.callers': {
     kind: 'query',
-    doc: 'Lists what each caller holds.',
+    doc: 'Lists the resources that each caller owns.',
     fields: PAGED,
     result: plain<readonly CallerInfo[]>('a list of `CallerInfo`'),
     permission: 'admin',

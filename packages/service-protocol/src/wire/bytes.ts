@@ -28,7 +28,7 @@ class BrowserBytes extends Uint8Array {
       return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
     }
     if (!/^utf-?8$/i.test(encoding)) {
-      throw new TypeError(`in a browser, bytes have only the encodings utf8 and hex: encoding=${encoding}`);
+      throw new TypeError(`in a browser, only the encodings utf8 and hex are supported: encoding=${encoding}`);
     }
     return decoder.decode(bytes);
   }

@@ -7,41 +7,43 @@ export const MAX_ERROR_MESSAGE_LENGTH = 500;
 
 /** The built-in error codes, with their meanings. A service declares its own codes in `errors`. */
 export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
-  INVALID_INPUT: 'The schema rejects the input, or it is not plain data.',
-  INVALID_MESSAGE: 'The message does not follow the envelope.',
-  FORMAT_TOO_NEW: 'A newer release has written the message.',
+  INVALID_INPUT: 'The input failed schema validation, or is not plain data.',
+  INVALID_MESSAGE: 'The message does not match the envelope format.',
+  FORMAT_TOO_NEW: 'The message was written by a newer release.',
   UNKNOWN_CALL: 'The current version of the service has no such command or query.',
-  UNAUTHENTICATED: 'The gateway needs a token, and got none, or one that is invalid, expired or revoked.',
-  FORBIDDEN: 'The caller has no permission for the call.',
-  HANDLER_FAILED: 'The handler has thrown something other than a declared error, or an operator has had it skipped.',
-  NOT_UNIQUE: 'The command has set a row whose values another row has in a unique index.',
-  KEY_REUSED: 'The idempotency key was used for another command or input.',
+  UNAUTHENTICATED: 'The gateway requires a token, and the token is missing, invalid, expired or revoked.',
+  FORBIDDEN: 'The caller does not have permission for the call.',
+  HANDLER_FAILED: 'The handler threw something other than a declared error, or an operator skipped the call.',
+  NOT_UNIQUE: 'The command wrote a row that violates a unique index.',
+  KEY_REUSED: 'The idempotency key was already used for another command or input.',
   LIMIT_REACHED:
-    'The call does too much work, or there is no room for its rows, its idempotency key, its messages or its name.',
+    'The call exceeds the work limit, or there is no capacity for its rows, idempotency key, messages or name.',
   DISK_FULL:
-    'No majority has the free space of `aeron.cluster.storage.reserve.bytes`. Reading and deleting still work.',
-  NOT_STARTED: 'The commands before it in its list have done too much work. Our client sends it again by itself.',
-  NOT_READY: 'Not all members run the version to activate, or not all were asked for the messages to give up.',
-  CLIENT_EXPIRED: 'The service has dropped the answers for this client to bound its memory.',
-  UNKNOWN_TOPIC: 'There is no such topic, or it was deleted.',
-  UNKNOWN_CONSUMER: 'The topic has no such consumer, or it was dropped.',
-  MESSAGES_DELETED: 'Retention has deleted the next message of the loop.',
-  MESSAGES_CORRUPT: 'No member has supplied an intact copy of the next messages. `data` has their topic and offsets.',
-  BEING_REPAIRED: 'The member is asking the others for damaged messages. Our client asks again by itself.',
-  INVALID_VALUE: 'The schema of this client rejects the value of a stored message.',
-  FENCED: 'The name of the consumer, or the message of a worker, has gone to another instance.',
-  OUT_OF_ORDER:
-    'A later publish of this client has been applied already, or the message of a sink is not the next one.',
+    'Fewer than a majority of members have `aeron.cluster.storage.reserve.bytes` of free disk space. Reads and deletes still work.',
+  NOT_STARTED:
+    'Earlier commands in the same batch used up the work limit. The client resends the command automatically.',
+  NOT_READY:
+    'Not all members run the version to activate, or not all were queried for the messages whose loss is to be accepted.',
+  CLIENT_EXPIRED: "The service discarded this client's stored responses to limit its memory use.",
+  UNKNOWN_TOPIC: 'The topic does not exist, or was deleted.',
+  UNKNOWN_CONSUMER: 'The consumer does not exist on this topic, or was dropped.',
+  MESSAGES_DELETED: 'Retention deleted the next message that the loop would read.',
+  MESSAGES_CORRUPT: 'No member supplied an intact copy of the next messages. `data` contains their topic and offsets.',
+  BEING_REPAIRED: 'The member is fetching corrupt messages from the other members. The client retries automatically.',
+  INVALID_VALUE: "The value of a stored message failed this client's schema validation.",
+  FENCED: "Another instance took over the consumer, or the worker's message.",
+  OUT_OF_ORDER: "A later publish from this client was already applied, or a sink's message is not the next in order.",
   INCARNATION_CHANGED:
-    'The cluster was restored or bootstrapped again while the call waited, or it lacks the messages before the checkpoint.',
-  READ_ONLY: 'A standby serves no commands, no named consumers, and nothing else that writes.',
-  TOO_STALE: 'The state of the standby may be older than `maxAgeMs`.',
-  NOT_STANDBY: 'The member is no standby any more, because it was promoted.',
-  UNAVAILABLE: 'The gateway is ending, is at a limit, or can reach no leader. Try again, also at another gateway.',
-  TIMEOUT: 'No answer has come in time.',
-  ABORTED: 'The signal has fired.',
+    'The cluster was restored or bootstrapped again while the call was pending, or it is missing the messages before the checkpoint.',
+  READ_ONLY: 'A standby is read-only: it rejects commands, named consumers and all other writes.',
+  TOO_STALE: "The standby's state may be older than `maxAgeMs`.",
+  NOT_STANDBY: 'The member is no longer a standby, because it was promoted.',
+  UNAVAILABLE:
+    'The gateway is shutting down, is at a limit, or cannot reach a leader. Retry, possibly at another gateway.',
+  TIMEOUT: 'No response arrived within the timeout.',
+  ABORTED: 'The call was aborted by its `AbortSignal`.',
   CLOSED: 'The client was closed.',
-  SESSION_LOST: 'The service keeps closing the session, for example because the answer is too long for the channel.',
+  SESSION_LOST: 'The service keeps closing the session, for example because the response is too large for the channel.',
 } as const);
 
 /** A built-in error code, as opposed to one that a service declares. */
@@ -90,7 +92,7 @@ export function failure(code: CallErrorCode, message: string): Failure {
  */
 export function failureMessage({ code, message }: Failure): string {
   const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;
-  return message || (known ?? `the service refuses the call with ${code}`);
+  return message || (known ?? `the service rejected the call with ${code}`);
 }
 
 /**

@@ -89,12 +89,12 @@ export function formatOffsets({ firstOffset, nextOffset }: Omit<CorruptMessages,
  */
 export function corruptionAdvice(topic: string): string {
   const word = topic.startsWith('$') ? `'${topic}'` : topic;
-  const repair = 'on the machine of a member: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR';
-  return `Get them from a backup, ${repair}. If no backup has them, give them up with aeron-topics accept-loss ${word}`;
+  const repair = "on a member's machine: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR";
+  return `Restore them from a backup, ${repair}. If no backup has them, run aeron-topics accept-loss ${word}`;
 }
 
 export function corruptionText(messages: CorruptMessages, problem: string): string {
   const { topic } = messages;
   const details = `topic=${topic} ${formatOffsets(messages)}`;
-  return `messages are damaged, and no member has supplied a copy: ${details}. ${corruptionAdvice(topic)}. Cause: ${problem}`;
+  return `messages are corrupt, and no member supplied an intact copy: ${details}. ${corruptionAdvice(topic)}. Cause: ${problem}`;
 }

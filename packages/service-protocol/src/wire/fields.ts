@@ -53,7 +53,7 @@ export function field<Value>(doc: string, accepts: (value: unknown) => boolean, 
   return { doc, schema, accepts: accepts as Field<Value>['accepts'] };
 }
 
-export const COUNT = field<number>('a whole number', isCount, {
+export const COUNT = field<number>('an integer', isCount, {
   type: 'integer',
   minimum: 0,
   maximum: Number.MAX_SAFE_INTEGER,
@@ -67,14 +67,14 @@ export const FLAG = field<boolean>('true or false', (value) => typeof value === 
 export const BYTES = field<Uint8Array>('bytes', (value) => value instanceof Uint8Array);
 
 export function between(min: number, max = Number.POSITIVE_INFINITY): Field<number> {
-  const doc = `a whole number from ${min}${Number.isFinite(max) ? ` to ${max}` : ''}`;
+  const doc = `an integer from ${min}${Number.isFinite(max) ? ` to ${max}` : ''}`;
   const schema = { type: 'integer', minimum: min, maximum: Math.min(max, Number.MAX_SAFE_INTEGER) };
   return field(doc, (value) => COUNT.accepts(value) && value >= min && value <= max, schema);
 }
 
 export function stringUpTo(maxLength: number): Field<string> {
   return field(
-    `a text of up to ${maxLength} characters`,
+    `a string of up to ${maxLength} characters`,
     (value) => typeof value === 'string' && value.length <= maxLength,
     { type: 'string', maxLength },
   );
@@ -151,7 +151,7 @@ export function fieldProblemOf(fields: Fields, input: unknown): string | undefin
   for (const name in fields) {
     const kind = fields[name];
     if (!kind?.accepts(input[name])) {
-      return `a field of the input is missing or invalid: field=${name} value=${formatValue(input[name])}. Send ${kind?.doc}`;
+      return `missing or invalid input field: field=${name} value=${formatValue(input[name])}. Expected ${kind?.doc}`;
     }
   }
   return undefined;

@@ -172,7 +172,7 @@ export class FrozenCopier {
         return value;
       case 'object':
         if (depth === MAX_DEPTH) {
-          throw this.#rejection(withFields`it is nested too deeply, or contains itself: maxDepth=${MAX_DEPTH}`);
+          throw this.#rejection(withFields`it is nested too deeply, or is circular: maxDepth=${MAX_DEPTH}`);
         }
         return this.#object(value, depth + 1);
       default:
@@ -292,7 +292,7 @@ export class FrozenCopier {
       this.#count(2 * text.length);
     }
     if (bits >= FIRST_SURROGATE && LOSSY_STRING.test(text)) {
-      throw this.#rejection('a string has a lone surrogate, or begins with a byte order mark');
+      throw this.#rejection('a string has a lone surrogate, or starts with a byte order mark');
     }
     return text;
   }
@@ -305,7 +305,7 @@ export class FrozenCopier {
   }
 
   #tooLong(): AeronError {
-    return this.#rejection(withFields`it is too long: maxLength=${this.#maxLength}`);
+    return this.#rejection(withFields`it is too large: maxLength=${this.#maxLength}`);
   }
 
   #notPlain(type: string | undefined): AeronError {

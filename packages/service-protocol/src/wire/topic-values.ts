@@ -9,7 +9,7 @@ export const RESERVED_PREFIX = 'aeron.';
 /** The topic with the events of a typed service. No client can create a topic with this name. */
 export const EVENTS_TOPIC = '$events';
 export const TOPIC_NAME_RULE =
-  '1 to 100 letters, digits, dots, hyphens and underscores, beginning with a letter or digit';
+  '1 to 100 letters, digits, dots, hyphens and underscores, starting with a letter or digit';
 export const MIN_TOPIC_LENGTH = 1024 ** 2;
 export const MIN_AGE_MS = 1000;
 /** The maximum duration, which is 100 years. With this limit, a deadline still fits into 64 bits of nanoseconds. */
@@ -264,16 +264,16 @@ const PLAIN = String.raw`[A-Za-z\d][\w.-]{0,99}`;
 const ANY_NAME = new RegExp(String.raw`^(\$events|${PLAIN})(?:/(${PLAIN})/dead)?$`);
 
 export const PLAIN_NAME = matching(`a name of ${TOPIC_NAME_RULE}`, new RegExp(`^${PLAIN}$`));
-export const TOPIC_NAME = matching('the name of a topic, "$events", or "TOPIC/CONSUMER/dead"', ANY_NAME);
+export const TOPIC_NAME = matching('a topic name, "$events", or "TOPIC/CONSUMER/dead"', ANY_NAME);
 export const TOPIC_PATTERN = matching(
-  'the name of a topic, the start of a name followed by "*", or "*"',
+  'a topic name, a name prefix followed by "*", or "*"',
   new RegExp(String.raw`^(\*|${PLAIN}\*?)$`),
 );
 
 /** Splits a topic's name into its parts. @param text a name that `TOPIC_NAME` accepts. */
 export function parseTopicName(text: string): TopicName {
   const [, rootName, deadLettersOf] = ANY_NAME.exec(text) ?? [];
-  return { rootName: rootName ?? fail(`the name of a topic was not checked: name=${text}`), deadLettersOf };
+  return { rootName: rootName ?? fail(`topic name was not validated: name=${text}`), deadLettersOf };
 }
 
 /** Returns the string by which the list of grants is sorted. */

@@ -251,7 +251,7 @@ function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object
     // the call's whole duration is added.
     const ageMs = Math.ceil(response.ageMs + calls.nowMs() - startMs);
     if (ageMs > maxAgeMs) {
-      const text = `${what}: the state of the standby may be too old: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;
+      const text = `${what}: the standby's state may be too stale: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;
       throw new CallError('TOO_STALE', text, { outcome: 'not-applied', data: { ageMs } });
     }
     return { value: resultOf(what, response.outcome, 'not-applied'), ageMs };

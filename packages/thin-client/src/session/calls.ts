@@ -325,7 +325,7 @@ export class Calls {
    * @param lists each command as a list of one. So a large command, which is always sent alone, needs no copy.
    */
   #pack(lists: readonly Uint8Array[]): Uint8Array {
-    const first = lists[0] ?? fail('a message lacks a command');
+    const first = lists[0] ?? fail('message has no command');
     const isBehind = this.#oldestPendingId < this.#behindUntilId;
     if (lists.length === 1 && !isBehind) {
       return first;
@@ -339,7 +339,7 @@ export class Calls {
       }
     }
     for (let next = isBehind ? 1 : 0; next < lists.length; next++) {
-      writer.add(onlyItemOf(lists[next] ?? fail('a message lacks a command')));
+      writer.add(onlyItemOf(lists[next] ?? fail('message has no command')));
     }
     return writer.message(start, writer.length, lists.length);
   }
@@ -388,7 +388,7 @@ export class Calls {
       .catch((error) => Promise.reject(transportFailure(what, error, signal, mayApply)));
     if (response instanceof Uint8Array) {
       const details = `length=${response.length} firstBytes=${response.toString('hex', 0, 16)}`;
-      const text = `the answer is not that of a typed service: ${details}. Check that the option members names the right cluster`;
+      const text = `the response is not from a typed service: ${details}. Check that the members option points to the right cluster`;
       throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
     }
     return resultOf(what, response, 'not-applied');
@@ -417,7 +417,7 @@ function onlyItemOf(list: Uint8Array): Uint8Array {
 
 function inputOf(command: Uint8Array): unknown {
   const request = decodeRequest(decode(onlyItemOf(command)));
-  assert(request?.type === COMMAND, 'the client has encoded an invalid command');
+  assert(request?.type === COMMAND, 'the client encoded an invalid command');
   return request.input;
 }
 

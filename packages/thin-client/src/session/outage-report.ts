@@ -94,8 +94,8 @@ export class OutageReport {
 
 function outageWarning(change: ConnectionChange): AeronError {
   if (change.isConnected) {
-    return new AeronError('CLUSTER_REACHABLE', withFields`the cluster is back: outageMs=${change.outageMs}`);
+    return new AeronError('CLUSTER_REACHABLE', withFields`the cluster is reachable again: outageMs=${change.outageMs}`);
   }
   const { cause } = change;
-  return new AeronError('CLUSTER_UNREACHABLE', `the client has lost the cluster: ${cause.message}`, { cause });
+  return new AeronError('CLUSTER_UNREACHABLE', `lost connection to the cluster: ${cause.message}`, { cause });
 }

@@ -105,7 +105,7 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   if (token !== undefined && insecure !== undefined && !options.allowInsecureToken) {
     const advice = 'Use https://. On a network that you trust, set allowInsecureToken (--allow-insecure-token)';
     throw new ConfigurationError(
-      withFields`the token would leave this machine without TLS: host=${insecure.host}. ${advice}`,
+      withFields`refusing to send the token to another machine without TLS: host=${insecure.host}. ${advice}`,
     );
   }
   const open = await webSocketsTo(urls);
@@ -137,9 +137,9 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
 
 function checkOptions(options: UrlConnectOptions | undefined): void {
   if (options === undefined || [options?.url ?? []].flat().length === 0) {
-    const advice = 'A client with members comes from @aeron/topics or @aeron/typed';
+    const advice = 'To connect with the members option, use @aeron/topics or @aeron/typed';
     throw new ConfigurationError(
-      withFields`connect needs the URL of a gateway in its options: url=${options?.url}. ${advice}`,
+      withFields`connect requires a gateway URL in its options: url=${options?.url}. ${advice}`,
     );
   }
   const given = Object.entries(options).filter(([, each]) => each !== undefined);
@@ -147,7 +147,7 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
   for (const [name, value] of given) {
     const type = OPTION_TYPES[name as keyof UrlConnectOptions];
     if (type !== undefined && typeof value !== type) {
-      throw new ConfigurationError(withFields`expected the type ${type}: option=${name} type=${typeof value}`);
+      throw new ConfigurationError(withFields`expected type ${type}: option=${name} type=${typeof value}`);
     }
   }
   const { token } = options;

@@ -132,7 +132,7 @@ export class GatewayLink {
 
   /** Names what the current attempt is waiting for, for error messages: the token function or the gateway. */
   get awaitedName(): string {
-    return this.socket === undefined ? 'the function for the token' : this.#name;
+    return this.socket === undefined ? 'the token function' : this.#name;
   }
 
   connect(): void {
@@ -233,10 +233,10 @@ export class GatewayLink {
         this.#listener.onReady(frame);
         break;
       case 'unavailable':
-        this.#listener.onUnavailable(new AeronError('CLUSTER', `${this.#name} reaches no leader: ${frame.cause}`));
+        this.#listener.onUnavailable(new AeronError('CLUSTER', `${this.#name} cannot reach a leader: ${frame.cause}`));
         break;
       case 'rejected':
-        this.#onRejected(frame.code, frame.reason, `${this.#name} does not serve this client: ${frame.message}`);
+        this.#onRejected(frame.code, frame.reason, `${this.#name} rejected this client: ${frame.message}`);
         break;
     }
   }
@@ -244,7 +244,7 @@ export class GatewayLink {
   #onAccepted(caller: string, expiresInMs: number | null): void {
     if (this.#caller !== '' && caller !== this.#caller) {
       // The link must close, or the pending calls would run with the permissions of another caller.
-      this.#reject(`the new token names another caller: caller=${caller} lastCaller=${this.#caller}`);
+      this.#reject(`the new token is for a different caller: caller=${caller} lastCaller=${this.#caller}`);
       return;
     }
     this.#caller = caller;
@@ -321,7 +321,7 @@ export function tokenProblem(token: unknown): string | undefined {
     return undefined;
   }
   const found = typeof token === 'string' ? `length=${token.length}` : `type=${typeof token}`;
-  return `a token is a string of 1 to ${MAX_TOKEN_LENGTH} characters: ${found}`;
+  return `a token must be a string of 1 to ${MAX_TOKEN_LENGTH} characters: ${found}`;
 }
 
 /**
@@ -339,6 +339,6 @@ async function tokenOf(source: TokenSource | undefined): Promise<string | null> 
     }
     return token.trim();
   } catch (cause) {
-    throw new AeronError('AERON', `the function for the token has failed: ${errorMessageOf(cause)}`, { cause });
+    throw new AeronError('AERON', `the token function failed: ${errorMessageOf(cause)}`, { cause });
   }
 }

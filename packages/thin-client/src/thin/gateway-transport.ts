@@ -130,7 +130,7 @@ class GatewayTransport implements CallTransport {
       const cause = this.#unavailableReason;
       const reasons = this.#connectFailures;
       if (!reasons.has(this.#link.url)) {
-        reasons.set(this.#link.url, `no answer has come from ${this.#link.awaitedName}`);
+        reasons.set(this.#link.url, `no response from ${this.#link.awaitedName}`);
       }
       const reason = [...reasons.values()].join('; ');
       const text = withFields`timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
@@ -228,10 +228,7 @@ class GatewayTransport implements CallTransport {
     const lastIncarnationId = this.incarnationId();
     this.#endRound();
     if (ready.isNewSession) {
-      this.#endSession(
-        this.#unavailableReason ?? new AeronError('CLUSTER', 'the gateway has opened another session'),
-        false,
-      );
+      this.#endSession(this.#unavailableReason ?? new AeronError('CLUSTER', 'the gateway opened a new session'), false);
     }
     this.#requests.requeueIdempotent();
     this.#lastReady = ready;

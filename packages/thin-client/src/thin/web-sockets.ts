@@ -43,7 +43,7 @@ export function socketUrlOf(given: string | URL): URL {
   }
   if (url === undefined || !/^(http|ws)s?:$/.test(url.protocol)) {
     throw new ConfigurationError(
-      withFields`expected a URL that begins with http://, https://, ws:// or wss://, or an array of them: url=${given}`,
+      withFields`expected a URL that starts with http://, https://, ws:// or wss://, or an array of them: url=${given}`,
       {
         cause,
       },
@@ -51,7 +51,7 @@ export function socketUrlOf(given: string | URL): URL {
   }
   if (url.username !== '' || url.password !== '') {
     throw new ConfigurationError(
-      withFields`a URL must not have a user or a password. Use the option token: host=${url.host}`,
+      withFields`a URL must not contain a user name or password. Use the token option: host=${url.host}`,
     );
   }
   url.hash = '';
@@ -70,9 +70,9 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
       cause ??= error; // undefined in a browser, which prints the cause only to its console
     };
     const { socket, needsParts, close } = create(target, { onError, onProgress: () => listener.onProgress?.() });
-    let problem = 'no connection to the gateway is possible';
+    let problem = 'cannot connect to the gateway';
     socket.addEventListener('open', () => {
-      problem = 'the connection to the gateway has ended';
+      problem = 'the connection to the gateway closed';
       listener.onOpen();
     });
     socket.addEventListener('message', ({ data }) => {
@@ -100,8 +100,8 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
 function standardSockets(): CreateSocket {
   const { WebSocket } = globalThis as unknown as { WebSocket?: new (url: string, protocol: string) => StandardSocket };
   if (WebSocket === undefined) {
-    const advice = 'If the program is bundled and runs in Node, bundle it for Node';
-    throw new ConfigurationError(`this platform has no WebSocket, and can't use the package ws. ${advice}`);
+    const advice = 'If the application is bundled and runs in Node, bundle it for Node';
+    throw new ConfigurationError(`this platform has no WebSocket and cannot use the ws package. ${advice}`);
   }
   return ({ href }) => {
     const socket = new WebSocket(href, GATEWAY_PROTOCOL);
@@ -207,12 +207,12 @@ function explainResponse(response: IncomingMessage, via: string, onText: (text: 
     const isDropped = code === 'UNAUTHENTICATED' || code === 'UNKNOWN_CALL';
     const advice =
       status === 407
-        ? 'Put the user and the password of the proxy into its URL'
+        ? "Put the proxy's user name and password in the proxy URL"
         : status >= 500
-          ? 'A proxy may not reach the gateway'
-          : 'Check the URL, and that each proxy passes WebSockets on';
+          ? 'A proxy may be unable to reach the gateway'
+          : 'Check the URL, and that each proxy forwards WebSocket upgrades';
     onText(
-      `the upgrade to a WebSocket was refused: status=${status}${via}${message === undefined ? `. ${advice}` : `: ${isDropped ? DROPPED_UPGRADE : message}`}`,
+      `WebSocket upgrade rejected: status=${status}${via}${message === undefined ? `. ${advice}` : `: ${isDropped ? DROPPED_UPGRADE : message}`}`,
     );
   };
   response.on('data', (chunk) => {

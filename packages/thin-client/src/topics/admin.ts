@@ -230,8 +230,8 @@ export function adminCalls(link: TopicLink): AdminCalls {
       const found = await findCorruption(link, topic, options);
       const uncertain = found.find(({ part }) => part.mayHaveCopy)?.part;
       if (uncertain !== undefined && !force) {
-        const advice = 'Start the members that are down, and try again. If they are gone for good, add --force';
-        const text = `nothing was given up, because a member may still have a copy: topic=${topic}; ${uncertain.problem}`;
+        const advice = 'Start the members that are down, and retry. If they are permanently lost, add --force';
+        const text = `loss not accepted, because a member may still have a copy: topic=${topic}; ${uncertain.problem}`;
         throw new CallError('NOT_READY', `${text}. ${advice}`, { outcome: 'not-applied' });
       }
       for (const { loss } of found) {
@@ -243,7 +243,9 @@ export function adminCalls(link: TopicLink): AdminCalls {
       rejectUnknown('removeCaller', options, ['newOwner', 'force', ...CALL_NAMES]);
       const { newOwner = null, force: isForced = false, ...wait } = options;
       if (newOwner !== null && isForced) {
-        throw invalid(`force deletes topics, and an heir keeps them. Give only one of the two: heir=${newOwner}`);
+        throw invalid(
+          `force deletes the topics, but a new owner keeps them. Specify only one of the two: newOwner=${newOwner}`,
+        );
       }
       const removed = { topicCount: 0, consumerCount: 0, grantCount: 0 };
       for (;;) {

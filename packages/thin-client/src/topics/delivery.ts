@@ -172,7 +172,7 @@ export class Delivery implements Delivered {
   }
 
   get retry(): Delivered['retry'] {
-    return (when, error = new Error('the handler has asked for another attempt')) => {
+    return (when, error = new Error('the handler requested a retry')) => {
       const wait = typeof when === 'object' ? Math.max(0, parseTimeMs('when', when) - this.#host.epochMs()) : when;
       this.#open('retry').choice = { next: wait === undefined ? null : boundedMs('when', wait, 0), error };
     };
@@ -193,7 +193,7 @@ export class Delivery implements Delivered {
       const length = inFlight.outputLength + record.length;
       if (length > MAX_RECORD_LENGTH || (records.length === 0 && outputs.size === MAX_OUTPUT_COUNT)) {
         const limits = `maxLength=${MAX_RECORD_LENGTH} maxTopicCount=${MAX_OUTPUT_COUNT}`;
-        throw invalid(`one handler publishes too much: length=${length} ${limits}`);
+        throw invalid(`the handler published too much data: length=${length} ${limits}`);
       }
       records.push(record);
       inFlight.outputs = outputs.set(topic, records);
@@ -203,7 +203,7 @@ export class Delivery implements Delivered {
 
   #open(call: string): InFlightMessage {
     if (this.#inFlight.state === 'ended') {
-      throw invalid(`${call} was called after the handler had ended: offset=${this.#inFlight.offset}`);
+      throw invalid(`${call} was called after the handler finished: offset=${this.#inFlight.offset}`);
     }
     return this.#inFlight;
   }
@@ -218,7 +218,7 @@ export function formatHandlerError(thrown: unknown, maxLength = MAX_ERROR_LENGTH
   // The message of an INVALID_VALUE error is replaced, because its advice is for `read` and `consume` loops, not for
   // workers.
   const isInvalid = thrown instanceof CallError && thrown.code === 'INVALID_VALUE';
-  let error = isInvalid ? new Error('the message does not fit the schema', { cause: thrown.cause }) : thrown;
+  let error = isInvalid ? new Error('the message does not match the schema', { cause: thrown.cause }) : thrown;
   try {
     do {
       const { code, cause, errors } = Object(error) as { code?: unknown; cause?: unknown; errors?: unknown[] };

@@ -112,8 +112,8 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
       try {
         value = isPacked ? validate(schema, unpackedValue(bytes), 'value') : validate(schema, bytes, RAW_VALUE);
       } catch (cause) {
-        const advice = `To pass over it, read from { offset: ${offset + 1} }, or for a named consumer run aeron-topics skip ${topic} CONSUMER ${offset}`;
-        const text = `a message does not fit the schema: topic=${topic} offset=${offset}: ${errorMessageOf(cause)}. ${advice}`;
+        const advice = `To skip it, read from { offset: ${offset + 1} }, or for a named consumer run aeron-topics skip ${topic} CONSUMER ${offset}`;
+        const text = `a message does not match the schema: topic=${topic} offset=${offset}: ${errorMessageOf(cause)}. ${advice}`;
         throw new CallError('INVALID_VALUE', text, { outcome: 'not-applied', data: { offset }, cause });
       }
     }
@@ -126,7 +126,7 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
  * of their own: rewording a stored message would change their replicated results
  * (docs/internals/typed-services.md#feature-levels).
  */
-const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it ran this message';
+const LOST_ERROR = 'its worker crashed, stalled or lost its connection while processing this message';
 
 /**
  * Wraps a decoder for reading dead letters. A message may be a dead letter just because it does not fit the schema, and
@@ -194,7 +194,7 @@ export function encodeMessage(
     throw invalid(`a message can have a delay or a time, but not both: delay=${delay} at=${at.toISOString()}`);
   }
   if (record.length > MAX_RECORD_LENGTH) {
-    throw invalid(`the message is too long: length=${record.length} maxLength=${MAX_RECORD_LENGTH}`);
+    throw invalid(`the message is too large: length=${record.length} maxLength=${MAX_RECORD_LENGTH}`);
   }
   return record;
 }
@@ -206,7 +206,7 @@ function plainBytes(value: unknown): Uint8Array {
   if (!ArrayBuffer.isView(value)) {
     const type = typeof value === 'string' ? 'a string with a lone surrogate' : typeof value;
     throw invalid(
-      `a topic without a schema takes bytes or a string: type=${type}. For other values, pass a schema to topic()`,
+      `a topic without a schema accepts only bytes or a string: type=${type}. For other values, pass a schema to topic()`,
     );
   }
   return value instanceof Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
@@ -245,7 +245,7 @@ function checkedHeaders(headers: MessageHeaders | undefined): MessageHeaders {
   for (const name in headers) {
     const text = headers[name];
     if (checkedShortString('header', name).startsWith(RESERVED_HEADER_PREFIX)) {
-      throw invalid(`the names of headers that begin with ${RESERVED_HEADER_PREFIX} are reserved: header=${name}`);
+      throw invalid(`header names that start with ${RESERVED_HEADER_PREFIX} are reserved: header=${name}`);
     }
     if (typeof text !== 'string' || LONE_SURROGATE.test(text)) {
       throw invalid(`a header must be a well-formed string: header=${name} type=${typeof text}`);
@@ -253,7 +253,7 @@ function checkedHeaders(headers: MessageHeaders | undefined): MessageHeaders {
   }
   const length = headersLengthOf(headers);
   if (length > MAX_HEADERS_LENGTH) {
-    throw invalid(`the headers are too long: length=${length} maxLength=${MAX_HEADERS_LENGTH}`);
+    throw invalid(`the headers are too large: length=${length} maxLength=${MAX_HEADERS_LENGTH}`);
   }
   return headers;
 }

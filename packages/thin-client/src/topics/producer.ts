@@ -142,7 +142,7 @@ export class Producer {
     const abandon = (code: string, text: string, cause: unknown): void =>
       ending(reject)(new CallError(code, `publish: ${text}: topic=${this.#topic}`, { outcome: 'unknown', cause }));
     const onAbort = (): void => abandon('ABORTED', errorMessageOf(signal?.reason), signal?.reason);
-    const onTimeout = (): void => abandon('TIMEOUT', `the cluster has not answered within ${timeoutMs} ms`, undefined);
+    const onTimeout = (): void => abandon('TIMEOUT', `no response from the cluster within ${timeoutMs} ms`, undefined);
     const cancel = timeoutMs === undefined ? undefined : this.#link.after(timeoutMs, onTimeout);
     signal?.addEventListener('abort', onAbort);
     return { record, resolve: ending(resolve), reject: ending(reject) };
@@ -175,7 +175,7 @@ export class Producer {
         this.#queue.length > 0 &&
         this.#sentCount < (this.#queue.length > 1 ? MAX_FULL_BATCHES : MAX_SHORT_BATCHES)
       ) {
-        this.#send(this.#queue.shift() ?? fail('the queue of batches is empty'));
+        this.#send(this.#queue.shift() ?? fail('the batch queue is empty'));
       }
     }
   }
@@ -229,7 +229,7 @@ export class Producer {
   }
 
   #failQueue(cause: CallError): void {
-    const text = `publish: the message was not sent, because an earlier call has failed: topic=${this.#topic}`;
+    const text = `publish: the message was not sent, because an earlier call failed: topic=${this.#topic}`;
     const error = new CallError(cause.code, text, { outcome: 'not-applied', cause });
     const nowMs = this.#link.nowMs();
     for (const batch of this.#queue.splice(0)) {

@@ -153,7 +153,7 @@ export class Fetcher {
         result.catch(() => undefined); // the loop may end before it awaits this one
         this.#ahead.push({ offset: cursor.offset, result });
       }
-      const oldest = this.#ahead.shift() ?? fail('no read of the loop is on its way');
+      const oldest = this.#ahead.shift() ?? fail('the loop has no pending read');
       try {
         const result = await oldest.result;
         // Use the result only if it starts exactly where the loop has read up to. A new leader starts at the cursor of
@@ -348,7 +348,7 @@ class ConsumerOwnership {
     if (this.#ending !== undefined) {
       // This instance is ending and sends no further commit, so the name can't be confirmed. Without this error,
       // `confirm` would retry forever.
-      throw new CallError('CLOSED', 'the instance has given its name back', { outcome: 'not-applied' });
+      throw new CallError('CLOSED', 'the instance released its consumer', { outcome: 'not-applied' });
     }
     const { link } = this.#source;
     const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMED_FOR_MS && this.#confirmedMs >= link.sessionLostMs;
@@ -491,7 +491,7 @@ async function resolveStart({ checkpoint, from }: ConsumeParams, acquired: Acqui
   }
   const cursor = parseCheckpoint(stored);
   if (cursor === undefined) {
-    throw invalid(`the function checkpoint must return the checkpoint of a message, or undefined: returned=${stored}`);
+    throw invalid(`the checkpoint function must return a message's checkpoint or undefined: returned=${stored}`);
   }
   return cursor;
 }
@@ -521,13 +521,13 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
         const { host, pid } = acquired.lost;
         link.warn(
           'CONSUMER_TAKEN_OVER',
-          withFields`messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`,
+          withFields`messages may be redelivered, because an instance did not stop cleanly: ${details} host=${host} pid=${pid}`,
         );
       }
       const from = await resolveStart(params, acquired);
       fetcher = new Fetcher({ ...source, skipped: acquired.skipped }, { ...params, from }, consumer, acquired.epoch);
       for (;;) {
-        const { messages, nextOffset } = (await fetcher.next()) ?? fail('the cursor of a consumer has ended');
+        const { messages, nextOffset } = (await fetcher.next()) ?? fail("a consumer's cursor ended unexpectedly");
         for (const item of readItems(messages)) {
           const { offset } = readLastMessage(item);
           // A stored checkpoint may differ from the cluster's position. An operator must see where the loop really is.
@@ -565,12 +565,12 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       if (!hasCode(error, 'FENCED') || ownership === undefined) {
         return rethrowUnlessClosed(error, signal);
       }
-      const text = withFields`this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
+      const text = withFields`this instance lost its consumer and is waiting to reacquire it: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
       // JavaScript does not tell an iterator what the body of its loop threw.
       if (ownership?.isHandling) {
-        ownership.error ??= 'the program has left its loop at this message, by an error or a break';
+        ownership.error ??= 'the application left its loop at this message, with an error or a break';
       }
       ownership?.onHandled();
       fetcher?.close();

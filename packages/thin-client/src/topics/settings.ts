@@ -57,9 +57,7 @@ function parseAccess(access: TopicAccess): TopicAccess {
       callers !== null &&
       !(Array.isArray(callers) && callers.length <= MAX_ACCESS_COUNT && callers.every(isValidName))
     ) {
-      throw invalid(
-        `expected a list of at most ${MAX_ACCESS_COUNT} names of keys, or null: access.${action}=${callers}`,
-      );
+      throw invalid(`expected a list of at most ${MAX_ACCESS_COUNT} key names, or null: access.${action}=${callers}`);
     }
   }
   return Object.fromEntries(lists.map(([action, callers]) => [action, callers ? [...callers].sort() : null]));
@@ -104,8 +102,8 @@ export async function declare(
   }
   if (differences.size > 0) {
     const details = withFields`topic=${topic} ${[...differences.values()].join(' ')}`;
-    const advice = 'Leave the setting out, or change it with configure() or aeron-topics configure';
-    const text = withFields`the topic keeps other settings than this program has given: ${details}. ${advice}`;
+    const advice = 'Omit the setting, or change it with configure() or aeron-topics configure';
+    const text = withFields`the topic keeps its existing settings, which differ from this application's: ${details}. ${advice}`;
     link.report(new AeronError('TOPIC_SETTINGS_DIFFER', text));
   }
 }

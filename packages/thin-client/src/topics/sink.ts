@@ -86,8 +86,8 @@ export async function sink(source: Source, command: unknown, params: SinkParams)
   const target = link.commands.get(command);
   link.requireLeader('sink');
   if (target === undefined) {
-    const advice = 'Pass it as in client.place, without a function around it';
-    throw invalid(`sink needs a command of the client that has opened the topic: topic=${source.topic}. ${advice}`);
+    const advice = 'Pass it directly, as in client.place, without a wrapper function';
+    throw invalid(`sink requires a command of the client that opened the topic: topic=${source.topic}. ${advice}`);
   }
   if (onRejected !== undefined && typeof onRejected !== 'function') {
     throw invalid(`onRejected must be a function: type=${typeof onRejected}`);
@@ -181,7 +181,7 @@ class Sink {
     const cursor = new Fetcher(this.#source, { from: start, only: null, signal }, consumer, epoch);
     try {
       for (let count = 1; ; ) {
-        const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a sink has ended');
+        const { messages, nextOffset } = (await cursor.next()) ?? fail("a sink's cursor ended unexpectedly");
         for (; messages.length > 0; count = Math.min(2 * count, MAX_WINDOW_COUNT)) {
           signal.throwIfAborted();
           checkIncarnation();
@@ -243,15 +243,15 @@ class Sink {
       throw error;
     }
     if (!isRejectionByService(code)) {
-      const advice = `Remove the cause, or pass over the message with aeron-topics reset ${topic} ${consumer} ${offset + 1}`;
-      const text = `the sink stops at a message for which the command can't run: ${details}. ${advice}`;
+      const advice = `Fix the cause, or skip the message with aeron-topics reset ${topic} ${consumer} ${offset + 1}`;
+      const text = `sink stopped: the command cannot run for this message: ${details}. ${advice}`;
       throw new CallError(code, text, { outcome, data: { offset }, cause: error });
     }
     const {
       onRejected = () =>
         this.#source.link.warn(
           'MESSAGE_FAILED',
-          withFields`the command has refused a message, which is done: ${details}`,
+          withFields`the command rejected a message, which will not be retried: ${details}`,
           error,
         ),
     } = this.#params;
@@ -260,7 +260,7 @@ class Sink {
     } catch (cause) {
       // The error is wrapped, so that it is not mistaken for an error of the sink's own calls, after which the sink
       // would continue.
-      throw new AeronError('CLUSTER', withFields`onRejected has thrown: offset=${offset}: ${errorMessageOf(cause)}`, {
+      throw new AeronError('CLUSTER', withFields`onRejected threw: offset=${offset}: ${errorMessageOf(cause)}`, {
         cause,
       });
     }
@@ -283,7 +283,7 @@ class Sink {
       const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
       this.#source.link.warn(
         'SINK_INTERRUPTED',
-        withFields`the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`,
+        withFields`sink interrupted, retrying from the position stored in the cluster: ${details}: ${reason}`,
         error,
       );
     }

@@ -198,7 +198,7 @@ export class TopicLink {
           this.#isDiskFull = true;
           this.warn(
             'STORAGE_SPACE',
-            `workers and consumers wait until the cluster has disk space: ${errorMessageOf(error)}`,
+            `workers and consumers are paused until the cluster has disk space: ${errorMessageOf(error)}`,
             error,
           );
         }
@@ -331,7 +331,7 @@ export class TopicLink {
       if (incarnationId !== first && first !== undefined) {
         const details = `topic=${topic} consumer=${consumer} incarnationId=${incarnationId}`;
         const advice =
-          'To go on at the position that the cluster has now, which may repeat messages, run the consumer again';
+          "To continue from the cluster's current position, which may redeliver messages, run the consumer again";
         const text = `the cluster was restored or bootstrapped again: ${details}. ${advice}`;
         throw new CallError('INCARNATION_CHANGED', text, { outcome: 'not-applied' });
       }
@@ -376,14 +376,14 @@ export function hasCode(error: unknown, code: string): boolean {
 
 export function requireName(kind: 'topic' | 'consumer', name: string): void {
   if (!PLAIN_NAME.accepts(name)) {
-    throw invalid(`the name of a ${kind} must have ${TOPIC_NAME_RULE}: name=${name}`);
+    throw invalid(`a ${kind} name must have ${TOPIC_NAME_RULE}: name=${name}`);
   }
 }
 
 export function boundedMs(name: string, given: Duration, minMs: number): number {
   const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
   if (!between(minMs, MAX_DURATION_MS).accepts(durationMs)) {
-    throw invalid(`expected from ${minMs} ms to 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${given}`);
+    throw invalid(`expected between ${minMs} ms and 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${given}`);
   }
   return durationMs;
 }
@@ -392,7 +392,7 @@ export function parseTimeMs(name: string, given: Date): number {
   // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
   const timeMs = (given as Date | undefined)?.getTime?.();
   if (!between(0, 2 * MAX_DURATION_MS).accepts(timeMs)) {
-    throw invalid(`expected a Date in the 200 years from 1970 on: ${name}=${String(given)}`);
+    throw invalid(`expected a Date within 200 years after 1970: ${name}=${String(given)}`);
   }
   return timeMs;
 }
@@ -407,7 +407,7 @@ export function boundedBytes(name: string, given: Size, minLength: number): numb
 
 export function checkedCount(name: string, given: number, maxCount = Number.MAX_SAFE_INTEGER): number {
   if (!(isCount(given) && given >= 1 && given <= maxCount)) {
-    throw invalid(`expected a whole number from 1 to ${maxCount}: ${name}=${given}`);
+    throw invalid(`expected an integer from 1 to ${maxCount}: ${name}=${given}`);
   }
   return given;
 }
@@ -423,13 +423,13 @@ export function parseStart({ host }: TopicLink, name: string, given: TopicPositi
   // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
   const timeMs = (given as Date | undefined)?.getTime?.();
   if (timeMs !== undefined && timeMs > host.epochMs() + FUTURE_SLACK_MS) {
-    throw invalid(`a place can't be in the future: ${name}=${(given as Date).toISOString()}`);
+    throw invalid(`a position cannot be in the future: ${name}=${(given as Date).toISOString()}`);
   }
   const offset = (given as { offset?: number } | undefined)?.offset;
   const start = COUNT.accepts(timeMs) ? { timeMs } : COUNT.accepts(offset) ? { offset } : parseCheckpoint(given);
   if (start === undefined) {
     const reason =
-      typeof given === 'number' ? '. A number alone is refused, because a restored cluster uses offsets again' : '';
+      typeof given === 'number' ? '. A bare number is not accepted, because a restored cluster reuses offsets' : '';
     throw invalid(
       `expected "start", "now", a Date, a checkpoint, { ageMs } or { offset }: ${name}=${String(given)}${reason}`,
     );

@@ -116,7 +116,7 @@ class TopicHandle {
   async work(consumer: string, first: WorkOptions | WorkHandler<never>, second?: WorkHandler<never>): Promise<void> {
     const [options, handle] = typeof first === 'function' ? [{}, first] : [first, second];
     if (typeof handle !== 'function') {
-      throw invalid(`work needs a function that handles a message: type=${typeof handle}`);
+      throw invalid(`work requires a message handler function: type=${typeof handle}`);
     }
     rejectUnknown('work', options, WORK_NAMES);
     requireName('consumer', consumer);
@@ -127,7 +127,7 @@ class TopicHandle {
       maxBackoffMs: maxBackoff === undefined ? null : boundedMs('maxBackoff', maxBackoff, 0),
     };
     if ((policy.backoffMs ?? 0) > (policy.maxBackoffMs ?? Number.POSITIVE_INFINITY)) {
-      throw invalid(`the first wait is longer than the longest: backoff=${backoff} maxBackoff=${maxBackoff}`);
+      throw invalid(`backoff must not exceed maxBackoff: backoff=${backoff} maxBackoff=${maxBackoff}`);
     }
     if (onError !== undefined && typeof onError !== 'function') {
       throw invalid(`onError must be a function: type=${typeof onError}`);
@@ -222,7 +222,7 @@ class TopicHandle {
 
   #outputOf(topic: object, value: unknown, options: OutputOptions) {
     if (!(topic instanceof TopicHandle && topic.#link === this.#link && PLAIN_NAME.accepts(topic.name))) {
-      throw invalid(`a handler can publish only to a topic that its own client has opened: topic=${this.name}`);
+      throw invalid(`a handler can publish only to a topic that was opened by the same client: topic=${this.name}`);
     }
     rejectUnknown('publish in a handler', options, OUTPUT_NAMES);
     const record = encodeMessage(isSchema(topic.#contents) ? topic.#contents : undefined, value, options);
@@ -251,7 +251,7 @@ class TopicHandle {
     const { from, checkpoint, only, signal } = options;
     if (checkpoint !== undefined && typeof checkpoint !== 'function') {
       throw invalid(
-        `checkpoint must be a function, because it is read anew at each takeover: type=${typeof checkpoint}`,
+        `checkpoint must be a function, because it is called again on each takeover: type=${typeof checkpoint}`,
       );
     }
     return { from: newConsumerStart(this.#link, from), checkpoint, only: this.#filterOf(only), signal };
@@ -264,7 +264,7 @@ class TopicHandle {
     }
     if (!Array.isArray(only) || only.length > MAX_FILTER_COUNT || !only.every((name) => events.has(name))) {
       const known = [...events.keys()].join();
-      throw invalid(`expected a list of at most ${MAX_FILTER_COUNT} names of events: only=${only} known=${known}`);
+      throw invalid(`expected a list of at most ${MAX_FILTER_COUNT} event names: only=${only} known=${known}`);
     }
     return only;
   }
@@ -277,8 +277,9 @@ class TopicHandle {
 function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
   const start = parseStart(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
-    const advice = 'To go on at a checkpoint that you store, pass consume the option checkpoint: () => yourCheckpoint';
-    throw invalid(`from says only where a new consumer begins: from=${from}. ${advice}`);
+    const advice =
+      'To resume from a checkpoint that you store, pass the option checkpoint: () => yourCheckpoint to consume';
+    throw invalid(`the from option only sets where a new consumer starts: from=${from}. ${advice}`);
   }
   return start;
 }
@@ -291,7 +292,7 @@ export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, 
   const expectsOwn = access !== undefined || (create && ownership === 'contested');
   if (owner === undefined ? expectsOwn && ownership !== 'trusted' : owner !== info.owner) {
     const details = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;
-    const advice = 'Its owner can read all its messages. If you trust that caller, pass its name as the option owner';
+    const advice = 'Its owner can read all its messages. If you trust that caller, pass its name as the owner option';
     throw new CallError('FORBIDDEN', `another caller owns the topic: ${details}. ${advice}`, {
       outcome: 'not-applied',
     });
@@ -311,7 +312,7 @@ export function topicProperties(link: TopicLink, events: ReadonlyMap<string, unk
     rejectUnknown('topic', options, ['schema', 'create', 'owner', ...SETTING_NAMES, ...CALL_NAMES]);
     const { schema, owner, create = !link.isStandby && owner === undefined, signal, timeoutMs } = options;
     if (!TOPIC_NAME.accepts(name)) {
-      throw invalid(`the name of a topic must have ${TOPIC_NAME_RULE}: name=${name}`);
+      throw invalid(`a topic name must have ${TOPIC_NAME_RULE}: name=${name}`);
     }
     if (schema !== undefined && !isSchema(schema)) {
       throw invalid(`expected a Standard Schema, such as one of Valibot or Zod: topic=${name} type=${typeof schema}`);

@@ -137,7 +137,7 @@ export class WorkerLink {
           const details = withFields`topic=${topic} consumer=${member.consumer} name=inFlightMemoryBytes`;
           link.warn(
             'LIMIT_REACHED',
-            withFields`newer messages wait, because those that wait already have reached a limit: ${details}`,
+            withFields`newer messages are delayed, because the pending messages reached a limit: ${details}`,
           );
         }
         if (isUnknown) {
@@ -247,10 +247,10 @@ export class WorkerLink {
       }
       if (expired !== null) {
         const details = withFields`topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
-        const advice = 'To keep such messages, give the topic keepUnread or higher limits';
+        const advice = 'To keep such messages, set keepUnread on the topic or raise its limits';
         link.warn(
           'MESSAGES_EXPIRED',
-          withFields`retention has deleted messages while they waited for the workers: ${details}. ${advice}`,
+          withFields`retention deleted messages that were waiting for a worker: ${details}. ${advice}`,
         );
       }
     }).finally(() => extended.forEach(({ resolve }) => void resolve(undefined)));

@@ -46,9 +46,9 @@ const MIN_HANDLER_MS = 0.001;
  * that gets such a message reports the reason instead.
  */
 const UNREPORTED: Partial<Record<RedeliveryReason, string>> = {
-  lost: 'its worker has crashed, or was blocked or cut off for longer than the deadline',
-  order: 'an earlier message of its key had to come again',
-  'dead-letter-deferred': 'its dead letter could not be written. Check the disks, and the limits for dead letters',
+  lost: 'its worker crashed, or was stalled or disconnected for longer than the deadline',
+  order: 'an earlier message with the same key had to be redelivered',
+  'dead-letter-deferred': 'its dead letter could not be written. Check the disks and the dead letter limits',
 };
 
 export interface WorkParams extends Membership, Pick<DeliveryHost, 'outputOf'> {
@@ -254,7 +254,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
     if (sentMs === undefined || inFlight.state === 'overdue') {
       this.#loseLease(inFlight);
-      throw this.#lostError(inFlight, 'its deadline has passed, or its handler has ended');
+      throw this.#lostError(inFlight, 'its deadline passed, or its handler finished');
     }
     inFlight.deadlineMs = Math.max(inFlight.deadlineMs, sentMs + durationMs);
   }
@@ -495,10 +495,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       if (nowMs >= endMs || wasBlocked) {
         this.#loseLease(inFlight);
       } else if (nowMs >= inFlight.deadlineMs) {
-        const error = this.#giveUp(
-          inFlight,
-          'its deadline has passed. Raise deadline, or call extend() in the handler',
-        );
+        const error = this.#giveUp(inFlight, 'its deadline passed. Raise deadline, or call extend() in the handler');
         this.#fail(inFlight, 'deadline', error, null);
       } else {
         dueMs = Math.min(dueMs, endMs, inFlight.deadlineMs);
@@ -558,7 +555,7 @@ export class Worker implements WorkerListener, DeliveryHost {
    */
   #loseLease(inFlight: InFlightMessage): void {
     if (this.#running.has(inFlight)) {
-      this.#giveUp(inFlight, 'its worker was blocked or cut off');
+      this.#giveUp(inFlight, 'its worker stalled or lost its connection');
       this.#calls.fail(inFlight, { reason: 'lost', error: '', next: null });
     }
   }
@@ -585,7 +582,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         this.#inContext(() => onError(error, { offset, key, deliveryCount, reason, isLast }));
         return;
       }
-      const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
+      const consequence = isLast ? 'it becomes a dead letter' : 'it will be redelivered';
       const details = withFields`topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
       // The limit is shown only if it applies. Some deliveries do not count towards it, such as those whose result was
       // rejected.
@@ -595,8 +592,8 @@ export class Worker implements WorkerListener, DeliveryHost {
       const cause = printable(formatHandlerError(error));
       const text =
         reason in UNREPORTED
-          ? withFields`a message comes again: ${details} reason=${reason}: ${UNREPORTED[reason]}`
-          : withFields`a message has failed, so ${consequence}: ${details}${limit} reason=${reason}: ${cause}`;
+          ? withFields`message redelivered: ${details} reason=${reason}: ${UNREPORTED[reason]}`
+          : withFields`a message failed, so ${consequence}: ${details}${limit} reason=${reason}: ${cause}`;
       link.report(new AeronError('MESSAGE_FAILED', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
     } catch (thrown) {
       this.onFailure(thrown);

@@ -48,8 +48,8 @@ const ALL: Readonly<
       {
         group: 'Server',
         usage: '[arguments...]',
-        doc: `Runs ${name}, which some errors name. Its CLUSTER_DIR and ARCHIVE_DIR are cluster and archive in --directory.`,
-        run: () => Promise.reject(new ConfigurationError(`no option may stand before the word ${name}`)),
+        doc: `Runs ${name}, which some error messages refer to. Its CLUSTER_DIR and ARCHIVE_DIR are cluster and archive in --directory.`,
+        run: () => Promise.reject(new ConfigurationError(`options must come after ${name}`)),
       },
     ]),
     ...Object.entries(COMMANDS).map(([name, { options = [], ...row }]) => [
@@ -71,7 +71,7 @@ const program: Program<typeof toolSettings> = {
   description: `Runs a topic server, and works with its topics\n\nA place is ${POSITIONS}.\nFor rights, write ${PERMISSIONS}.`,
   commands: ALL,
   arguments: [
-    { usage: '<command>', doc: 'what to do' },
+    { usage: '<command>', doc: 'the command to run' },
     { usage: '[arguments...]', doc: 'arguments of the command' },
   ],
   settings: toolSettings,
@@ -108,8 +108,8 @@ function advise(error: Error): string[] | undefined {
   const named = OTHER_COMMANDS.find(({ name }) => error.message.includes(`${name} `));
   if (named !== undefined) {
     return [
-      `If your shell does not find that program, write: aeron-topics ${named.name}`,
-      'CLUSTER_DIR and ARCHIVE_DIR are the folders cluster and archive in the --directory of a member.',
+      `If your shell does not find that command, run: aeron-topics ${named.name}`,
+      "CLUSTER_DIR and ARCHIVE_DIR are the cluster and archive subdirectories of a member's --directory.",
     ];
   }
   return error instanceof CallError ? [] : undefined;
@@ -169,13 +169,13 @@ function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   try {
     const info = statSync(tokenFile, { bigint: true });
     if (process.platform !== 'win32' && info.isFile() && (info.mode & 0o007n) !== 0n) {
-      throw new Error('all users have access to the file. Run chmod 600 on it');
+      throw new Error('the file is accessible to all users. Run chmod 600 on it');
     }
     if (read().trim() === '') {
       throw new Error('the file is empty');
     }
   } catch (cause) {
-    throw new ConfigurationError(`the token can't be used: --token-file=${tokenFile}: ${cause}`, { cause });
+    throw new ConfigurationError(`cannot use the token file: --token-file=${tokenFile}: ${cause}`, { cause });
   }
   return read;
 }
@@ -186,7 +186,7 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
   if (url !== undefined && (members !== undefined || standby)) {
     const details = `--url=${url} --members=${members ?? ''} --standby=${standby}`;
     throw new ConfigurationError(
-      `a client has either a URL or members, also if a variable sets one of them: ${details}`,
+      `specify either a URL or members, not both (environment variables count too): ${details}`,
     );
   }
   if (standby && members?.length !== 1) {

@@ -25,7 +25,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   backup: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Adds a restore point to the directory. It copies only what is new.',
+    doc: 'Adds a restore point to the directory. Only new data is copied.',
     options: [
       'members',
       'securityKeyFile',
@@ -68,13 +68,13 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   'list-points': {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Lists the restore points, with the times that each covers.',
+    doc: 'Lists the restore points, with the time range that each covers.',
     run: ({ settings, ...call }, path) => runTool(path, call, 'list-points'),
   },
   'prune-points': {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Deletes old restore points. The newest always stays.',
+    doc: 'Deletes old restore points. The newest is always kept.',
     options: ['keepLast', 'keepWithinMs', 'droppedIncarnation', 'isDryRun'],
     run({ settings, ...call }, path) {
       const { keepLast, keepWithinMs, droppedIncarnation, isDryRun } = settings;
@@ -84,14 +84,14 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   'verify-backup': {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Reads all restore points, or one, and names those that are damaged.',
+    doc: 'Reads all restore points, or one, and reports the corrupt ones.',
     options: ['pointId'],
     run: ({ settings, ...call }, path) => runTool(path, { ...call, pointId: settings.pointId }, 'verify-backup'),
   },
   repair: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Repairs damaged messages in the --directory of a member, which may run. The others then get them from it.',
+    doc: "Repairs corrupt messages in a member's --directory, even while it runs. Other members then copy them from it.",
     options: ['directory'],
     run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
       runTool(`${directory}/cluster`, call, 'repair', path),
@@ -99,7 +99,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   restore: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Fills the empty --directory of a member. --members names all new members; by default they are those of the backup.',
+    doc: "Restores a backup into a member's empty --directory. --members lists all new members. Default: those in the backup.",
     options: ['directory', 'members', 'pointId', 'to'],
     run({ settings, ...call }, path) {
       const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;

@@ -85,7 +85,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   configure: {
     group: 'Topics',
     usage: '<topic>',
-    doc: 'Changes a topic’s retention, its encoding, or who may use it. No program undoes that at its start.',
+    doc: 'Changes a topic’s retention, encoding or access. Applications do not override this at startup.',
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await open(call, name);
@@ -102,7 +102,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const { existedAtMs, logPosition } = await topic.delete({ signal: call.signal });
       const existedAt = new Date(existedAtMs).toISOString();
       await show(call, [{ topic: name, isDeleted: true, existedAt, logPosition }], () => [
-        `deleted the topic ${name}: existedAt=${existedAt} logPosition=${logPosition}`,
+        `deleted topic ${name}: existedAt=${existedAt} logPosition=${logPosition}`,
       ]);
     },
   },
@@ -131,7 +131,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   copy: {
     group: 'Messages',
     usage: '<source-members> <topic> [new-name]',
-    doc: 'Appends the messages of a topic on another server, such as a restored one. The source may be a URL, which gets the same token. A second run goes on after the first.',
+    doc: "Copies a topic's messages from another server, such as a restored one. The source may be a URL, which uses the same token. A second run resumes where the first stopped.",
     async run(call, sourceMembers, name, newName = name) {
       await using source = await call.connectTo(sourceMembers.split(','));
       if (name === newName && getIncarnationId(source) === getIncarnationId(call.client)) {
@@ -142,35 +142,35 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const onProgress = (offset: number, endOffset: number) =>
         call.showProgress(`copying: offset=${offset} endOffset=${endOffset}`);
       const count = await copyTopic({ source, target: call.client, name, newName, signal: call.signal, onProgress });
-      await show(call, [{ topic: newName, count }], () => [`copied to the topic ${newName}: count=${count}`]);
+      await show(call, [{ topic: newName, count }], () => [`copied to topic ${newName}: count=${count}`]);
     },
   },
   lag: {
     group: 'Consumers',
     usage: '[topic]',
-    doc: 'Shows how far each named consumer is behind, in messages and in time.',
+    doc: 'Shows the lag of each named consumer, in messages and in time.',
     run: async (call, name?: string) => show(call, await consumersOf(call, name), consumerTable),
   },
   why: {
     group: 'Consumers',
     usage: '[topic] [consumer]',
-    doc: 'Shows why consumers wait: their instances, and their oldest messages with attempts and errors.',
+    doc: 'Shows why consumers are stuck: their instances, and their oldest messages with attempts and errors.',
     run: why,
   },
   retry: {
     group: 'Consumers',
     usage: '<topic> <consumer> [offset]',
-    doc: 'Ends the wait of a message, or of all that wait for a retry.',
+    doc: 'Makes one waiting message, or all messages that are waiting for a retry, due immediately.',
     async run(call, topic, consumer, text?: string) {
       const cursor = text === undefined ? {} : parseOffset(text);
       const count = await call.client.admin.retryNow(topic, consumer, { ...cursor, signal: call.signal });
-      await show(call, [{ topic, consumer, count }], () => [`messages that are due now: ${count}`]);
+      await show(call, [{ topic, consumer, count }], () => [`messages now due: ${count}`]);
     },
   },
   skip: {
     group: 'Consumers',
     usage: '<topic> <consumer> <offset>',
-    doc: 'Lets a consumer go on without a message. That does not become a dead letter.',
+    doc: 'Makes a consumer skip a message. The message does not become a dead letter.',
     async run(call, topic, consumer, text) {
       const { offset, isRedriven } = parseOffset(text);
       await call.client.admin.skip(topic, consumer, offset, { isRedriven, signal: call.signal });
@@ -180,7 +180,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   evict: {
     group: 'Consumers',
     usage: '<topic> <consumer> <instance>',
-    doc: 'Ends the loop of an instance that why shows, and gives its messages to others.',
+    doc: 'Stops the loop of an instance listed by the why command, and reassigns its messages to other instances.',
     async run(call, topic, consumer, text) {
       const instance = parseCount('instance', text);
       await call.client.admin.evict(topic, consumer, instance, { signal: call.signal });
@@ -190,7 +190,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   reset: {
     group: 'Consumers',
     usage: '<topic> <consumer> <place>',
-    doc: 'Moves a consumer. If its program stores its own checkpoint, delete that first, and add --force.',
+    doc: "Resets a consumer's position. If the application stores its own checkpoint, delete that first, and add --force.",
     options: ['force'],
     async run(call, name, consumer, cursor) {
       const to = parsePosition(cursor);
@@ -198,26 +198,24 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
         force: call.settings.force,
         signal: call.signal,
       });
-      await show(call, [moved], () => [
-        `moved the consumer ${consumer}: offset=${moved.offset} lag=${moved.lagMessages}`,
-      ]);
+      await show(call, [moved], () => [`reset consumer ${consumer}: offset=${moved.offset} lag=${moved.lagMessages}`]);
     },
   },
   drop: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
-    doc: 'Forgets a consumer, but keeps its dead letters.',
+    doc: 'Removes a consumer, but keeps its dead letters.',
     async run(call, name, consumer) {
       if (!(await (await open(call, name)).dropConsumer(consumer, { signal: call.signal }))) {
-        throw new ConfigurationError(withFields`there is no such consumer: topic=${name} consumer=${consumer}`);
+        throw new ConfigurationError(withFields`consumer not found: topic=${name} consumer=${consumer}`);
       }
-      await show(call, [{ topic: name, consumer, isDropped: true }], () => [`dropped the consumer ${consumer}`]);
+      await show(call, [{ topic: name, consumer, isDropped: true }], () => [`dropped consumer ${consumer}`]);
     },
   },
   dead: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
-    doc: 'Prints the dead letters of a shared consumer that have not been sent back.',
+    doc: 'Prints the dead letters of a shared consumer that have not been redriven.',
     async run(call, name, consumer) {
       const { signal } = call;
       const topic = await open(call, name);
@@ -228,9 +226,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
         redriveOffset = 0,
       } = await deadLetters.info({ signal }).catch((error) => {
         throw error?.code === 'UNKNOWN_TOPIC'
-          ? new ConfigurationError(
-              withFields`the topic has no shared consumer of this name: topic=${name} consumer=${consumer}`,
-            )
+          ? new ConfigurationError(withFields`shared consumer not found: topic=${name} consumer=${consumer}`)
           : error;
       });
       await printMessages(call, deadLetters, { offset: Math.max(firstOffset, redriveOffset) }, { offset: nextOffset });
@@ -239,36 +235,36 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   redrive: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
-    doc: 'Sends the dead letters back to their consumer.',
+    doc: 'Redrives dead letters, so that they are delivered to their consumer again.',
     async run(call, name, consumer) {
       const count = await (await open(call, name)).redrive(consumer, { signal: call.signal });
-      await show(call, [{ topic: name, consumer, count }], () => [`dead letters sent back to ${consumer}: ${count}`]);
+      await show(call, [{ topic: name, consumer, count }], () => [`dead letters redriven to ${consumer}: ${count}`]);
     },
   },
   verify: {
     group: 'Damage',
     usage: '[topic]',
-    doc: 'Reads all messages on the leader, repairs them from other members, and lists those that stay damaged.',
+    doc: 'Reads all messages on the leader, repairs them from other members, and lists those that remain corrupt.',
     run: verify,
   },
   'accept-loss': {
     group: 'Damage',
     usage: '<topic>',
-    doc: 'Gives up the messages that verify lists, so that readers and consumers pass over them.',
+    doc: 'Accepts the loss of the messages that verify lists, so that readers and consumers skip them.',
     options: ['force'],
     async run(call, name) {
       const lost = await call.client.admin.acceptLoss(name, { force: call.settings.force, signal: call.signal });
       await show(call, lost, () =>
         lost.length === 0
-          ? [`nothing is damaged, so nothing was given up: topic=${name}`]
-          : lost.map((part) => `given up: ${formatCorruptRange(part)}`),
+          ? [`no corruption found, so there is no loss to accept: topic=${name}`]
+          : lost.map((part) => `loss accepted: ${formatCorruptRange(part)}`),
       );
     },
   },
   grant: {
     group: 'Rights',
     usage: '<caller> <rights> <topics>',
-    doc: "Gives a key rights on a topic, or on all topics that match a pattern such as 'orders.*'.",
+    doc: "Grants a key permissions on a topic, or on all topics that match a pattern such as 'orders.*'.",
     async run(call, caller, permissions, topics) {
       await call.client.admin.grant(caller, parsePermissions(permissions), topics, { signal: call.signal });
       await showGrants(call, caller);
@@ -277,7 +273,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   revoke: {
     group: 'Rights',
     usage: '<caller> <rights> <topics>',
-    doc: 'Takes rights out of a grant, and shows the grants that the key still has.',
+    doc: "Removes permissions from a grant, and shows the key's remaining grants.",
     async run(call, caller, permissions, topics) {
       await call.client.admin.revoke(caller, parsePermissions(permissions), topics, { signal: call.signal });
       await showGrants(call, caller);
@@ -291,7 +287,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   },
   callers: {
     group: 'Rights',
-    doc: 'Shows what each key holds: topics, consumers, bytes and dead letters.',
+    doc: 'Shows the resources of each key: topics, consumers, bytes and dead letters.',
     run: async (call) => show(call, await call.client.admin.callers({ signal: call.signal }), callerTable),
   },
   'remove-caller': {
@@ -309,7 +305,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
         );
       }
       await show(call, [{ caller, newOwner, ...removed }], () => [
-        `${newOwner === undefined ? 'deleted' : `passed on to ${newOwner}`}: topics=${topicCount} consumers=${consumerCount}`,
+        `${newOwner === undefined ? 'deleted' : `transferred to ${newOwner}`}: topics=${topicCount} consumers=${consumerCount}`,
         `revoked: grants=${grantCount}`,
       ]);
     },
@@ -325,7 +321,7 @@ async function consumersOf(call: ToolCall, name: string | undefined): Promise<Co
       if (name !== undefined || error.code !== 'FORBIDDEN') {
         throw error;
       }
-      call.warn(`this key may not read a topic, so its consumers are left out: topic=${each}`);
+      call.warn(`this key may not read a topic, so its consumers are omitted: topic=${each}`);
       return [];
     });
   return (await Promise.all(names.map(ofTopic))).flat();
@@ -336,17 +332,17 @@ async function why(call: ToolCall, topic?: string, name?: string): Promise<void>
     .filter((each) => (name === undefined ? each.lagMessages > 0 : each.name === name))
     .sort((a, b) => b.overdueMs - a.overdueMs);
   if (consumers.length === 0 && name !== undefined) {
-    throw new ConfigurationError(withFields`there is no such consumer: topic=${topic} consumer=${name}`);
+    throw new ConfigurationError(withFields`consumer not found: topic=${topic} consumer=${name}`);
   }
   if (consumers.length === 0) {
-    await show(call, [], () => ['no consumer has messages left']);
+    await show(call, [], () => ['no consumer has pending messages']);
   }
   for (const [index, each] of consumers.entries()) {
     const found = await call.client.admin.inspect(each.topic, each.name, { signal: call.signal }).catch((error) => {
       if (topic !== undefined || error.code !== 'FORBIDDEN') {
         throw error;
       }
-      call.warn(`this key may not manage a topic, so details are left out: topic=${each.topic} consumer=${each.name}`);
+      call.warn(`this key may not manage a topic, so details are omitted: topic=${each.topic} consumer=${each.name}`);
       return undefined;
     });
     const lines = inspectionLines(each, found);
@@ -366,7 +362,7 @@ async function create(call: ToolCall, name: string): Promise<void> {
   if (differences.length > 0) {
     const details = withFields`topic=${name} ${differences.join(' ')}`;
     throw new ConfigurationError(
-      withFields`the topic exists with other settings: ${details}. Use aeron-topics configure`,
+      withFields`the topic already exists with different settings: ${details}. Use aeron-topics configure`,
     );
   }
   // `configure` marks the settings as chosen by an operator. FORBIDDEN is ignored, because the topic already has the
@@ -392,7 +388,7 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
     const details = `maxBytes=${formatHumanSize(info.maxBytes)} topicDiskBytes=${formatHumanSize(topicDiskBytes)}`;
     const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE';
     call.warn(
-      `publishing will stop at the quota of a single publisher, before the topic reaches its size: ${details}. ${advice}`,
+      `publishing will stop at the per-publisher quota, before the topic reaches its maximum size: ${details}. ${advice}`,
     );
   }
 }
@@ -406,12 +402,12 @@ async function verify(call: ToolCall, name?: string): Promise<void> {
     await show(call, parts, () =>
       parts.length === 0
         ? [`intact: topic=${topic}`]
-        : parts.map((part) => `damaged: ${formatCorruptRange(part)}: ${part.problem}`),
+        : parts.map((part) => `corrupt: ${formatCorruptRange(part)}: ${part.problem}`),
     );
     corrupt.push(...(parts.length > 0 ? [topic] : []));
   }
   if (corrupt[0] !== undefined) {
-    const text = `no member has supplied a copy of the damaged parts: topics=${corrupt}. ${corruptionAdvice(corrupt[0])}`;
+    const text = `no member supplied an intact copy of the corrupt ranges: topics=${corrupt}. ${corruptionAdvice(corrupt[0])}`;
     throw new CallError('MESSAGES_CORRUPT', text, { outcome: 'not-applied' });
   }
 }
@@ -450,7 +446,9 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
   const { client, signal } = call;
   const { key, id } = call.settings;
   if (id !== undefined && value === undefined) {
-    throw new ConfigurationError(`an id is for a single value. Of many lines, only the first would stay: --id=${id}`);
+    throw new ConfigurationError(
+      `--id requires a single value, because all lines after the first would be dropped as duplicates: --id=${id}`,
+    );
   }
   const ofBytes = await client.topic(name, { create: false, signal });
   const { encoding } = await ofBytes.info({ signal });
@@ -464,8 +462,8 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
     for await (const line of value === undefined ? call.input() : [value]) {
       signal.throwIfAborted();
       if (++lineCount === 1 && !typed && encoding === null && /^\s*[[{]/.test(line)) {
-        const problem = 'the value looks like JSON, and the first message decides what the topic takes';
-        const advice = `Add --typed if its programs have a schema. Otherwise run aeron-topics configure ${name} --encoding bytes`;
+        const problem = "the value looks like JSON, and the first message determines the topic's encoding";
+        const advice = `Add --typed if its applications use a schema. Otherwise run aeron-topics configure ${name} --encoding bytes`;
         throw new ConfigurationError(withFields`${problem}: topic=${name}. ${advice}`);
       }
       const published = topic.publish(typed ? parseJson(line, lineCount) : line, { key, id }).then((result) => {
@@ -481,7 +479,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
   } catch (error) {
     await Promise.allSettled(pending);
     if (value === undefined) {
-      (error as Error).message += `. Lines that were published: ${acknowledgedCount}`;
+      (error as Error).message += `. Lines published: ${acknowledgedCount}`;
     }
     throw error;
   }
@@ -491,7 +489,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
     isDuplicate: last.isDuplicate,
   };
   const text = last.isDuplicate
-    ? `the topic has a message with this id already: offset=${last.offset}`
+    ? `the topic already has a message with this id: offset=${last.offset}`
     : `published: count=${acknowledgedCount}${acknowledgedCount === 0 ? '' : ` lastOffset=${last.offset}`}`;
   await show(call, [result], () => [text]);
 }
@@ -501,7 +499,7 @@ function parseJson(text: string, line: number): never {
     return JSON.parse(text) as never;
   } catch (cause) {
     throw new ConfigurationError(
-      withFields`with --typed, and for a topic of values, each value must be JSON: line=${line}: ${(cause as Error).message}`,
+      withFields`with --typed, and for a topic with the values encoding, each value must be JSON: line=${line}: ${(cause as Error).message}`,
       {
         cause,
       },

@@ -21,7 +21,7 @@ import type { ToolSettings } from './tool-settings.ts';
 
 export const POSITIONS =
   'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
-export const PERMISSIONS = `the word "all", or a list such as read,consume. The rights are ${TOPIC_PERMISSIONS.join(', ')}`;
+export const PERMISSIONS = `the word "all", or a list such as read,consume. The permissions are ${TOPIC_PERMISSIONS.join(', ')}`;
 
 /** The prefix that marks the offset of a redriven dead letter. */
 const REDRIVEN = 'dead:';
@@ -42,7 +42,7 @@ export function parsePosition(text: string): TopicPosition {
   }
   const timeMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(timeMs)) {
-    throw new ConfigurationError(withFields`expected ${POSITIONS}: place=${text}`);
+    throw new ConfigurationError(withFields`expected ${POSITIONS}: position=${text}`);
   }
   return new Date(Math.max(0, timeMs));
 }
@@ -50,7 +50,7 @@ export function parsePosition(text: string): TopicPosition {
 /** @throws ConfigurationError. */
 export function parseCount(name: string, text: string): number {
   if (!/^\d+$/.test(text)) {
-    throw new ConfigurationError(`expected a whole number: ${name}=${text}`);
+    throw new ConfigurationError(`expected an integer: ${name}=${text}`);
   }
   return Number(text);
 }
@@ -66,7 +66,7 @@ export function parsePermissions(text: string): TopicPermission[] {
   const words = text.split(',');
   const permissions = TOPIC_PERMISSIONS.filter((permission) => text === 'all' || words.includes(permission));
   if (text !== 'all' && permissions.length !== new Set(words).size) {
-    throw new ConfigurationError(withFields`the list has an unknown right: rights=${text}. Write ${PERMISSIONS}`);
+    throw new ConfigurationError(withFields`unknown permission: permissions=${text}. Use ${PERMISSIONS}`);
   }
   return permissions;
 }
@@ -166,9 +166,9 @@ export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
 
 function formatConsumerState(consumer: ConsumerInfo): string {
   const states = {
-    'retention has passed it; reset it': consumer.hasLostMessages,
+    'retention deleted its next message; reset it': consumer.hasLostMessages,
     'no instance': consumer.instanceCount === 0,
-    'at the limit inFlightMemoryBytes; newer messages wait': consumer.isAtLimit,
+    'inFlightMemoryBytes limit reached; newer messages wait': consumer.isAtLimit,
     retrying: consumer.retryingCount > 0,
     active: consumer.isActive,
     delayed: consumer.delayedCount > 0,
@@ -231,5 +231,8 @@ export function callerTable(callers: readonly CallerInfo[]): string[] {
     each.consumerCount,
     ...[each.topicBytes, each.deadLetterBytes, each.inFlightBytes].map(formatHumanSize),
   ]);
-  return alignColumns([['CALLER', 'TOPICS', 'CONSUMERS', 'PUBLISHED', 'DEAD LETTER SIZE', 'HELD MEMORY'], ...rows]);
+  return alignColumns([
+    ['CALLER', 'TOPICS', 'CONSUMERS', 'PUBLISHED', 'DEAD LETTER SIZE', 'IN-FLIGHT MEMORY'],
+    ...rows,
+  ]);
 }

@@ -15,15 +15,21 @@ export const gatewaySettings = settingsTable({
   ),
   gatewayCert: text(named('.cert', 'The certificate chain for TLS, as a PEM file.')),
   gatewayKey: text(named('.key', 'The private key of that certificate.')),
-  gatewayProxies: list(named('.proxies', 'The addresses or networks of the proxies that end TLS.')),
-  gatewayOrigins: list(named('.origins', 'The web pages that may use the gateway, such as https://app.example.com.')),
-  gatewayPeersFile: text(named('.peers.file', 'The keys whose tokens count. Default: --security-peers-file.')),
-  gatewayJwks: text(named('.jwks', 'The keys of an identity provider whose tokens count: a URL or a file.')),
-  gatewayIssuer: text(named('.issuer', 'The iss that its tokens must have.')),
-  gatewayAudience: text(named('.audience', 'The aud that its tokens must have, or else their client_id or azp.')),
-  gatewayClaim: text(named('.claim', 'The claim that names the user. Default: sub.')),
-  gatewayRevokedFile: text(named('.revoked.file', 'Each line is a caller, a token or its id, which is refused.')),
-  gatewayMaxConnections: integer(named('.max.connections', 'The most connections of the gateway. Default: 10000.')),
+  gatewayProxies: list(named('.proxies', 'The addresses or networks of the proxies that terminate TLS.')),
+  gatewayOrigins: list(named('.origins', 'The web origins that may use the gateway, such as https://app.example.com.')),
+  gatewayPeersFile: text(
+    named('.peers.file', 'The file of keys whose tokens are accepted. Default: --security-peers-file.'),
+  ),
+  gatewayJwks: text(named('.jwks', 'The keys of an identity provider whose tokens are accepted: a URL or a file.')),
+  gatewayIssuer: text(named('.issuer', "The iss claim that the identity provider's tokens must have.")),
+  gatewayAudience: text(
+    named('.audience', "The aud claim (or else client_id or azp) that the identity provider's tokens must have."),
+  ),
+  gatewayClaim: text(named('.claim', 'The claim that identifies the user. Default: sub.')),
+  gatewayRevokedFile: text(named('.revoked.file', 'A file of revoked callers, tokens or token ids, one per line.')),
+  gatewayMaxConnections: integer(
+    named('.max.connections', 'Maximum number of connections to the gateway. Default: 10000.'),
+  ),
 });
 
 type GatewaySettings = SettingsConfig<typeof gatewaySettings>;
@@ -53,7 +59,7 @@ export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
     return undefined;
   }
   const missing = (name: Name): never => {
-    throw new ConfigurationError(`the other options of the gateway also need ${GATEWAY_OPTIONS[name]}`);
+    throw new ConfigurationError(`the other gateway options also require ${GATEWAY_OPTIONS[name]}`);
   };
   return {
     address: gateway,

@@ -10,28 +10,28 @@ const { acceptedIncarnation, droppedIncarnation } = clusterToolSettings.rows;
 
 const callers = (action: string) =>
   text({
-    doc: `The names of the keys that may ${action}, with commas between them. "*" is every key, and "default" removes the list.`,
+    doc: `Comma-separated names of the keys that may ${action}. "*" is every key, and "default" removes the list.`,
   });
 
 export const toolSettings = settingsTable({
   members: list({
     property: 'aeron.topics.members',
     isBasic: true,
-    doc: 'The members, as host:port with commas between them. A client needs only one that runs. Default: this machine.',
+    doc: 'Comma-separated host:port addresses of the members. A client needs only one running member. Default: this machine.',
   }),
   url: list({
     property: 'aeron.topics.url',
     isBasic: true,
-    doc: 'A client connects through this gateway, such as http://localhost:9080, and not over UDP. Commas separate several.',
+    doc: 'The gateway to connect through instead of UDP, such as http://localhost:9080. Separate several with commas.',
   }),
   tokenFile: text({
     property: 'aeron.topics.token.file',
-    doc: 'Has the token for --url, and is read again before that expires. Default: the token in the variable AERON_TOKEN.',
+    doc: 'File with the token for --url. It is reread before the token expires. Default: the AERON_TOKEN variable.',
   }),
   allowInsecureToken: boolean({
     property: 'aeron.topics.allow.insecure.token',
     default: false,
-    doc: 'Sends the token to another machine even without TLS, so that anybody on the way can read it.',
+    doc: 'Sends the token to another machine even without TLS, so that anyone on the network path can read it.',
   }),
   self: text({
     property: 'aeron.topics.self',
@@ -41,42 +41,46 @@ export const toolSettings = settingsTable({
   directory: text({
     property: 'aeron.topics.dir',
     isBasic: true,
-    doc: 'Holds the data of this member. Default: aeron-topics-data.',
+    doc: 'The data directory of this member. Default: aeron-topics-data.',
   }),
-  join: list({ doc: 'Members of a running server, which this one asks to add it.' }),
+  join: list({ doc: 'Addresses of members of a running server that this member should join.' }),
   standby: boolean({
     default: false,
-    doc: 'A member that joins does not vote. A client reads at the standby in --members.',
+    doc: 'With serve, joins as a non-voting standby. With client commands, reads from the standby in --members.',
   }),
   health: text({ doc: 'The host:port for /health, /ready and /metrics.' }),
   ...gatewaySettings.rows,
   securityKeyFile: text({ doc: 'The private key of this process, from aeron-key.' }),
   securityPeersFile: text({ doc: 'The public keys that this process trusts.' }),
-  timeoutMs: durationInMs({ default: '10s', doc: 'How long a client tries to reach the server.' }),
-  maxAge: text({ doc: 'Messages are deleted at this age, such as 7d. "none" removes the limit.' }),
-  maxBytes: text({ doc: 'The oldest messages are deleted beyond this size, such as 10g. "none" removes the limit.' }),
-  keepUnread: text({ doc: 'With true, messages stay while a named consumer lacks them.' }),
-  duplicateWindow: text({ doc: 'How long the id of a message is sure to remove duplicates, such as 10m.' }),
+  timeoutMs: durationInMs({ default: '10s', doc: 'Timeout for a client to reach the server.' }),
+  maxAge: text({ doc: 'Maximum age of messages before deletion, such as 7d. "none" removes the limit.' }),
+  maxBytes: text({
+    doc: 'Maximum topic size, such as 10g. The oldest messages are deleted first. "none" removes the limit.',
+  }),
+  keepUnread: text({ doc: 'If true, messages are retained until all named consumers have processed them.' }),
+  duplicateWindow: text({ doc: 'Minimum time for which message ids are deduplicated, such as 10m.' }),
   encoding: text({
-    doc: 'What the topic takes: "values" of programs that have a schema, "bytes", or "any". Default: the first program with a schema decides, or the first message.',
+    doc: 'What the topic accepts: "values" from applications with a schema, "bytes", or "any". Default: set by the first application with a schema, or by the first message.',
   }),
   allowPublish: callers('publish'),
   allowRead: callers('read'),
-  allowConsume: callers('use named consumers of their own'),
-  allowShare: callers('also use, reset and drop the consumers of others'),
+  allowConsume: callers('use their own named consumers'),
+  allowShare: callers("also use, reset and drop other callers' consumers"),
   allowManage: callers('change and delete the topic'),
-  from: text({ doc: 'The place at which tail begins. Default: the last 10 messages.' }),
-  end: text({ doc: 'The place at which tail ends, such as now. Default: it follows the topic.' }),
+  from: text({ doc: 'The position at which tail starts. Default: the last 10 messages.' }),
+  end: text({ doc: 'The position at which tail stops, such as now. Default: it follows the topic.' }),
   key: text({ doc: 'The key of the messages.' }),
-  id: text({ doc: 'The id of the message, which removes duplicates.' }),
+  id: text({ doc: 'The message id, used for deduplication.' }),
   typed: boolean({
     default: false,
-    doc: 'Each value is JSON, and is published for consumers that have a schema. A topic of values needs no such option.',
+    doc: "Parses each value as JSON and publishes it for consumers with a schema. Implied if the topic's encoding is values.",
   }),
-  newOwner: text({ doc: 'The caller that gets the topics and consumers of a removed one, so that none is deleted.' }),
+  newOwner: text({
+    doc: "The caller that takes over the removed caller's topics and consumers, so that none is deleted.",
+  }),
   force: boolean({
     default: false,
-    doc: 'Deletes topics that other callers use, gives up messages that a member that is down may have, or resets a consumer whose own checkpoint you have deleted.',
+    doc: 'Deletes topics that other callers use, accepts the loss of messages that an offline member may still have, or resets a consumer whose own checkpoint you have deleted.',
   }),
   catchupEndpoint,
   follow,

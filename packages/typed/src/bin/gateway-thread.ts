@@ -79,5 +79,7 @@ async function connectAsMember(
 }
 
 function onChallenge(): never {
-  throw new ConfigurationError("a gateway can't answer a challenge. Let the authenticator accept members without one");
+  throw new ConfigurationError(
+    'a gateway cannot respond to a challenge. Make the authenticator accept members without one',
+  );
 }

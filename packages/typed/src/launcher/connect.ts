@@ -111,7 +111,7 @@ async function connectByUdp(
   const others = options.members ?? options.ingressEndpoints;
   if (standby !== undefined && others !== undefined) {
     throw new ConfigurationError(
-      withFields`a client has either a standby or members: standby=${standby} members=${others}`,
+      withFields`specify either standby or members, not both: standby=${standby} members=${others}`,
     );
   }
   const {
@@ -138,7 +138,7 @@ async function connectByUdp(
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
     const files = withFields`securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
     throw new ConfigurationError(
-      withFields`this client uses a media driver that runs already. Give the keys to that driver: ${files}`,
+      withFields`this client uses an external media driver. Configure the keys on that driver: ${files}`,
     );
   }
   const lease = needsDriver ? await leaseDriver(rest) : undefined;
@@ -177,7 +177,7 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
     config.securityKeyFile === undefined
       ? 'This client has no key, so members with keys ignore it'
       : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
-  const text = withFields`no member has answered: members=${members}. Check that they run at these addresses. ${aboutKeys}.`;
+  const text = withFields`no response from any member: members=${members}. Check that they are running at these addresses. ${aboutKeys}.`;
   return new AeronError('TIMEOUT', withFields`${text}\nIn detail: ${error.message}`, { cause: error });
 }
 
@@ -193,7 +193,7 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
     if (typeof found === 'string') {
       return { address: found, leftMs };
     }
-    const problem = withFields`there is no route to any member: members=${endpoints.join()}: ${found.message}`;
+    const problem = withFields`no route to any member: members=${endpoints.join()}: ${found.message}`;
     if (found.syscall === undefined) {
       throw new ConfigurationError(problem, { cause: found });
     }

@@ -90,7 +90,7 @@ export async function startGateway(
         await Promise.race([thread.closed, closing]);
         return await thread.close();
       } catch (cause) {
-        const text = `the gateway has failed, and starts again unless its member ends: ${errorMessageOf(cause)}`;
+        const text = `the gateway failed, and will restart unless its member is stopping: ${errorMessageOf(cause)}`;
         onError(new AeronError('CLUSTER', text, { cause }));
       }
       if ((await Promise.race([closing, realTime.sleep(RESTART_DELAY_MS, false)])) === 'closing') {

@@ -14,7 +14,7 @@ import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/rel
 /** A copy that the compiler checks. The import would make an unused gateway hold all codecs of the cluster. */
 const RelayCode: typeof CodecRelayCode = { OPENED: 0, REJECTED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 };
 const RETRY_DELAY_MS = 1000;
-const NO_LEADER = 'no leader has answered. A majority of the members must run and reach each other';
+const NO_LEADER = 'no response from a leader. A majority of the members must be running and able to reach each other';
 const END_CODES: Readonly<Partial<Record<number, CallErrorCode>>> = {
   [RelayCode.REJECTED]: 'UNAUTHENTICATED',
   [RelayCode.FULL]: 'LIMIT_REACHED',
@@ -46,7 +46,7 @@ export class GatewayUpstream implements Upstream {
     if (state === 'CLOSED') {
       return `the gateway has no session with the cluster: ${this.#cause}`;
     }
-    return state === 'AWAIT_NEW_LEADER' ? 'the gateway has lost the leader, and waits for a new one' : undefined;
+    return state === 'AWAIT_NEW_LEADER' ? 'the gateway lost the leader and is waiting for a new one' : undefined;
   }
 
   get incarnationId(): string | undefined {
@@ -113,7 +113,7 @@ export class GatewayUpstream implements Upstream {
     this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : errorMessageOf(cause);
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;
-      const text = `the gateway can't connect to its cluster, and keeps trying: ${this.#cause}`;
+      const text = `the gateway cannot connect to its cluster, retrying: ${this.#cause}`;
       this.#host.report(new AeronError('CLUSTER_UNREACHABLE', text, { cause }));
     }
   }

@@ -265,7 +265,7 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
   }
   // The driver's error is not kept as the cause, because its advice to change aeron.dir would mislead.
   const { pid } = error.fields;
-  const text = withFields`another member uses this data directory: directory=${directory} pid=${pid}. Stop that member, or give this one another directory`;
+  const text = withFields`data directory is in use by another member: directory=${directory} pid=${pid}. Stop that member, or give this one another directory`;
   return new AeronError('ACTIVE_DRIVER', text);
 }
 
@@ -276,7 +276,7 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
   if (role !== 'member') {
-    const text = withFields`calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with the key of a member`;
+    const text = withFields`calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with a member key`;
     onError(new AeronError('SECURITY', text, { category: 'WARN' }));
   }
 }
@@ -286,7 +286,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
   const members = parseMemberAddresses(memberAddresses);
   if (!memberAddresses.includes(self)) {
     throw new ConfigurationError(
-      withFields`members must list all members, also this one: self=${self} members=${memberAddresses.join()}`,
+      withFields`members must list all members, including this one: self=${self} members=${memberAddresses.join()}`,
     );
   }
   if (typeof directory !== 'string' || directory === '') {

@@ -142,8 +142,8 @@ export class Work {
   spend(amount: number): void {
     this.total += amount;
     if (this.total > this.#end) {
-      const advice = 'Use an index, divide the work, or raise the limit. A migration can yield between its rows';
-      const text = `the handler reads or writes too much at once: maxWork=${this.#limit}. ${advice}`;
+      const advice = 'Use an index, split the work, or raise the limit. A migration can yield between rows';
+      const text = `the handler exceeded the work limit for reads and writes: maxWork=${this.#limit}. ${advice}`;
       throw new Rejection(rejection('LIMIT_REACHED', text));
     }
   }

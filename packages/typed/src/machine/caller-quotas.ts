@@ -91,7 +91,7 @@ export function formatUsage(resource: Resource, { identity, used, limit, details
 /** @throws Rejection LIMIT_REACHED. */
 export function requireCapacity(resource: Resource, usage: Usage): void {
   if (usage.used >= usage.limit) {
-    reject('LIMIT_REACHED', `a limit of the service is reached: ${formatUsage(resource, usage)}`);
+    reject('LIMIT_REACHED', `service limit reached: ${formatUsage(resource, usage)}`);
   }
 }
 

@@ -179,7 +179,7 @@ export class IdempotencyKeys {
   }
 
   #charge({ hasIds, accounts }: KeyQueue, tag: number, length: number): void {
-    const account = accounts[hasIds ? tag : 0] ?? fail(`an id belongs to no account: tag=${tag}`);
+    const account = accounts[hasIds ? tag : 0] ?? fail(`an id has no account: tag=${tag}`);
     account.memoryLength += length;
     this.quotas.add(account.owner, length);
   }

@@ -77,7 +77,7 @@ class Pages {
   start = 0;
 
   at(position: number): DataView {
-    return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ?? fail('a position lies outside of the pages');
+    return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ?? fail('a position is outside the pages');
   }
 
   /**
@@ -286,7 +286,7 @@ export class RecordQueue {
   }
 
   #segmentOf(bucket: number): Float64Array {
-    return this.#segments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] ?? fail('a bucket lies outside of the index');
+    return this.#segments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] ?? fail('a bucket is outside the index');
   }
 
   #link(position: number): void {

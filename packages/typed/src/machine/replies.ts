@@ -83,7 +83,7 @@ export class Replies {
   /** Reports a call whose handler threw. */
   track(execution: Execution, name: string): Execution {
     if (execution.handlerFailure !== undefined) {
-      this.requireSuccess(execution, `the call ${name} has failed`);
+      this.requireSuccess(execution, `the call ${name} failed`);
     }
     return execution;
   }
@@ -94,7 +94,7 @@ export class Replies {
    */
   requireSuccess({ outcome, handlerFailure }: Execution, consequence: string): boolean {
     if (outcome.code !== null) {
-      const text = withFields`${consequence}, and its changes are undone: ${failureMessage(outcome)}: code=${outcome.code}`;
+      const text = withFields`${consequence}, and its changes were rolled back: ${failureMessage(outcome)}: code=${outcome.code}`;
       this.#handlerFailure ??= new AeronError('CLUSTER', text, { cause: handlerFailure?.thrown });
     }
     return outcome.code === null;

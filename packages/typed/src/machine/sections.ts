@@ -81,7 +81,7 @@ function rejectFormat(firstChunk: Uint8Array): never {
   const cause = newerVersionError(FORMATS.typedSnapshot, parseFormatVersion(FORMATS.typedSnapshot, format));
   const details = withFields`format=${format} expectedFormat=${FORMAT}`;
   throw new AgentTerminationError(
-    withFields`another release has written the snapshot: ${details}. Install that release again`,
+    withFields`the snapshot was written by a different release: ${details}. Reinstall that release`,
     {
       cause,
     },
@@ -120,7 +120,7 @@ export async function readSections(
   if (!isComplete) {
     throw new AeronError(
       'SNAPSHOT_UNUSABLE',
-      withFields`the snapshot of the typed service ends early: chunkCount=${chunkCount}`,
+      withFields`the typed service's snapshot is truncated: chunkCount=${chunkCount}`,
     );
   }
 }

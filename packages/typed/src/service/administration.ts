@@ -40,7 +40,7 @@ export function setLimit(
     return failure('INVALID_INPUT', problem);
   }
   if (scalars.version === 0) {
-    return failure('NOT_READY', 'the first version of the service has not begun');
+    return failure('NOT_READY', 'the first version of the service is not active yet');
   }
   const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
   scalars.operatorLimits = Object.fromEntries(limitBytes === null ? others : [...others, [name, limitBytes]]);

@@ -18,21 +18,21 @@ interface AuditRow {
 const GRANT = { code: 'PERMISSIONS_CHANGED', fields: ['caller', 'rights', 'topics'], isOfAdmin: true } as const;
 const ACCESS: AuditRow = {
   code: 'PERMISSIONS_CHANGED',
-  text: 'the access to a topic is set',
+  text: 'topic access changed',
   fields: ['topic', 'access'],
 };
 
 const AUDITED = new Map<string, AuditRow>([
-  ['aeron.grant', { ...GRANT, text: 'rights are granted' }],
-  ['aeron.revoke', { ...GRANT, text: 'rights are revoked' }],
+  ['aeron.grant', { ...GRANT, text: 'permissions granted' }],
+  ['aeron.revoke', { ...GRANT, text: 'permissions revoked' }],
   [
     'aeron.removeCaller',
-    { ...GRANT, text: 'a caller is removed', fields: ['caller', 'newOwner', 'grantCount', 'topicCount'] },
+    { ...GRANT, text: 'caller removed', fields: ['caller', 'newOwner', 'grantCount', 'topicCount'] },
   ],
   ['aeron.create', ACCESS],
   ['aeron.configure', ACCESS],
   ['aeron.declare', ACCESS],
-  ['aeron.delete', { code: 'TOPIC_DELETED', text: 'a topic is deleted', fields: ['topic'] }],
+  ['aeron.delete', { code: 'TOPIC_DELETED', text: 'topic deleted', fields: ['topic'] }],
 ]);
 
 export class AuditLog {

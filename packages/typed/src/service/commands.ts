@@ -46,9 +46,9 @@ const COMMANDS_OF_WORK = 2;
 const INVALID = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = rejection(
   'HANDLER_FAILED',
-  'the service hung on the message with this call, so an operator had it skipped',
+  'the service hung on the message with this call, so an operator skipped it',
 );
-const EXHAUSTED = rejection('NOT_STARTED', 'the commands before it in the same message have done too much work');
+const EXHAUSTED = rejection('NOT_STARTED', 'earlier commands in the same batch used up the work limit');
 const copier = new FrozenCopier('result', updateCrc32);
 
 export class Commands {
@@ -184,13 +184,13 @@ export class Commands {
             isDuplicate: true,
             packed: restored(first.outcome),
           }
-        : rejection('KEY_REUSED', `another call has used the key: key=${key}`);
+        : rejection('KEY_REUSED', `the idempotency key was already used by a different call: key=${key}`);
     }
     const { keyMemoryBytes, keyTtlMs } = rules.limits;
     const usage = keys.evictForCapacity(scope, nowMs, rules.limits);
     if (usage.used >= usage.limit) {
       const details = `keyMemoryBytes=${keyMemoryBytes} keyTtlMs=${keyTtlMs}`;
-      return rejection('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${details}`);
+      return rejection('LIMIT_REACHED', `this caller's memory quota for idempotency keys is exhausted: ${details}`);
     }
     const execution = executor.apply('commands', name, input, identity);
     // The idempotency key is not stored if the handler has not run, or if the call has hit a limit or a full disk. The

@@ -14,7 +14,7 @@ export interface ClusterValues {
 const reject = (name: string, advice: string) => (): never => {
   throw new AeronError(
     'CLUSTER_CALL_NOT_ALLOWED',
-    `${name} is not possible in a handler, because members would differ: ${advice}`,
+    `${name} is not allowed in a handler, because members would diverge: ${advice}`,
   );
 };
 

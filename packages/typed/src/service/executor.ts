@@ -59,11 +59,11 @@ const resultCopier = new FrozenCopier('result', updateCrc32);
 const NO_INPUT = new Proxy({}, { get: rejectRead, has: rejectRead, ownKeys: rejectRead });
 
 function rejectRead(): never {
-  throw new TypeError('this permission runs before the schema, so it gets no input. Use allowInput');
+  throw new TypeError('this permission runs before schema validation, so it receives no input. Use allowInput');
 }
 
 export const DISK_FULL_TEXT =
-  'the disks of the cluster are nearly full, so it takes no commands that need space. Delete data, or add space';
+  "the cluster's disks are nearly full, so it rejects commands that need space. Delete data, or add space";
 
 /** The effects that a handler has requested. */
 interface Effects {
@@ -322,7 +322,7 @@ export class Executor implements TopicHost {
   }
 
   #throwForbidden(name: string): never {
-    return reject('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`);
+    return reject('FORBIDDEN', `the caller does not have permission: name=${name} caller=${this.#caller}`);
   }
 
   #run<Result>(caller: string, run: () => Result, isInLog = true): Result {
@@ -419,7 +419,7 @@ export class Executor implements TopicHost {
     const { topics } = this.#state;
     const { limits } = this.rules;
     if (this.#effects?.hasEvents && isTopicFull(topics.get(EVENTS_TOPIC))) {
-      const problem = 'there is no room for events, because a consumer is behind';
+      const problem = 'event storage is full, because a consumer is lagging';
       throw new Rejection(rejection('LIMIT_REACHED', `${problem}: eventDiskBytes=${limits.eventDiskBytes}`));
     }
   }
@@ -466,13 +466,13 @@ export class Executor implements TopicHost {
     if (key !== undefined && !(isValidName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`the key of an event must have 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
+        withFields`an event key must be 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
       );
     }
     const record = encodeRecord({ key, id: undefined, headers: NO_HEADERS, value, isPacked: true });
     if (record.length > MAX_RECORD_LENGTH) {
       const details = withFields`name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`the event is too long: ${details}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`the event is too large: ${details}`);
     }
     work.spend(workOfBytes(record.length));
     effects.actions.push(() => topics.append(topics.get(EVENTS_TOPIC), record, 1, this.entryContext));
@@ -532,7 +532,7 @@ export class Executor implements TopicHost {
   #cancel(timerId: number): void {
     const effects = this.#effectsOf('cancel');
     if (!Number.isSafeInteger(timerId)) {
-      throw new AeronError('INVALID_ARGUMENT', withFields`expected the id of a timer: timerId=${timerId}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`expected a timer id: timerId=${timerId}`);
     }
     effects.cancelledIds ??= new Set();
     if (!effects.cancelledIds.has(timerId)) {
@@ -548,7 +548,10 @@ export class Executor implements TopicHost {
   }
 
   #unknown(kind: HandlerKind, name: string): Execution {
-    return rejection('UNKNOWN_CALL', `the name is not among the ${kind}: name=${name} version=${this.rules.version}`);
+    return rejection(
+      'UNKNOWN_CALL',
+      `name not found in the service's ${kind}: name=${name} version=${this.rules.version}`,
+    );
   }
 }
 

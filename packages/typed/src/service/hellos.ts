@@ -17,7 +17,7 @@ export function onHello(dependencies: RequestDependencies, session: ClientSessio
     replies.respond(session, id, { ...failure('FORMAT_TOO_NEW', newer.message), data: PROTOCOL_VERSION });
   } else if (protocolVersion !== PROTOCOL_VERSION) {
     const details = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
-    replies.respond(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${details}`));
+    replies.respond(session, id, failure('INVALID_MESSAGE', `unknown envelope version: ${details}`));
   } else if (scalars.version === 0) {
     earlyHellos.set(session.id, hello);
   } else {
@@ -33,6 +33,6 @@ export function respondToEarlyHellos(dependencies: RequestDependencies): void {
   const { cluster, state } = dependencies;
   for (const [sessionId, hello] of state.earlyHellos) {
     state.earlyHellos.delete(sessionId);
-    onHello(dependencies, cluster.session(sessionId) ?? fail('an early hello has outlived its session'), hello);
+    onHello(dependencies, cluster.session(sessionId) ?? fail('an early hello outlived its session'), hello);
   }
 }

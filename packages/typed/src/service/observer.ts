@@ -282,7 +282,7 @@ export class Observer {
   #reportLevel(): void {
     const { featureLevel } = this.#state.scalars;
     if (this.#featureLevel !== 0 && featureLevel > this.#featureLevel) {
-      const text = withFields`the feature level has risen, so releases that lack it no longer start: featureLevel=${featureLevel}`;
+      const text = withFields`feature level raised; releases that do not support it can no longer start: featureLevel=${featureLevel}`;
       this.#cluster.context.logger.log('FEATURE_LEVEL', text);
     }
     this.#featureLevel = featureLevel;
@@ -300,10 +300,7 @@ export class Observer {
       this.#warned.begin(HEAP_WARNING, context.logger, 'SERVICE_HEAP_SMALL');
       context.onError(new AeronError('SERVICE_HEAP_SMALL', problem));
     } else if (this.#warned.has(HEAP_WARNING)) {
-      this.#warned.end(
-        HEAP_WARNING,
-        'the limits of the service have been lowered, and now fit the heap of this member',
-      );
+      this.#warned.end(HEAP_WARNING, "the service limits were lowered, and now fit this member's heap");
     }
   }
 
@@ -376,12 +373,12 @@ export class Observer {
       if (this.#warned.has(resource)) {
         this.#warned.end(
           resource,
-          withFields`a limit of the service is no longer near: name=${resource} used=${used} limit=${limit}`,
+          withFields`no longer near a service limit: name=${resource} used=${used} limit=${limit}`,
         );
       }
     } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
       this.#warned.begin(resource, context.logger, 'SERVICE_NEAR_LIMIT');
-      const text = withFields`a limit of the service is near: ${formatUsage(resource, usage)}`;
+      const text = withFields`approaching a service limit: ${formatUsage(resource, usage)}`;
       context.onError(new AeronError('SERVICE_NEAR_LIMIT', text));
     }
   }

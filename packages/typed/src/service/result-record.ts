@@ -47,7 +47,7 @@ export class ResultRecord {
     try {
       this.#open();
     } catch (cause) {
-      const text = withFields`a replay with other results will not be noticed: path=${this.#path}: ${errorMessageOf(cause)}`;
+      const text = withFields`cannot record results, so a diverging replay will not be detected: path=${this.#path}: ${errorMessageOf(cause)}`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
     }
   }
@@ -88,7 +88,7 @@ export class ResultRecord {
     if (!config.acceptsChangedCode) {
       throw new AgentTerminationError(
         joinMessages([
-          withFields`replaying the log gives other results than this member had before: logPosition=${logPosition}.`,
+          withFields`replaying the log produced results that differ from this member's earlier results: logPosition=${logPosition}.`,
           'Restore the code that the handlers call, and make the change in a new version with upgrade().',
           `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
         ]),
@@ -97,7 +97,7 @@ export class ResultRecord {
     logger.log(
       'CODE_CHANGED',
       joinMessages([
-        withFields`this code gives other results for the earlier calls, and the state now has the new results: logPosition=${logPosition}.`,
+        withFields`this code produced different results for earlier calls, and the state now reflects the new results: logPosition=${logPosition}.`,
         'If no code has changed, a handler is not deterministic',
       ]),
     );

@@ -29,7 +29,7 @@ const IGNORED_GETTERS: readonly PropertyKey[] = ['~standard', 'defaultValue'];
 export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: PatternCheckOptions): Promise<void> {
   if (!Array.isArray(uncheckedPatterns) || !uncheckedPatterns.every(isRegExp)) {
     throw new ConfigurationError(
-      withFields`expected an array of RegExp objects, such as [/^a+$/], and no strings: uncheckedPatterns=${String(uncheckedPatterns)}`,
+      withFields`expected an array of RegExp objects, such as [/^a+$/], not strings: uncheckedPatterns=${String(uncheckedPatterns)}`,
     );
   }
   const skipped = new Set(uncheckedPatterns.map(String));
@@ -47,7 +47,7 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
         if (isExponential(pattern)) {
           const details = withFields`kind=${kind} name=${name} version=${each.version} pattern=${String(pattern)}`;
           throw new ConfigurationError(
-            withFields`a schema has a regular expression with exponential backtracking, so one short input could hang all members: ${details}. Rewrite it so that a string can match in only one way, or list it in the option uncheckedPatterns`,
+            withFields`a schema has a regular expression with exponential backtracking, so one short input could hang all members: ${details}. Rewrite it so that a string can match in only one way, or list it in the uncheckedPatterns option`,
           );
         }
       }

@@ -13,8 +13,8 @@ import {
 import type { Queries } from './queries.ts';
 import { INVALID_MESSAGE } from './validation.ts';
 
-const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and reads without the name of a consumer');
-const STARTING = failure('TOO_STALE', 'the standby has not caught up since its start');
+const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries and reads without a named consumer');
+const STARTING = failure('TOO_STALE', 'the standby has not caught up since it started');
 
 /** @returns undefined while a read waits for messages. */
 export function respondAtStandby(

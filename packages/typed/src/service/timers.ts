@@ -91,6 +91,6 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
     state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));
   } else {
-    replies.requireSuccess(execution, `the timer ${timer[0]} is dropped`);
+    replies.requireSuccess(execution, `the timer ${timer[0]} was dropped`);
   }
 }

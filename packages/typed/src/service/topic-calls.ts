@@ -27,7 +27,7 @@ import type { RequestDependencies } from './executor.ts';
 import type { RequestListener } from './request-listener.ts';
 
 export const PUBLISH = 'aeron.publish';
-const OUT_OF_ORDER = rejection('OUT_OF_ORDER', 'a later publish of this client has been applied already');
+const OUT_OF_ORDER = rejection('OUT_OF_ORDER', 'a later publish from this client was already applied');
 
 export class TopicCalls {
   readonly #dependencies: RequestDependencies;

@@ -82,7 +82,7 @@ export class Upgrades {
       // `asQuery` keeps this report from counting as a failure of the log entry. After such a failure, all responses
       // wait until the members have checked that the entry failed on each of them. Without `asQuery`, any client could
       // cause that delay.
-      cluster.asQuery(() => cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${details}`));
+      cluster.asQuery(() => cluster.reportFailure(`version announcement ignored: ${problem}: ${details}`));
     } else if (hasVersion || featureLevel > scalars.featureLevel) {
       const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
       announcements.set(memberId, { sessionId: session.id, announcement: kept });
@@ -106,12 +106,12 @@ export class Upgrades {
     if (permission.code !== null || version === scalars.version) {
       respond(permission);
     } else if (version > 0 && version === scalars.failedVersion) {
-      respond(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
+      respond(failure('HANDLER_FAILED', `the migration of this version failed: version=${version}`));
     } else if (agreed !== undefined) {
       this.#upgrade(agreed, respond);
     } else {
       const details = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each.memberId)}`;
-      respond(failure('NOT_READY', `not all members run this as their next version: ${details}`));
+      respond(failure('NOT_READY', `not all members have this as their next version: ${details}`));
     }
   }
 
@@ -139,7 +139,7 @@ export class Upgrades {
     const { version } = executor.rules;
     const execution = yield* executor.migrate();
     announcements.clear();
-    const consequence = `version ${version} never begins; repair it under a higher number. Its migration has failed`;
+    const consequence = `version ${version} will never be activated; deploy a fix with a higher version number. Its migration failed`;
     if (this.#dependencies.replies.requireSuccess(execution, consequence)) {
       this.#begin(executor, schemaHash);
     } else {

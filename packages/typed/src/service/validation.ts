@@ -53,7 +53,10 @@ const TOLERATED_BURST_COUNT = 8;
  */
 const RESERVE_FRACTION = 1 / 32;
 
-export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
+export const INVALID_MESSAGE = failure(
+  'INVALID_MESSAGE',
+  'the message does not match the envelope format of typed services',
+);
 
 const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
 /** The calls about consumers that can free disk space, because they allow retention to delete messages. */

@@ -94,7 +94,7 @@ export async function loadState(state: ServiceState, snapshot: Chunks, newest: R
     const details = withFields`tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;
     rejectChange(
       cluster,
-      withFields`the snapshot has rows in tables that this code does not declare: ${details}`,
+      withFields`the snapshot contains rows in tables that this code does not declare: ${details}`,
       'Restore these tables in the definition. To rename or drop a table, move or delete its rows in a new version with upgrade()',
     );
   }
@@ -120,14 +120,14 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
   if (rules === undefined) {
     const advice =
       version > newest.version
-        ? 'Deploy the newer code: a version that has begun cannot be rolled back'
+        ? 'Deploy the newer code: an activated version cannot be rolled back'
         : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
     throw new AgentTerminationError(
-      withFields`this member lacks the rules of a version in its log: ${details}. ${advice}`,
+      withFields`this member is missing the code for a version in its log: ${details}. ${advice}`,
     );
   }
   if (schemaHash !== schemaHashOf(rules)) {
-    const change = withFields`this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}`;
+    const change = withFields`the ${schemaHashDifferences(rules, schemaHash).join(' and ')} of this version changed after it was activated: ${details}`;
     rejectChange(
       cluster,
       change,

@@ -126,7 +126,7 @@ export class TableStore {
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a transaction. */
   requireOpen(operation: string): void {
     if (!this.#isOpen) {
-      const message = `${operation} is possible only while a command, a timer or a migration runs`;
+      const message = `${operation} is allowed only while a command, a timer or a migration runs`;
       throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', message);
     }
   }
@@ -250,7 +250,7 @@ class ManagedTable {
     const index = this.rows.indexes.get(indexName);
     const details = withFields`table=${this.#name} index=${indexName}`;
     if (index === undefined) {
-      const hint = 'A new index of a table with rows is built after the migration';
+      const hint = 'A new index on a non-empty table is built after the migration';
       throw new AeronError('INVALID_ARGUMENT', withFields`the table has no such index: ${details}. ${hint}`);
     }
     const problem = optionsProblem('a range', bounds, BOUND_NAMES) ?? rangeProblem(index.spec, prefix, bounds);
@@ -315,7 +315,7 @@ class ManagedTable {
   #requireUnique(name: string, index: Index, key: TableKey, row: unknown): void {
     if (index.findConflict(key, row) !== undefined) {
       const details = `table=${this.#name} index=${name} key=${key}`;
-      throw new Rejection(rejection('NOT_UNIQUE', `another row has the same values in a unique index: ${details}`));
+      throw new Rejection(rejection('NOT_UNIQUE', `unique index violation: ${details}`));
     }
   }
 

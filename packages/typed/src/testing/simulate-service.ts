@@ -166,7 +166,7 @@ async function runRandomScenario<S extends Shape>(
     await Promise.all([cluster.runFaults({ clients: 0, ...(faults && { faults }), durationMs }), rollOut()]);
     for (const endMs = cluster.nowMs + WAIT_MS; (await observer.status()).version !== service.rules.version; ) {
       if (cluster.nowMs > endMs) {
-        throw new Error(`the upgrade does not begin: status=${JSON.stringify(await observer.status())}`);
+        throw new Error(`the upgrade did not start: status=${JSON.stringify(await observer.status())}`);
       }
       await cluster.advance(MAX_STEP_PAUSE_MS);
     }

@@ -8,7 +8,7 @@ import type { TypedToolCall } from './tool-call.ts';
 
 export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   inspect: {
-    group: 'Look inside a typed service',
+    group: 'Inspect a typed service',
     usage: '<service> [calls | tables] [name...]',
     doc: 'Prints the past calls or the tables of a typed service, from the files of a member or a backup.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
@@ -16,9 +16,9 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
     run: inspect,
   },
   compare: {
-    group: 'Look inside a typed service',
+    group: 'Inspect a typed service',
     usage: '<new-service> [deployed-service]',
-    doc: 'Replays the stored log of a typed service with new code, and names the first difference.',
+    doc: 'Replays the stored log of a typed service with new code, and reports the first difference.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
     takesPoints: true,
     run: compare,
@@ -38,7 +38,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   },
   'finalize-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Lets the feature level rise. After that, the members cannot go back to a release that lacks it.',
+    doc: 'Lets the feature level rise. After that, the members cannot roll back to a release that does not support it.',
     options: ['timeoutNs'],
     run: withMark((call) => holdFeatureLevel(call, false)),
   },

@@ -34,7 +34,9 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
       const { text, snapshot } = (await recordedHashes.check(service)) ?? {};
       if (text !== undefined) {
         const row = snapshot === undefined ? '' : firstDifferentRow(await startService(rules, snapshot), service);
-        const advice = deployed ? 'The deployed code does so too' : 'Name the deployed code too, to see that call';
+        const advice = deployed
+          ? 'The deployed code has the same difference'
+          : 'Also pass the deployed code to see that call';
         return fail(call, `${text}. ${advice}${row}`);
       }
       callCount += calls.length;
@@ -42,10 +44,10 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
     }
     if (deployed === undefined && lastCallPosition > recordedHashes.ackedPosition) {
       const range = `fromPosition=${recordedHashes.ackedPosition} toPosition=${lastCallPosition}`;
-      const advice = 'Name the deployed code too, or end the comparison with --to';
+      const advice = 'Also pass the deployed code, or end the comparison with --to';
       return fail(
         call,
-        `the files do not say which results the calls between these positions had: ${range}. ${advice}`,
+        `the files contain no recorded results for the calls between these positions: ${range}. ${advice}`,
       );
     }
     const range = withFields`fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
@@ -138,7 +140,7 @@ function dryRunMigrations(
       );
     }
     print(
-      withFields`the migration works: version=${rules.version} durationMs=${Math.ceil((platform.clock.nanoTime() - startNs) / 1e6)}`,
+      withFields`the migration succeeded: version=${rules.version} durationMs=${Math.ceil((platform.clock.nanoTime() - startNs) / 1e6)}`,
     );
   }
 }

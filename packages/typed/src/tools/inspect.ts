@@ -17,7 +17,7 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
   const { fromPosition } = call.settings;
   const toPosition = toPositionOf(call);
   if (subject === 'tables' && fromPosition !== undefined) {
-    throw new ConfigurationError(`tables are shown at one position, which --to names: --from=${fromPosition}`);
+    throw new ConfigurationError(`tables are shown at a single position, set with --to: --from=${fromPosition}`);
   }
   const rules = await importRules(call, path);
   const storedLog = new StoredLog(call);
@@ -72,7 +72,7 @@ function printTables({ print }: ClusterToolContext, service: ReplayedService, na
   const unknown = names.find((name) => !Object.hasOwn(tables, name));
   if (unknown !== undefined) {
     const details = withFields`table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
-    throw new AeronError('INVALID_ARGUMENT', withFields`the service has no such table: ${details}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`table not found: ${details}`);
   }
   if (names.length === 0) {
     const rowCounts = Object.fromEntries(Object.entries(tables).map(([name, { size }]) => [name, size]));
@@ -173,7 +173,10 @@ export class RecordedHashes {
     const hash = snapshot === undefined ? recorded?.hash : await resultHashOf(snapshot);
     if (hash !== undefined && hash !== state.scalars.resultHash) {
       const range = `fromPosition=${this.ackedPosition} toPosition=${logPosition}`;
-      return { snapshot, text: `a call between these positions gives another result than it did: ${range}` };
+      return {
+        snapshot,
+        text: `a call between these positions produced a different result than it did originally: ${range}`,
+      };
     }
     this.ackedPosition = hash === undefined ? this.ackedPosition : logPosition;
     return undefined;
@@ -183,7 +186,7 @@ export class RecordedHashes {
 /** Reads the hash of the results from a snapshot. The scalars come first, so the rest of the snapshot is not read. */
 async function resultHashOf({ readSnapshot }: ReplayStart): Promise<number | undefined> {
   let hash: number | undefined;
-  const found = new Error('the hash is found');
+  const found = new Error('the hash was found');
   await readSections(readSnapshot?.().body ?? [], () => (name: string, value: number) => {
     if (name === 'resultHash') {
       hash = value;

@@ -13,7 +13,7 @@ const REPLAYING_COMMANDS = ['inspect', 'compare'];
 export const typedToolProgram: Program<typeof typedToolSettings> = {
   ...clusterToolProgram,
   name: 'aeron-typed',
-  description: 'Inspects and controls the members of a typed service. It also has every command of cluster-tool',
+  description: 'Inspects and controls the members of a typed service. It also supports all cluster-tool commands',
   commands: COMMANDS,
   settings: typedToolSettings,
   options: { ...TOOL_OPTIONS, fromPosition: '--from <position>' },

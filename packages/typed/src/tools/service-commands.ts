@@ -35,8 +35,8 @@ export function holdFeatureLevel(call: ClusterToolContext, isHeld: boolean): Pro
   return withService(call, 'admin.holdFeatureLevel', async (calls) => {
     const level = await calls.command('aeron.holdFeatureLevel', undefined, { isHeld }, { signal: call.signal });
     const text = isHeld
-      ? `the feature level is ${level}, and stays until finalize-feature-level`
-      : `feature level ${level} is no longer held. If all voters can run a higher one, it rises now, and there is no way back. \`members\` shows it`;
+      ? `the feature level is ${level}, and is held until finalize-feature-level`
+      : `feature level ${level} is no longer held. If all voters support a higher level, it rises now, and cannot be rolled back. \`members\` shows it`;
     call.print(text, { level, isHeld });
   });
 }
@@ -78,7 +78,7 @@ function withService(call: ClusterToolContext, method: string, use: (calls: Call
       if (isAeronError(error, 'AUTHENTICATION_REJECTED')) {
         return fail(
           call,
-          `the cluster has an authenticator, and the tool has no credentials. Call ${method} of a client`,
+          `the cluster has an authenticator, and the tool has no credentials. Call ${method} on a client`,
         );
       }
       throw error;

@@ -68,10 +68,7 @@ export class AccessControl {
     if (performance.now() > this.#warnedMs + WARNING_INTERVAL_MS) {
       this.#warnedMs = performance.now();
       this.onError(
-        new AeronError(
-          'LIMIT_REACHED',
-          withFields`the gateway is full, and ends connections that no caller uses: ${details}`,
-        ),
+        new AeronError('LIMIT_REACHED', withFields`the gateway is full and is closing unused connections: ${details}`),
       );
     }
   }
@@ -82,15 +79,19 @@ export class AccessControl {
     const { host = '', origin, 'sec-fetch-site': site } = headers;
     const forbidden = (text: string): CallError => rejection('FORBIDDEN', text);
     if (proxies.length > 0 && tls === undefined && !this.#isProxy(socket.remoteAddress)) {
-      return forbidden(`a gateway without TLS serves only its proxies: address=${socket.remoteAddress}`);
+      return forbidden(
+        `a gateway without TLS accepts connections only from its proxies: address=${socket.remoteAddress}`,
+      );
     }
     // Prevents DNS rebinding: a web page can point its own host name at 127.0.0.1, and would then pass the origin
     // check.
     if (!needsTokens && !allowsPlaintext(host.replace(/:\d+$/, ''))) {
-      return forbidden(`a gateway without tokens answers only to localhost: host=${host}`);
+      return forbidden(`a gateway without tokens accepts only requests for localhost: host=${host}`);
     }
     if (!needsTokens && PROXY_HEADERS.some((name) => name in headers)) {
-      return forbidden('a gateway without tokens serves no proxy. Declare it in proxies (--gateway-proxies)');
+      return forbidden(
+        'a gateway without tokens rejects proxied requests. Declare the proxy in proxies (--gateway-proxies)',
+      );
     }
     // A browser sends no `Origin` header for an image, a script or a frame. Then `Sec-Fetch-Site` tells whether the
     // request comes from another site.
@@ -100,7 +101,7 @@ export class AccessControl {
         : origins.includes(origin) || origins.includes('*') || origin.replace(/^https?:\/\//, '') === host;
     return isAllowed
       ? undefined
-      : forbidden(`this web page may not use the gateway: origin=${origin}. Add it to origins (--gateway-origins)`);
+      : forbidden(`origin not allowed: origin=${origin}. Add it to origins (--gateway-origins)`);
   }
 
   /**
@@ -163,7 +164,7 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
       throw error;
     });
     if (this.hasEnded) {
-      throw rejection('UNAVAILABLE', 'the connection has ended');
+      throw rejection('UNAVAILABLE', 'the connection closed');
     }
     if (this.caller === undefined) {
       this.accessControl.connections.add(verified.caller, this, 1);

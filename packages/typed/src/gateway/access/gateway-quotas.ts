@@ -75,12 +75,15 @@ export class GatewayQuotas {
         break;
       }
       const [holder] = largestOf(largest.amounts, ([, each]) => each) ?? fail('an account has no holder');
-      const reason = this.#rejection('the gateway is full, and takes room from the caller that holds most', largest);
+      const reason = this.#rejection(
+        'the gateway is full and is reclaiming capacity from the caller that uses the most',
+        largest,
+      );
       this.release(largest.caller, holder);
       holder.evict(reason);
     }
     if (held > USED_PER_FREE * (this.#freeAmount - amount)) {
-      throw this.#rejection('the caller has used up its quota of this gateway', account);
+      throw this.#rejection('the caller exceeded its quota on this gateway', account);
     }
   }
 
@@ -112,7 +115,7 @@ export class OpenRateLimiter {
     const count = (this.#counts.get(caller) ?? 0) + 1;
     if (count > Math.max(this.#burstCount, GATEWAY_LIMITS.opensPerSecond)) {
       const details = `caller=${caller} opensPerSecond=${GATEWAY_LIMITS.opensPerSecond}`;
-      throw rejection('LIMIT_REACHED', `the caller connects too often: ${details}. Keep a client open for many calls`);
+      throw rejection('LIMIT_REACHED', `connection rate limit exceeded: ${details}. Reuse one client for many calls`);
     }
     this.#counts.set(caller, count);
   }

@@ -46,7 +46,7 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
   const file = new WatchedFiles([jwks], (text) => createLocalJWKSet(JSON.parse(text)));
   if (!file.value.jwks().keys.some(({ kty, use = 'sig', d }) => kty !== 'oct' && use === 'sig' && d === undefined)) {
     throw new ConfigurationError(
-      withFields`the key set has no public key for signatures, so no token can match: jwks=${jwks}`,
+      withFields`the key set has no public signing key, so no token can be verified: jwks=${jwks}`,
     );
   }
   return { find: (header, token) => file.value(header, token), check: () => file.check(onError) };
@@ -78,7 +78,10 @@ export async function verifyWithAny(
       }
     }
   }
-  throw new TransientRejection('unknown-key', 'the token is invalid: no key of the identity provider has signed it');
+  throw new TransientRejection(
+    'unknown-key',
+    "the token is invalid: it is not signed by any of the identity provider's keys",
+  );
 }
 
 /**
@@ -142,10 +145,7 @@ class FetchedKeys implements ProviderKeys {
       if (!this.#isDown) {
         const details = withFields`jwks=${this.#url}: ${errorMessageOf((error as Error).cause ?? error)}`;
         this.#onError(
-          new AeronError(
-            'GATEWAY_KEYS',
-            withFields`the gateway can't fetch the keys of the identity provider: ${details}`,
-          ),
+          new AeronError('GATEWAY_KEYS', withFields`the gateway cannot fetch the identity provider's keys: ${details}`),
         );
       }
       this.#isDown = true;

@@ -37,8 +37,8 @@ export class RejectedTokens {
     const lines = [...this.#byNetwork]
       .sort(([, a], [, b]) => b.count - a.count)
       .slice(0, MAX_REPORTED_NETWORKS)
-      .map(([network, { count, reason }]) => `${count} from ${network}, the last because ${printable(reason)}`);
-    const head = withFields`the gateway has refused tokens: count=${this.#count} networkCount=${this.#byNetwork.size}`;
+      .map(([network, { count, reason }]) => `${count} from ${network}, most recently because ${printable(reason)}`);
+    const head = withFields`the gateway rejected tokens: count=${this.#count} networkCount=${this.#byNetwork.size}`;
     this.#count = 0;
     this.#byNetwork.clear();
     this.#nextReportMs = nowMs + REPORT_INTERVAL_MS;

@@ -30,7 +30,9 @@ export function asCallError(thrown: unknown, onError: OnError): CallError {
     return thrown;
   }
   onError(thrown instanceof Error ? thrown : new Error(String(thrown)));
-  return new CallError('UNAVAILABLE', 'the gateway has failed. Its log has the cause', { outcome: 'unknown' });
+  return new CallError('UNAVAILABLE', "internal gateway error. See the gateway's log for the cause", {
+    outcome: 'unknown',
+  });
 }
 
 /**

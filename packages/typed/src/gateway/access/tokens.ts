@@ -83,7 +83,7 @@ function unauthenticated(problem: string, caller?: string): CallError {
 /** The key of a token is not in the peers file as it was last read. */
 class UnknownPeerRejection extends CallError {
   constructor() {
-    const text = 'the key of the token is revoked, or was never in the peers file of the gateway';
+    const text = "the token's key is revoked, or was never in the gateway's peers file";
     super('UNAUTHENTICATED', text, { outcome: 'not-applied' });
   }
 }
@@ -146,7 +146,9 @@ export class Tokens {
       return ANONYMOUS;
     }
     if (this.#peers === undefined && this.#providerKeys === undefined) {
-      throw unauthenticated(`the cluster authenticates its clients, but nobody can issue tokens. ${TOKEN_ADVICE}`);
+      throw unauthenticated(
+        `the cluster authenticates its clients, but no token issuer is configured. ${TOKEN_ADVICE}`,
+      );
     }
     if (!token || token.length > MAX_TOKEN_LENGTH) {
       const advice = 'Get one with `aeron-key token`, or from the identity provider';
@@ -155,7 +157,7 @@ export class Tokens {
     const verified = this.#cache.get(token) ?? (await this.#withCurrentKeys(bearer, token));
     const { caller } = this.#bearers.get(bearer) ?? verified;
     const problem =
-      caller === verified.caller ? this.#problemOf(verified, bearer) : 'the new token names another caller';
+      caller === verified.caller ? this.#problemOf(verified, bearer) : 'the new token is for a different caller';
     if (problem !== undefined) {
       throw unauthenticated(problem, verified.caller);
     }
@@ -204,17 +206,17 @@ export class Tokens {
     }
     const entry = this.#peers?.value.get(key);
     if (entry?.name !== caller) {
-      return 'the key of the token is revoked';
+      return "the token's key is revoked";
     }
     if (entry.cluster !== this.#cluster) {
-      return `the token is for the cluster ${describeCluster(entry.cluster)}, but this is ${describeCluster(this.#cluster ?? '')}`;
+      return `the token is for cluster ${describeCluster(entry.cluster)}, but this is ${describeCluster(this.#cluster ?? '')}`;
     }
     if (entry.role !== 'client' || caller === 'member') {
       return 'only a key with the role client can issue tokens, and its name must not be "member"';
     }
     return entry.addresses.length === 0 || isAmong(entry.addresses, address)
       ? undefined
-      : `the peers file does not list the key of the token for ${address}`;
+      : `the peers file does not list the token's key for ${address}`;
   }
 
   /**
@@ -236,14 +238,14 @@ export class Tokens {
     if (this.#waitingCount >= MAX_WAITING_COUNT) {
       throw rejection(
         'UNAVAILABLE',
-        `too many tokens with unknown keys wait for their check: count=${this.#waitingCount}`,
+        `too many tokens with unknown keys are awaiting verification: count=${this.#waitingCount}`,
       );
     }
     this.#waitingCount++;
     const isCurrent = await (refresh ?? new Promise((resolve) => this.#awaitingFiles.push(() => resolve(true))));
     this.#waitingCount--;
     if (!isCurrent) {
-      throw rejection('UNAVAILABLE', "the gateway can't fetch the keys of the identity provider");
+      throw rejection('UNAVAILABLE', "the gateway cannot fetch the identity provider's keys");
     }
     return this.#enqueueVerification(bearer, token);
   }
@@ -262,7 +264,7 @@ export class Tokens {
           return verified;
         }
       }
-      throw rejection('ABORTED', 'the connection has ended');
+      throw rejection('ABORTED', 'the connection closed');
     };
     return this.#verificationQueues.run(`${network} ${this.#checkCount++ % CHECKS_PER_NETWORK}`, verify);
   }
@@ -309,7 +311,7 @@ export class Tokens {
     const audienceClaim = AUDIENCE_CLAIMS.find((each) => payload[each] !== undefined) ?? 'aud';
     if (![payload[audienceClaim]].flat().includes(audience)) {
       const found = `${audienceClaim}=${JSON.stringify(payload[audienceClaim])}`.slice(0, 200);
-      throw unauthenticated(`the token is meant for another audience: ${found} audience=${audience}`);
+      throw unauthenticated(`the token is for a different audience: ${found} audience=${audience}`);
     }
     const name = payload[claim];
     // A name must be usable within one line of the revocation file, and of a log.
@@ -317,7 +319,7 @@ export class Tokens {
       throw unauthenticated(`the token has no usable name: claim=${claim}`);
     }
     if (claim === 'email' && String(payload['email_verified']) !== 'true') {
-      throw unauthenticated('the token does not say that its address is verified (email_verified): claim=email');
+      throw unauthenticated("the token's email address is not marked as verified (email_verified): claim=email");
     }
     return toVerifiedToken(token, USER_PREFIX + name, payload);
   }
@@ -339,7 +341,9 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   const clusters = distinctClusters(peers);
   if (clusters.length > 1) {
     const names = clusters.map(describeCluster);
-    throw new Error(`the member has no key that names its cluster, so the file may have only one: clusters=${names}`);
+    throw new Error(
+      `the member has no key that names its cluster, so the peers file must list only one cluster: clusters=${names}`,
+    );
   }
   return clusters[0];
 }
@@ -382,7 +386,7 @@ function signedPartOf(token: string): string {
 function toVerifiedToken(token: string, caller: string, { exp, jti }: JWTPayload): VerifiedToken {
   const expiresMs = Math.floor(1000 * (exp ?? Number.NaN));
   if (!Number.isSafeInteger(expiresMs)) {
-    throw unauthenticated(`a token must expire: exp=${exp}`);
+    throw unauthenticated(`a token must have an expiry time: exp=${exp}`);
   }
   return { token, caller, expiresMs, id: jti === undefined ? undefined : String(jti) };
 }

@@ -53,7 +53,7 @@ export class WatchedFiles<Value> {
     } catch (cause) {
       const problem = this.#describe(cause);
       if (plainText(problem) !== this.#problem) {
-        onError(new AeronError('GATEWAY_KEYS', withFields`${problem}. It goes on with what it has read before`));
+        onError(new AeronError('GATEWAY_KEYS', withFields`${problem}. Continuing with the previously loaded contents`));
       }
       this.#problem = plainText(problem);
       return false;
@@ -61,7 +61,7 @@ export class WatchedFiles<Value> {
   }
 
   #describe(cause: unknown): MessageText {
-    return withFields`the gateway can't use a file: file=${this.#paths.join()}: ${errorMessageOf(cause)}`;
+    return withFields`the gateway cannot load a file: file=${this.#paths.join()}: ${errorMessageOf(cause)}`;
   }
 }
 
@@ -71,7 +71,7 @@ function readText(path: string): string {
     throw new Error(`expected a file of at most ${MAX_FILE_LENGTH} bytes`);
   }
   if (info.mode & 0o002n && process.platform !== 'win32') {
-    throw new Error('all users can change it. Run chmod o-w on it');
+    throw new Error('it is world-writable. Run chmod o-w on it');
   }
   return readFileSync(path, 'utf8');
 }

@@ -53,8 +53,8 @@ type Kind = readonly [expected: string, accepts: (value: unknown) => boolean];
 
 const isString = (value: unknown): boolean => typeof value === 'string' && value !== '';
 const optional = ([expected, accepts]: Kind): Kind => [expected, (value) => value === undefined || accepts(value)];
-const STRING: Kind = ['a text', isString];
-const STRINGS: Kind = ['a list of texts', (value) => Array.isArray(value) && value.every(isString)];
+const STRING: Kind = ['a string', isString];
+const STRINGS: Kind = ['a list of strings', (value) => Array.isArray(value) && value.every(isString)];
 const OBJECT: Kind = ['an object', (value) => typeof value === 'object' && value !== null];
 
 const OPTIONS: Record<keyof GatewayOptions, Kind> = {
@@ -65,11 +65,11 @@ const OPTIONS: Record<keyof GatewayOptions, Kind> = {
   peersFile: optional(STRING),
   provider: optional(OBJECT),
   revokedFile: optional(STRING),
-  maxConnections: optional(['a whole number from 4', (value) => Number.isSafeInteger(value) && Number(value) >= 4]),
+  maxConnections: optional(['an integer of at least 4', (value) => Number.isSafeInteger(value) && Number(value) >= 4]),
 };
 
 export const TOKEN_ADVICE =
-  'Give the member keys, or give the gateway peersFile (--gateway-peers-file) or provider (--gateway-jwks)';
+  "Configure keys for the member, or set the gateway's peersFile (--gateway-peers-file) or provider (--gateway-jwks)";
 
 /**
  * Checks the options of a gateway, and adds the defaults.
@@ -84,7 +84,7 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
   const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = info.securityPeersFile } = options;
   const { address = `localhost:${info.defaultPort > PORT_MAX ? 0 : info.defaultPort}` } = options;
   const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
-  check(Number(port) <= PORT_MAX, withFields`the address of a gateway must be host:port: address=${address}`);
+  check(Number(port) <= PORT_MAX, withFields`the gateway address must be host:port: address=${address}`);
   if (tls !== undefined) {
     checkOptions('gateway.tls', tls, { certFile: STRING, keyFile: STRING });
     check(!`${tls.certFile}${tls.keyFile}`.includes('-----'), 'gateway.tls must name files, but it contains PEM text');
@@ -96,25 +96,25 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
   const needsTokens = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
   check(
     hasIssuer || (allowsPlaintext(host) && proxies.length === 0),
-    withFields`a gateway beyond loopback or behind a proxy needs tokens, but nobody could issue any: address=${address}. ${TOKEN_ADVICE}`,
+    withFields`a gateway on a non-loopback address or behind a proxy requires tokens, but no token issuer is configured: address=${address}. ${TOKEN_ADVICE}`,
   );
   check(
     allowsPlaintext(host) || tls !== undefined || proxies.length > 0,
-    withFields`a gateway beyond loopback needs TLS, or its tokens could be read: address=${address}. Give it tls (--gateway-cert and --gateway-key), or name the proxies that end TLS (--gateway-proxies)`,
+    withFields`a gateway on a non-loopback address requires TLS to protect its tokens: address=${address}. Set tls (--gateway-cert and --gateway-key), or list the proxies that terminate TLS (--gateway-proxies)`,
   );
   check(
     hasIssuer || revokedFile === undefined,
-    withFields`the gateway has no tokens to revoke: revokedFile=${revokedFile}`,
+    withFields`revokedFile is set, but the gateway does not use tokens: revokedFile=${revokedFile}`,
   );
   for (const origin of origins) {
-    check(origin !== '*' || needsTokens, `without tokens, every web page could use the gateway: origins=*`);
+    check(origin !== '*' || needsTokens, `without tokens, any web page could use the gateway: origins=*`);
     if (origin !== '*') {
       checkOrigin(origin);
     }
   }
   check(
     !allowsPlaintext(host) || proxies.length === 0 || proxies.map(networkOf).some(hasLoopback),
-    withFields`no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Give it another address (--gateway)`,
+    withFields`no proxy can reach a gateway that listens on loopback: address=${address} proxies=${proxies}. Use a different address (--gateway)`,
   );
   return {
     host,
@@ -143,7 +143,7 @@ export function isUrl(text: string): boolean {
 function checkOrigin(origin: string): void {
   check(
     !origin.includes('*'),
-    withFields`an origin can't be a pattern: origin=${origin}. List each origin, or allow all with *`,
+    withFields`an origin cannot be a pattern: origin=${origin}. List each origin, or allow all with *`,
   );
   const { protocol = '', host = '' } = URL.canParse(origin) ? new URL(origin) : {};
   check(
@@ -169,13 +169,13 @@ function checkProvider(provider: IdentityProvider): void {
   for (const [name, value] of Object.entries({ issuer, audience, claim })) {
     check(
       !/^\s|\s$|\*/.test(value),
-      `a token must match exactly, so a star or white space at an end matches nothing: gateway.provider.${name}=${JSON.stringify(value)}`,
+      `claims are matched exactly, so a wildcard or surrounding whitespace never matches: gateway.provider.${name}=${JSON.stringify(value)}`,
     );
   }
   const url = URL.canParse(jwks) ? new URL(jwks) : undefined;
   check(
     !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && allowsPlaintext(url.hostname)),
-    withFields`the keys of an identity provider must come by https, or from a file: jwks=${jwks}`,
+    withFields`an identity provider's keys must be loaded over https or from a file: jwks=${jwks}`,
   );
 }
 
@@ -189,7 +189,7 @@ function networkOf(text: string): Network {
   );
   check(
     prefixLength < bitCount || /[^0.:]/.test(address),
-    withFields`no proxy has this address: proxy=${text}. Name the address or the network from which the proxy connects`,
+    withFields`not a possible proxy address: proxy=${text}. Specify the address or the network from which the proxy connects`,
   );
   return [address, prefixLength, family];
 }

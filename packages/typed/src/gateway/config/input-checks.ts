@@ -53,7 +53,12 @@ function responseOf(
   // The permission was checked for this version only, so the schema of no other version may run.
   const running = versionsOf(rules).find((each) => each.version === version);
   if (running === undefined) {
-    return { failure: { code: 'UNAVAILABLE', text: `this member lacks the running version: version=${version}` } };
+    return {
+      failure: {
+        code: 'UNAVAILABLE',
+        text: `this member does not have the code for the running version: version=${version}`,
+      },
+    };
   }
   const schema = running.commands.get(name)?.schema;
   if (schema === undefined) {

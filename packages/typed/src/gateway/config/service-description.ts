@@ -73,12 +73,14 @@ function jsonSchemaOf(schema: Schema): JsonSchema {
             errorMode: 'ignore',
             overrideSchema: ({ valibotSchema }) => structuredClone(TAGGED.get(valibotSchema.expects)),
           })
-        : (jsonSchema?.input({ target: TARGET }) ?? { description: `Its schema does not describe itself: ${vendor}` });
+        : (jsonSchema?.input({ target: TARGET }) ?? {
+            description: `Its schema cannot be converted to JSON Schema: ${vendor}`,
+          });
     const text = JSON.stringify({ ...described, $schema: undefined }, (_, value) =>
       typeof value === 'bigint' ? { $bigint: String(value) } : value,
     );
     return JSON.parse(text);
   } catch (error) {
-    return { description: `Its schema has no form in JSON Schema: ${errorMessageOf(error)}` };
+    return { description: `Its schema cannot be expressed in JSON Schema: ${errorMessageOf(error)}` };
   }
 }

@@ -55,7 +55,9 @@ const MIN_PRECHECKED_LENGTH = 1024;
 /** How long the gateway remembers the running version, for commands that need no permission. */
 const VERSION_LIFETIME_MS = 1000;
 const knownVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
-const KEY = idempotencyKey('Commands of this caller with the same key run once, and all get the first result.');
+const KEY = idempotencyKey(
+  'Commands from this caller with the same key run only once, and all return the first result.',
+);
 
 export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
   .filter(([name, { fields }]) => !WITHOUT_ROUTE.includes(name) && !('reader' in fields))
@@ -157,7 +159,7 @@ async function precheck({ link, signal, exchange }: RouteCall, name: string, key
   const request = { name, idempotencyKey: key ?? null };
   const { isForbidden, isKeyUsed, version } = await link.query('aeron.precheck', request, { signal });
   if (isForbidden) {
-    const text = `${name}: the caller has no permission: name=${name} caller=${exchange.caller}`;
+    const text = `${name}: the caller does not have permission: name=${name} caller=${exchange.caller}`;
     throw new CallError('FORBIDDEN', text, { outcome: isKeyUsed ? 'unknown' : 'not-applied' });
   }
   return version;

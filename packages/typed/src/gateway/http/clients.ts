@@ -130,7 +130,7 @@ function pipeTo(acceptor: RelayAcceptor, caller: string): OpenFrameSocket {
       resume() {
         socket.bufferedLength = 0;
       },
-      close: () => queueMicrotask(() => listener.onClose(new AeronError('CLOSED', 'the relay has ended the session'))),
+      close: () => queueMicrotask(() => listener.onClose(new AeronError('CLOSED', 'the relay closed the session'))),
     });
     return socket;
   };

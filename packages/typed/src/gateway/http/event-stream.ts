@@ -189,7 +189,7 @@ export class EventStream implements Peer, Task, EventUser {
       return;
     }
     if (frame[0] === RESPONSE_FRAME) {
-      const { id, outcome } = decodeResponse(decode(frame.subarray(1))) ?? fail('the answer to a read is malformed');
+      const { id, outcome } = decodeResponse(decode(frame.subarray(1))) ?? fail('malformed read response');
       this.#onResponse(id, outcome);
       return;
     }
@@ -234,10 +234,7 @@ export class EventStream implements Peer, Task, EventUser {
     }
     const result = READ_RESULT.unpack(resultOf('aeron.read', outcome, 'not-applied'));
     if (this.#cursor !== undefined && result.start.offset !== this.#cursor.offset) {
-      throw rejection(
-        'UNAVAILABLE',
-        `the stream has lost its place, and must be resumed: offset=${this.#cursor.offset}`,
-      );
+      throw rejection('UNAVAILABLE', `the stream lost its position and must be resumed: offset=${this.#cursor.offset}`);
     }
     const head = this.#cursor === undefined ? `retry: ${RECONNECT_MS}\n` : '';
     this.#cursor = result.next;
@@ -256,7 +253,7 @@ export class EventStream implements Peer, Task, EventUser {
     this.#connection.onFrame(PING);
     this.#ageMs += HEARTBEAT_MS;
     if (this.#cursor === undefined && this.#ageMs >= DEFAULT_TIMEOUT_MS) {
-      this.#exchange.fail(rejection('TIMEOUT', `the cluster has not answered: timeoutMs=${DEFAULT_TIMEOUT_MS}`));
+      this.#exchange.fail(rejection('TIMEOUT', `no response from the cluster: timeoutMs=${DEFAULT_TIMEOUT_MS}`));
     } else if (this.#cursor !== undefined && !this.#isPaused) {
       this.#exchange.response.write(':\n\n');
     }

@@ -18,7 +18,7 @@ export const STREAM_TYPE = 'text/event-stream';
 const FREE_LENGTH = 4096;
 /** What a chunk of a body takes in memory besides its bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
-const CLIENT_DISCONNECTED = rejection('ABORTED', 'the client has gone');
+const CLIENT_DISCONNECTED = rejection('ABORTED', 'the client disconnected');
 
 export class Exchange extends ClientAccess {
   readonly request: IncomingMessage;
@@ -251,6 +251,6 @@ export class Exchange extends ClientAccess {
 
 function requireWithinLimit(length: number): void {
   if (length > GATEWAY_LIMITS.bodyLength) {
-    throw new RequestError(413, `the body is too long: length=${length} maxLength=${GATEWAY_LIMITS.bodyLength}`);
+    throw new RequestError(413, `the body is too large: length=${length} maxLength=${GATEWAY_LIMITS.bodyLength}`);
   }
 }

@@ -151,14 +151,11 @@ export class HttpApi {
       return [found, Object.fromEntries(Object.entries(names).map(([name, part]) => [name, decoded(String(part))]))];
     }
     if (matches.length === 0) {
-      throw rejection(
-        'UNKNOWN_CALL',
-        `there is no such route: path=${path.slice(0, 200)}. /openapi.json lists them all`,
-      );
+      throw rejection('UNKNOWN_CALL', `route not found: path=${path.slice(0, 200)}. /openapi.json lists all routes`);
     }
     const allowed = matches.map(([each]) => each.method).join(', ');
     response.setHeader('allow', allowed);
-    throw new RequestError(405, `the route has no such method: method=${method}. Use ${allowed}`);
+    throw new RequestError(405, `method not allowed: method=${method}. Use ${allowed}`);
   }
 }
 
@@ -234,7 +231,7 @@ function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buf
   const { 'content-type': given = '', 'content-encoding': encoding = 'identity' } = headers;
   const mediaType = given.replace(/;.*/, '').trim().toLowerCase();
   if (encoding !== 'identity') {
-    throw new RequestError(415, `the gateway takes no compressed body: content-encoding=${encoding}`);
+    throw new RequestError(415, `compressed bodies are not supported: content-encoding=${encoding}`);
   }
   if (body.length > 0 && !known.includes(mediaType)) {
     throw new RequestError(415, `expected ${known.join(' or ')}: content-type=${given}. With curl, use --json`);
@@ -246,7 +243,7 @@ function queryValuesOf({ parameters }: Route, search: string): object {
   const values = new Map<string, unknown>();
   for (const [name, text] of parseQuery(search).filter(([each]) => each !== TOKEN_PARAMETER)) {
     if (values.has(name)) {
-      throw rejection('INVALID_INPUT', `the query has a parameter twice: name=${name}`);
+      throw rejection('INVALID_INPUT', `duplicate query parameter: name=${name}`);
     }
     const isNumber = Object.hasOwn(parameters, name) && /^\d+$/.test(text) && !parameters[name]?.kind.accepts(text);
     values.set(name, isNumber ? Number(text) : text);
@@ -277,10 +274,7 @@ function decodeUtf8Header(header: string): string {
 function checkVersion(text: string): void {
   const rejected = /^[1-9]\d{0,3}$/.test(text)
     ? versionRejection(FORMATS.http, Number(text))
-    : rejection(
-        'INVALID_INPUT',
-        `the version must be a whole number from 1 to 9999: aeron-version=${text.slice(0, 20)}`,
-      );
+    : rejection('INVALID_INPUT', `the version must be an integer from 1 to 9999: aeron-version=${text.slice(0, 20)}`);
   if (rejected !== undefined) {
     throw rejected;
   }

@@ -48,7 +48,10 @@ export class InputChecker {
     const { caller = '', signal } = exchange;
     const onTimeout = (): void =>
       exchange.end(
-        rejection('TIMEOUT', `the service of this member has not checked the input: timeoutMs=${DEFAULT_TIMEOUT_MS}`),
+        rejection(
+          'TIMEOUT',
+          `timed out waiting for this member's service to validate the input: timeoutMs=${DEFAULT_TIMEOUT_MS}`,
+        ),
       );
     const timer = setTimeout(onTimeout, DEFAULT_TIMEOUT_MS).unref();
     const enqueueCheck = async (): Promise<unknown> => {

@@ -34,14 +34,14 @@ export function messagesSchemaOf(more: Record<string, JsonSchema>): JsonSchema {
     ...more,
   };
   const sometimes = {
-    key: text('Workers get the messages of one key in their order.'),
-    id: text('The idempotency key with which it was published.'),
+    key: text('Workers receive messages with the same key in order.'),
+    id: text('The idempotency key with which the message was published.'),
     dueMs: COUNT.schema,
     value: { description: 'The value. Bytes are { "$bytes": base64 }.' },
-    text: text('The bytes as a text, if they are valid UTF-8.'),
-    name: text('The name of an event, which has data in place of a value.'),
+    text: text('The bytes as a string, if they are valid UTF-8.'),
+    name: text('The event name. An event has data instead of a value.'),
     data: {},
-    problem: text('Why the value could not be decoded. It then has the stored bytes.'),
+    problem: text('Why the value could not be decoded. The value then holds the stored bytes.'),
   };
   return { type: 'array', items: objectOf({ ...always, ...sometimes }, Object.keys(always)) };
 }

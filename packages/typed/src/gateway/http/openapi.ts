@@ -7,10 +7,11 @@ import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { objectOf, type Parameter, type Route } from './route.ts';
 
 const DESCRIPTION =
-  'What JSON lacks is written as {"$bytes": base64}, {"$bigint": digits}, {"$date": ISO 8601} and {"$number": "NaN"}.';
+  'Types that JSON does not support are written as {"$bytes": base64}, {"$bigint": digits}, {"$date": ISO 8601} and {"$number": "NaN"}.';
 const STREAM = {
   type: 'string',
-  description: 'Each event has a message as its data, and the checkpoint as its id. The event "failure" has an error.',
+  description:
+    'Each event has a message as its data, and the checkpoint as its id. The event "failure" carries an error.',
 };
 
 export function openApiOf(routes: readonly Route[], { service, needsTokens }: GatewayConfig): object {
@@ -38,7 +39,7 @@ export function openApiOf(routes: readonly Route[], { service, needsTokens }: Ga
     security: needsTokens ? [{ token: [] }] : [],
     components: {
       schemas,
-      responses: { Error: { description: 'The call has failed.', content } },
+      responses: { Error: { description: 'The call failed.', content } },
       securitySchemes: { token: { type: 'http', scheme: 'bearer', bearerFormat: 'JWT' } },
     },
   };
@@ -65,7 +66,7 @@ function operationOf(route: Route, placed: (schema: JsonSchema) => JsonSchema): 
     }),
     responses: {
       200: {
-        description: 'The call has succeeded.',
+        description: 'The call succeeded.',
         content: {
           [JSON_TYPE]: { schema: route.result },
           ...(route.streamOf && { [STREAM_TYPE]: { schema: STREAM } }),
@@ -82,12 +83,15 @@ function schemaOf({ kind, doc = kind.doc, default: value }: Parameter): JsonSche
 
 function errorSchemaOf(declared: readonly string[]): JsonSchema {
   const lines = [
-    ...declared.map((code) => `- ${code} (${DECLARED_STATUS}): An error of the service.`),
+    ...declared.map((code) => `- ${code} (${DECLARED_STATUS}): An error declared by the service.`),
     ...Object.entries(STATUSES).map(([code, status]) => `- ${code} (${status}): ${CALL_ERRORS[code as CallErrorCode]}`),
   ];
   const properties = {
     code: { type: 'string', description: lines.join('\n') },
-    outcome: { enum: ['not-applied', 'unknown'], description: 'After unknown, repeat only with an idempotency key.' },
+    outcome: {
+      enum: ['not-applied', 'unknown'],
+      description: 'If the outcome is unknown, retry only with an idempotency key.',
+    },
     message: { type: 'string' },
   };
   return objectOf({ ...properties, data: {} }, Object.keys(properties));

@@ -100,7 +100,7 @@ export const parseMs = (given: number | string): number =>
 export function duration(minMs: number, maxMs: number): Field<number | string> {
   const fits = (ms: unknown): boolean => COUNT.accepts(ms) && ms >= minMs && ms <= maxMs;
   return field(
-    `from ${minMs} to ${maxMs} ms, as a number or as a text such as "30s"`,
+    `from ${minMs} to ${maxMs} ms, as a number or as a string such as "30s"`,
     (value) => fits(typeof value === 'string' && /\D$/.test(value) ? parseMs(value) : value),
     {
       anyOf: [
@@ -144,7 +144,7 @@ export function checkParameters(parameters: RouteParameters, cursor: Parameter['
   const problem = fieldProblemOf(fields, given);
   if (problem !== undefined) {
     const known = rows.map(([name]) => name).join(', ') || 'no fields';
-    throw rejection('INVALID_INPUT', `${problem}. The ${cursor} has ${known}`);
+    throw rejection('INVALID_INPUT', `${problem}. The ${cursor} accepts ${known}`);
   }
   return { ...Object.fromEntries(rows.map(([name, row]) => [name, row.default])), ...Object(given) };
 }

@@ -67,16 +67,16 @@ const publish = route({
   id: 'publish',
   method: 'POST',
   path: '/topics/{topic}/messages',
-  doc: 'Publishes the body, and creates the topic if it is new. JSON becomes a value, unless the topic takes only bytes.',
+  doc: 'Publishes the body, and creates the topic if it does not exist. JSON becomes a value, unless the topic accepts only bytes.',
   isQuery: false,
   parameters: {
     ...OF_TOPIC,
-    ...idempotencyKey('The id of the message. The topic drops a later one with the same id.'),
-    key: optional('query', NAME, 'Workers get the messages of one key in their order.'),
-    headers: optional('query', LONG_STRING, 'The headers of the message, as a JSON object of texts.'),
-    delay: optional('query', duration(0, MAX_DURATION_MS), 'Workers get the message this much later.'),
-    at: optional('query', TIME, 'Workers get the message at this time.'),
-    owner: optional('query', NAME, 'The caller that must own the topic, which is then not created.'),
+    ...idempotencyKey('The message id. The topic drops later messages with the same id.'),
+    key: optional('query', NAME, 'Workers receive messages with the same key in order.'),
+    headers: optional('query', LONG_STRING, 'The headers of the message, as a JSON object of strings.'),
+    delay: optional('query', duration(0, MAX_DURATION_MS), 'Delay before the message is delivered to workers.'),
+    at: optional('query', TIME, 'Time at which the message is delivered to workers.'),
+    owner: optional('query', NAME, 'The caller that must own the topic. If set, a missing topic is not created.'),
   },
   content: {
     [JSON_TYPE]: {},
@@ -108,7 +108,7 @@ const publish = route({
       if (encoding === 'values' && !isJson) {
         throw new RequestError(
           415,
-          `the topic takes values: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
+          `the topic accepts only values: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
         );
       }
       const checked = build();
@@ -156,19 +156,27 @@ const read = route({
   isQuery: true,
   parameters: {
     ...OF_TOPIC,
-    from: { in: 'query', kind: POSITION, default: 'start', doc: `Where to begin: ${POSITION.doc}.` },
-    'last-event-id': optional('header', POSITION, 'Replaces from. An EventSource sends it when it connects again.'),
-    limit: optional('query', between(1, MAX_PAGE_COUNT), `The most messages of a page; default ${MAX_PAGE_COUNT}.`),
-    wait: optional('query', WAIT, 'How long a page waits at the end of the topic; default 0.'),
-    only: optional('query', LONG_STRING, 'For $events: their names, with commas between them.'),
+    from: { in: 'query', kind: POSITION, default: 'start', doc: `Where to start: ${POSITION.doc}.` },
+    'last-event-id': optional(
+      'header',
+      POSITION,
+      'Overrides the from parameter. An EventSource sends it when it reconnects.',
+    ),
+    limit: optional(
+      'query',
+      between(1, MAX_PAGE_COUNT),
+      `Maximum number of messages per page; default ${MAX_PAGE_COUNT}.`,
+    ),
+    wait: optional('query', WAIT, 'Maximum time to wait for messages at the end of the topic; default 0.'),
+    only: optional('query', LONG_STRING, 'For $events: a comma-separated list of event names.'),
   },
   result: objectOf({
-    messages: messagesSchemaOf({ checkpoint: text('The place behind this message.') }),
-    next: text('The parameter from for the next page. Only a page without messages is the last one.'),
+    messages: messagesSchemaOf({ checkpoint: text('The position after this message.') }),
+    next: text('The from parameter for the next page. Only an empty page is the last one.'),
   }),
   streamOf({ topic, from, 'last-event-id': cursor = from, limit, wait, only }) {
     if ((limit ?? wait) !== undefined) {
-      throw rejection('INVALID_INPUT', `an event stream has no end: limit=${limit} wait=${wait}`);
+      throw rejection('INVALID_INPUT', `limit and wait do not apply to an event stream: limit=${limit} wait=${wait}`);
     }
     return readSelectionOf(topic, cursor, only);
   },
@@ -190,9 +198,9 @@ function readSelectionOf(topic: string, cursor: string, only: string | undefined
   const names = only?.split(',') ?? null;
   const count = names?.length;
   if (!EVENT_NAMES.accepts(names)) {
-    throw rejection('INVALID_INPUT', `the list of events is invalid: count=${count}. Send ${EVENT_NAMES.doc}`);
+    throw rejection('INVALID_INPUT', `invalid list of events: count=${count}. Expected ${EVENT_NAMES.doc}`);
   }
-  return { topic, from: parsePosition(cursor) ?? fail('a place was not checked'), only: names };
+  return { topic, from: parsePosition(cursor) ?? fail('position was not validated'), only: names };
 }
 
 async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {
@@ -224,9 +232,9 @@ export const TOPIC_ROUTES = [
     id: 'listTopics',
     method: 'GET',
     path: '/topics',
-    doc: 'Lists the topics that the caller may see, in the order of their names. The last page is empty.',
+    doc: 'Lists the topics that the caller may describe, sorted by name. The last page is empty.',
     isQuery: true,
-    parameters: { after: optional('query', TOPIC_NAME, 'The last name of the page before.') },
+    parameters: { after: optional('query', TOPIC_NAME, 'The last name on the previous page.') },
     result: { type: 'array', items: { type: 'object' } },
     run: ({ link, signal }, { after = '' }) =>
       link.query('aeron.topics', { after, maxBytes: link.batchLength }, { signal }),
@@ -235,7 +243,7 @@ export const TOPIC_ROUTES = [
     id: 'describeTopic',
     method: 'GET',
     path: '/topics/{topic}',
-    doc: 'Tells the settings and the offsets of a topic.',
+    doc: 'Returns the settings and the offsets of a topic.',
     isQuery: true,
     parameters: OF_TOPIC,
     result: { type: 'object' },

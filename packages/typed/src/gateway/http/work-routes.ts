@@ -61,7 +61,7 @@ const DEADLINE = {
   in: 'body',
   kind: duration(100, MAX_DURATION_MS),
   default: '30s',
-  doc: 'A message comes again if nobody has reported on it within this time.',
+  doc: 'A message is redelivered unless it is acknowledged, failed or extended within this time.',
 } as const;
 
 /** The input of a take that stops its worker. It asks for no messages, and renews no lease. */
@@ -97,21 +97,25 @@ const take = route({
   id: 'take',
   method: 'POST',
   path: `${PATH}/take`,
-  doc: 'Takes messages of a shared consumer, at most one of each key, and creates the consumer if it is new.',
+  doc: 'Fetches messages from a shared consumer, at most one per key, and creates the consumer if it does not exist.',
   isQuery: false,
   parameters: {
     ...OF_CONSUMER,
-    limit: { in: 'body', kind: between(1, MAX_COUNT), default: 1, doc: 'The most messages.' },
-    wait: { in: 'body', kind: WAIT, default: '10s', doc: 'How long to wait for the first one.' },
+    limit: { in: 'body', kind: between(1, MAX_COUNT), default: 1, doc: 'Maximum number of messages.' },
+    wait: { in: 'body', kind: WAIT, default: '10s', doc: 'Maximum time to wait for the first message.' },
     deadline: DEADLINE,
-    from: { in: 'body', kind: POSITION, default: 'start', doc: 'Where a new consumer begins.' },
-    maxDeliveries: optional('body', between(1), 'So many failures make a dead letter. Give it with each take.'),
-    backoff: optional('body', ANY_DURATION, 'The wait after the first failure. Give it with each take.'),
-    maxBackoff: optional('body', ANY_DURATION, 'The longest wait after a failure. Give it with each take.'),
+    from: { in: 'body', kind: POSITION, default: 'start', doc: 'Where a new consumer starts.' },
+    maxDeliveries: optional(
+      'body',
+      between(1),
+      'Number of failures after which a message becomes a dead letter. Send it with each take.',
+    ),
+    backoff: optional('body', ANY_DURATION, 'Retry delay after the first failure. Send it with each take.'),
+    maxBackoff: optional('body', ANY_DURATION, 'Maximum retry delay. Send it with each take.'),
   },
   result: objectOf({
     messages: messagesSchemaOf({
-      receipt: text('Names this delivery for ack, fail and extend.'),
+      receipt: text('Identifies this delivery for ack, fail and extend.'),
       deliveryCount: COUNT.schema,
       isLastDelivery: FLAG.schema,
       redeliveryReason: { enum: [...REDELIVERY_REASONS, null] },
@@ -131,7 +135,7 @@ const take = route({
     };
     // The commands get no abort signal. They continue after the client disconnects, because the messages that they
     // lease must be released.
-    await link.withStart(topic, parsePosition(from) ?? fail('a place was not checked'), signal, (start) =>
+    await link.withStart(topic, parsePosition(from) ?? fail('position was not validated'), signal, (start) =>
       link.command('aeron.join', { ...joining, from: start }),
     );
     const scope = scopeOf(call, worker);
@@ -234,7 +238,7 @@ async function report(
   }
   if (byWorker.size > MAX_REPORTED_TAKES) {
     const details = `count=${byWorker.size} maxCount=${MAX_REPORTED_TAKES}`;
-    throw rejection('INVALID_INPUT', `the receipts are from too many takes: ${details}`);
+    throw rejection('INVALID_INPUT', `the receipts are from too many different take requests: ${details}`);
   }
   const reports = Array.from(byWorker, async ([instance, held]) => {
     const input = { topic, consumer, instance, ...LAST_TAKE, ...reportOf([...held.values()]) };
@@ -258,7 +262,7 @@ export const WORK_ROUTES = [
     id: 'ack',
     method: 'POST',
     path: `${PATH}/ack`,
-    doc: 'Says that messages are done. It counts also after their deadline, and can be repeated.',
+    doc: 'Acknowledges messages, even after their deadline. It is idempotent.',
     isQuery: false,
     parameters: OF_RECEIPTS,
     result: objectOf({}),
@@ -271,15 +275,15 @@ export const WORK_ROUTES = [
     id: 'fail',
     method: 'POST',
     path: `${PATH}/fail`,
-    doc: 'Says that messages have failed. They come again, or become dead letters. It can be repeated.',
+    doc: 'Reports that messages failed. They are redelivered or become dead letters. It is idempotent.',
     isQuery: false,
     parameters: {
       ...OF_RECEIPTS,
-      error: { in: 'body', kind: stringUpTo(MAX_ERROR_LENGTH), default: 'the worker has given no reason' },
+      error: { in: 'body', kind: stringUpTo(MAX_ERROR_LENGTH), default: 'the worker gave no reason' },
       retry: optional(
         'body',
         either(oneOf('never'), ANY_DURATION),
-        'When they come again. Default: after the backoff.',
+        'When the messages are redelivered. Default: after the backoff.',
       ),
     },
     result: objectOf({}),
@@ -295,7 +299,7 @@ export const WORK_ROUTES = [
     id: 'extend',
     method: 'POST',
     path: `${PATH}/extend`,
-    doc: 'Gives messages a later deadline, which counts from now. Stop working on those that are lost.',
+    doc: 'Extends the deadline of messages, counting from now. Stop processing those that are reported as lost.',
     isQuery: false,
     parameters: { ...OF_RECEIPTS, deadline: DEADLINE },
     result: objectOf({ lost: { type: 'array', items: RECEIPT.schema } }),

@@ -122,7 +122,7 @@ export async function listen(
     async close() {
       clearInterval(timer);
       const closed = new Promise((resolve) => server.close(resolve));
-      const reason = rejection('UNAVAILABLE', 'the gateway is ending');
+      const reason = rejection('UNAVAILABLE', 'the gateway is shutting down');
       accessControl.accesses.forEach((access) => void access.end(reason));
       accessControl.sockets.expire(Number.POSITIVE_INFINITY);
       const overdue = setTimeout(() => accessControl.sockets.close(), CLOSE_MS);
@@ -166,7 +166,7 @@ function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; r
   const files = new WatchedFiles([tls.certFile, tls.keyFile], (cert, key) => {
     // A renewal writes the two files one after the other, so certificate and key may not match yet.
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
-      throw new Error('the key is not that of the certificate');
+      throw new Error('the key does not match the certificate');
     }
     createSecureContext({ cert, key });
     // Each renegotiation would cost the gateway a signature, and the client almost nothing.
@@ -184,7 +184,7 @@ async function bind(server: Server, config: GatewayConfig, onError: OnError): Pr
     return (server.address() as AddressInfo).port;
   } catch (cause) {
     const address = `${host}:${port}`;
-    const problem = withFields`the gateway can't listen: address=${address}: ${errorMessageOf(cause)}`;
+    const problem = withFields`the gateway cannot listen: address=${address}: ${errorMessageOf(cause)}`;
     if (!isDefaultPort) {
       throw new ConfigurationError(problem, { cause });
     }
@@ -192,7 +192,7 @@ async function bind(server: Server, config: GatewayConfig, onError: OnError): Pr
     onError(
       new AeronError(
         'ENDPOINT_UNAVAILABLE',
-        withFields`${problem}. It listens at ${host}:${freePort} instead. Give it an address of its own`,
+        withFields`${problem}. Listening on ${host}:${freePort} instead. Give it a dedicated address`,
       ),
     );
     return freePort;

@@ -168,7 +168,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   #check(): void {
     if (!this.#liveness.check()) {
       const durationMs = DEAD_CHECK_COUNT * LIVENESS_INTERVAL_MS;
-      this.end(rejection('UNAVAILABLE', `the client was blocked or cut off: durationMs=${durationMs}`));
+      this.end(rejection('UNAVAILABLE', `the client stalled or lost its connection: durationMs=${durationMs}`));
     } else if (this.#needsPong && !this.hasEnded && this.#webSocket.bufferedAmount === 0) {
       this.send(PONG); // the client's pings wait behind its large frame
     }
@@ -204,7 +204,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       throw rejection('INVALID_MESSAGE', `expected binary frames, and a valid "open" first: kind=${frame[0]}`);
     }
     if (++this.#openCount > GATEWAY_LIMITS.pipelinedCount) {
-      throw rejection('LIMIT_REACHED', `too many tokens wait for their answers: count=${this.#openCount}`);
+      throw rejection('LIMIT_REACHED', `too many tokens are awaiting verification: count=${this.#openCount}`);
     }
     this.#opening = Promise.resolve(this.#opening)
       .then(() => this.#open(open.token ?? undefined))
@@ -247,7 +247,10 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       this.#unauthenticatedLength += CHUNK_OVERHEAD_LENGTH + length;
       if (this.#unauthenticatedLength > MAX_UNAUTHENTICATED_LENGTH) {
         this.end(
-          rejection('INVALID_MESSAGE', `too much has come before a token: length=${this.#unauthenticatedLength}`),
+          rejection(
+            'INVALID_MESSAGE',
+            `too much data received before authentication: length=${this.#unauthenticatedLength}`,
+          ),
         );
         this.#webSocket.pause();
       }
@@ -255,7 +258,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     }
     try {
       if (partLength > 2 * MAX_FRAME_LENGTH) {
-        throw rejection('INVALID_MESSAGE', `the fragments of a frame are too long: length=${partLength}`);
+        throw rejection('INVALID_MESSAGE', `the fragments of a frame are too large: length=${partLength}`);
       }
       this.hold(partLength - this.#partLength);
       this.#partLength = partLength;

@@ -98,7 +98,7 @@ export class Relay implements RelayAcceptor {
     this.#cancelCheck?.();
     this.#dependencies?.sessions.interrupt();
     for (const connection of this.#connections) {
-      connection.onClosed('UNAVAILABLE', 'the gateway is ending');
+      connection.onClosed('UNAVAILABLE', 'the gateway is shutting down');
     }
     await this.#dependencies?.sessions.upstream.close();
   }
@@ -149,7 +149,7 @@ export class Relay implements RelayAcceptor {
   #evict(connection: RelayedConnection): void {
     const { caller, heldBytes } = connection;
     const details = withFields`caller=${JSON.stringify(caller)} heldBytes=${heldBytes}`;
-    const text = withFields`the gateway has closed a connection whose answers and requests took too much memory: ${details}`;
+    const text = withFields`the gateway closed a connection whose requests and responses used too much memory: ${details}`;
     connection.onClosed('LIMIT_REACHED', text.text);
     if (!this.#hasWarned) {
       this.#hasWarned = true;
@@ -257,7 +257,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
       this.#handle(frame);
     } catch (cause) {
       this.#dependencies.host.report(cause instanceof Error ? cause : new Error(String(cause)));
-      this.onClosed('UNAVAILABLE', 'the gateway has failed. Its log has the cause');
+      this.onClosed('UNAVAILABLE', "internal gateway error. See the gateway's log for the cause");
     }
     if (this.#isPaused && this.#inbox.length === 0) {
       this.#applyBackpressure();
@@ -287,7 +287,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   check(unavailableReason: string | undefined): void {
     if (this.#state === 'leaderless') {
       const cause =
-        unavailableReason?.slice(0, MAX_TEXT_LENGTH) ?? 'the leader has not answered the request for a session';
+        unavailableReason?.slice(0, MAX_TEXT_LENGTH) ?? 'no response from the leader to the session request';
       if (++this.#leaderlessCount === UNAVAILABLE_CHECK_COUNT) {
         this.#send(encodeControlFrame({ type: 'unavailable', cause }));
       } else if (this.#leaderlessCount === TIMEOUT_CHECK_COUNT) {
@@ -296,7 +296,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     } else if (this.session.waitingLength > 0) {
       this.#send(encodeControlFrame({ type: 'pong' }));
     } else if (++this.#idleCount > IDLE_CHECK_COUNT) {
-      this.onClosed('UNAVAILABLE', `the client was silent: durationMs=${IDLE_CHECK_COUNT * CHECK_INTERVAL_MS}`);
+      this.onClosed('UNAVAILABLE', `no heartbeat from the client: durationMs=${IDLE_CHECK_COUNT * CHECK_INTERVAL_MS}`);
     }
   }
 
@@ -352,7 +352,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   #onRequest(message: Uint8Array, isQuery: boolean): void {
     if (message.length > this.#maxRequestBytes) {
       const details = `length=${message.length} maxRequestBytes=${this.#maxRequestBytes}`;
-      this.onClosed('INVALID_MESSAGE', `a request is too long for the cluster: ${details}`);
+      this.onClosed('INVALID_MESSAGE', `a request is too large for the cluster: ${details}`);
       return;
     }
     const { waitingLength } = this.session;

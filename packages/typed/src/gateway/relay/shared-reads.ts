@@ -150,7 +150,7 @@ export class SharedReads {
       this.#count(owner, weightOf(input));
     }
     if (follower.requestIds.length === MAX_REQUESTS_PER_FOLLOWER) {
-      const text = `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
+      const text = `too many pending reads for one loop: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
       owner.respond(requestId, failure('LIMIT_REACHED', text));
     } else {
       follower.requestIds.push(requestId);

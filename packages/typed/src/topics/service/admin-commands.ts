@@ -27,7 +27,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     'aeron.grant'({ topics: { grants }, requireCapacity }, grant) {
       const earlier = grants.permissionsOf(grant.caller, grant.topics);
       if (grant.permissions.length === 0) {
-        reject('INVALID_INPUT', `a grant needs at least one right: known=${TOPIC_PERMISSIONS}`);
+        reject('INVALID_INPUT', `a grant needs at least one permission: known=${TOPIC_PERMISSIONS}`);
       }
       if (earlier.length === 0) {
         requireCapacity('grants', { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit });
@@ -45,7 +45,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       // gone.
       if (permissions.length === earlier.length) {
         const details = `caller=${grant.caller} rights=${grant.permissions} topics=${grant.topics}`;
-        reject('INVALID_INPUT', `there is no such grant: ${details}. Name it as aeron-topics grants shows it`);
+        reject('INVALID_INPUT', `grant not found: ${details}. Specify it as aeron-topics grants shows it`);
       }
       return () => {
         topics.grants.set({ ...grant, permissions });
@@ -61,7 +61,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         entryContext: { nowMs },
       } = call;
       if (caller === guard.caller || caller === newOwner || caller === EVERY_CALLER || newOwner === EVERY_CALLER) {
-        const rule = 'the caller to remove must be one key, and differ from your own and from the heir';
+        const rule = "the caller to remove must be a single key other than your own and the new owner's";
         reject('INVALID_INPUT', `${rule}: caller=${caller} heir=${newOwner} ownName=${guard.caller}`);
       }
       const all = [...topics.all.values()];
@@ -92,7 +92,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       const topic = topics.get(name);
       if (!topic.log.covers(loss)) {
         const details = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
-        reject('INVALID_INPUT', `the topic has no such part, or retention has deleted it: ${details}. Verify it again`);
+        reject('INVALID_INPUT', `the topic has no such range, or retention deleted it: ${details}. Verify it again`);
       }
       return () => {
         topic.log.abandon(loss);
@@ -121,10 +121,11 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
       (topic.owner === caller && isUsedByOthers(topic, others.allows(EVERY_CALLER, 'read', topic.name)))
     ) {
       const details = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
-      const advice = 'Pass its topics and consumers on to another caller with --new-owner, or delete them with --force';
+      const advice =
+        'Transfer its topics and consumers to another caller with --new-owner, or delete them with --force';
       reject(
         'INVALID_INPUT',
-        `other callers may use a ${consumer ? 'consumer' : 'topic'} of this caller: ${details}. ${advice}`,
+        `other callers have access to a ${consumer ? 'consumer' : 'topic'} of this caller: ${details}. ${advice}`,
       );
     }
   }

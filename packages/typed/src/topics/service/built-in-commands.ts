@@ -91,7 +91,7 @@ export function prepare<Name extends BuiltInCommand>(
   const { executor, state } = dependencies;
   const { rules, entryContext } = executor;
   if (idempotencyKey !== null || step !== undefined) {
-    reject('INVALID_INPUT', `a built-in command takes no idempotency key, and no sink can run it: name=${name}`);
+    reject('INVALID_INPUT', `a built-in command accepts no idempotency key, and cannot be run by a sink: name=${name}`);
   }
   const guard = new Guard(dependencies, session, isInLog);
   const valid = guard.admit(name, input);

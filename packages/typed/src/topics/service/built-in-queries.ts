@@ -220,7 +220,7 @@ function cursorOf(from: Start | 'last'): TopicCursor | undefined {
 }
 
 function rejectConsumer(): never {
-  return reject('READ_ONLY', 'a standby serves no named consumers');
+  return reject('READ_ONLY', 'a standby does not serve named consumers');
 }
 
 /**

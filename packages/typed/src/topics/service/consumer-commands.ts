@@ -125,7 +125,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const { ownerUsage } = topics;
     const topic = topics.get(topicName);
     if (topic.kind === 'deadLetters') {
-      reject('INVALID_INPUT', `dead letters can be read, consumed or sent back, but not shared: topic=${topicName}`);
+      reject(
+        'INVALID_INPUT',
+        `dead letters can be read, consumed or redriven, but not by a shared consumer: topic=${topicName}`,
+      );
     }
     rejectEvicted(topic, name, id);
     const existing = topic.consumers.has(name) ? sharedConsumerOf(topic, name) : undefined;
@@ -137,7 +140,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     if (known === undefined) {
       call.requireCapacity('workers', ownerUsage.workers.usageOf(info.owner, RESOURCES.workers.limit));
     } else if (known.caller !== guard.caller) {
-      reject('INVALID_INPUT', `the worker of another caller has this number: consumer=${name} instance=${id}`);
+      reject('INVALID_INPUT', `this instance id belongs to another caller's worker: consumer=${name} instance=${id}`);
     }
     return () => {
       const consumer = existing ?? addSharedConsumer(call, topic, info);
@@ -202,9 +205,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const consumer = consumerOf(topic, name);
     const offset = offsetOf(topic, from);
     if (consumer.kind === 'single' && consumer.hasOwnCheckpoint && !isForced) {
-      const problem =
-        'nothing was moved, because the program of this consumer continues at a checkpoint that it stores';
-      const advice = 'Stop the program, delete its checkpoint, and repeat this with force (--force)';
+      const problem = 'consumer not reset, because its application resumes from its own stored checkpoint';
+      const advice = 'Stop the application, delete its checkpoint, and retry with force (--force)';
       reject('INVALID_INPUT', `${problem}: topic=${topicName} consumer=${name}. ${advice}`);
     }
     return () => {
@@ -269,7 +271,7 @@ function checkNewConsumer(
   from: KnownStart | null,
 ): NewConsumer {
   if (from === null) {
-    reject('UNKNOWN_CONSUMER', `the consumer is new, and needs a place to begin: topic=${topic.name} consumer=${name}`);
+    reject('UNKNOWN_CONSUMER', `a new consumer needs a start position: topic=${topic.name} consumer=${name}`);
   }
   const owner = consumerOwnerOf(topic, name) ?? guard.caller;
   requireCapacity('consumerNames', topics.ownerUsage.consumerNames.usageOf(owner, RESOURCES.consumerNames.limit));
@@ -301,7 +303,7 @@ function originOf(host: string, pid: number): InstanceOrigin {
 /** @throws Rejection INVALID_INPUT. */
 function requireWithin({ log: { nextOffset } }: Topic, offset: number): void {
   if (offset > nextOffset) {
-    reject('INVALID_INPUT', `the offset is beyond the end: offset=${offset} nextOffset=${nextOffset}`);
+    reject('INVALID_INPUT', `the offset is past the end of the topic: offset=${offset} nextOffset=${nextOffset}`);
   }
 }
 
@@ -333,7 +335,7 @@ function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']
   if (count > MAX_TAKE_COUNT) {
     reject(
       'INVALID_INPUT',
-      `a report names too many messages: field=${name} count=${count} maxCount=${MAX_TAKE_COUNT}`,
+      `a report lists too many messages: field=${name} count=${count} maxCount=${MAX_TAKE_COUNT}`,
     );
   }
 }
@@ -347,7 +349,10 @@ function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']
 function requireNoIds(records: Uint8Array): void {
   for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
     if (rawIdOf(records, start) !== undefined) {
-      reject('INVALID_INPUT', `what a handler publishes takes effect once, and has no id: position=${start}`);
+      reject(
+        'INVALID_INPUT',
+        `messages published by a handler take effect only once, and must not have an id: position=${start}`,
+      );
     }
   }
 }

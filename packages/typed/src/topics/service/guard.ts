@@ -50,7 +50,7 @@ type PermissionOnTopic = Exclude<RequiredPermission, RolePermission>;
  */
 const SERVICE_GRANTED_PERMISSIONS: readonly TopicPermission[] = ['create', 'publish', 'read', 'consume'];
 const DEFAULT_PERMISSIONS =
-  'For RIGHTS, write publish, read or read,consume, and add create if the caller creates the topic';
+  'For PERMISSIONS, use publish, read or read,consume, and add create if the caller creates the topic';
 
 /** The permissions of one session for one call. Each `require` throws a Rejection FORBIDDEN. */
 export class Guard {
@@ -98,11 +98,11 @@ export class Guard {
     const { permission } = BUILT_IN_CALLS[name];
     if (permission === 'none' || permission === 'member' || permission === 'admin') {
       if (!this.#hasRole(permission)) {
-        reject('FORBIDDEN', `this call is for operators: name=${name} caller=${this.caller}. Use the key of a member`);
+        reject('FORBIDDEN', `this call is for operators: name=${name} caller=${this.caller}. Use a member key`);
       }
       return;
     }
-    const topicName = topic ?? fail(`a call about a topic names none: name=${name}`);
+    const topicName = topic ?? fail(`a topic call has no topic name: name=${name}`);
     if (!this.#may(permission, parseTopicName(topicName), consumer)) {
       this.#reject(permission, topicName, consumer);
     }
@@ -153,7 +153,10 @@ export class Guard {
       const isAllowed = this.#allows(name, data, true);
       if (!isAllowed && consumer !== null && !this.#owns(topic.name, consumer)) {
         const details = `consumer=${consumer} caller=${this.caller}`;
-        reject('FORBIDDEN', `the caller may not see the next event of a consumer that another has made: ${details}`);
+        reject(
+          'FORBIDDEN',
+          `the caller may not see the next event of a consumer created by another caller: ${details}`,
+        );
       }
       return isAllowed;
     };
@@ -316,13 +319,10 @@ export class Guard {
   #reject(permission: PermissionOnTopic, topic: string, consumer: string | null): never {
     const name = parseTopicName(topic);
     if (!this.#topics.all.has(name.rootName) && this.#has('create', name.rootName)) {
-      reject('UNKNOWN_TOPIC', `there is no such topic: topic=${topic}`);
+      reject('UNKNOWN_TOPIC', `topic not found: topic=${topic}`);
     }
     const details = `action=${permission} topic=${topic}${consumer === null ? '' : ` consumer=${consumer}`} caller=${this.caller}`;
-    return reject(
-      'FORBIDDEN',
-      `the caller may not do this: ${details}. ${this.#adviceFor(permission, name, consumer)}`,
-    );
+    return reject('FORBIDDEN', `permission denied: ${details}. ${this.#adviceFor(permission, name, consumer)}`);
   }
 
   /**
@@ -336,10 +336,10 @@ export class Guard {
       return 'Only the cluster writes events and dead letters';
     }
     if (this.#isReplica() && way.some((each) => each !== 'read')) {
-      return 'The key of a replica changes nothing. Use a key with the role client';
+      return 'A replica key is read-only. Use a key with the role client';
     }
     if (rootName === EVENTS_TOPIC) {
-      return "The permissions 'consumers' and 'admin' of the service decide that, and '*' decides who may read";
+      return "The service's 'consumers' and 'admin' permissions control this, and '*' controls who may read";
     }
     if (!this.#host.rules.hasTopics) {
       return 'This service has no topics besides its events';
@@ -347,20 +347,20 @@ export class Guard {
     const mayRead = this.#has('read', rootName);
     const missing = way.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
     if (missing.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
-      return 'A permission in the code of the service forbids it';
+      return "A permission function in the service's code denies it";
     }
     if (this.caller === '') {
       return 'A caller needs a key or a principal before it can get a grant';
     }
     const adviceOf = (permissions: string) =>
-      `An operator allows it with: aeron-topics grant ${this.caller} ${permissions} ${rootName}`;
+      `An operator can allow it with: aeron-topics grant ${this.caller} ${permissions} ${rootName}`;
     if (this.#isReplica()) {
-      return `The key of a replica can only read. ${adviceOf('read')}`;
+      return `A replica key is read-only. ${adviceOf('read')}`;
     }
     if (permission === 'see') {
       return `${adviceOf('RIGHTS')}. ${DEFAULT_PERMISSIONS}`;
     }
-    return `${adviceOf(missing.join())}${missing.includes('share') ? '. That covers all consumers of the topic' : ''}`;
+    return `${adviceOf(missing.join())}${missing.includes('share') ? '. The grant covers all consumers of the topic' : ''}`;
   }
 }
 

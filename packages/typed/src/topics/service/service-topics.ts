@@ -58,7 +58,10 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
 export function serviceRecordOf(rules: Rules, topic: string, value: unknown, options: object = {}): Uint8Array {
   const schema = rules.publishes.get(topic);
   if (schema === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', withFields`the service names no such topic in publishes: topic=${topic}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      withFields`the topic is not declared in the service's publishes: topic=${topic}`,
+    );
   }
   rejectUnknown('publish', options, ['key', 'headers']);
   return encodeMessage(schema === 'bytes' ? undefined : schema, value, options, false);

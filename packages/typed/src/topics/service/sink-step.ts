@@ -35,7 +35,7 @@ export function applyStep(
     const commit = prepare(dependencies, session, COMMIT, commitOf(step), true);
     const { offset } = consumerOf(dependencies.state.topics.get(step.topic), step.consumer);
     if (offset !== step.from) {
-      reject('OUT_OF_ORDER', `the message is not the next one of its consumer: offset=${offset} from=${step.from}`);
+      reject('OUT_OF_ORDER', `the message is not the next one for its consumer: offset=${offset} from=${step.from}`);
     }
     advance = commit;
     return PASSED;

@@ -80,11 +80,11 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
   'aeron.publish'(call, { topic: name, records: bytes }) {
     const { guard, topics, rules, entryContext } = call;
     const topic = topics.get(name);
-    assert(topic.kind === 'messages', 'the guard has admitted a publish of events or dead letters');
+    assert(topic.kind === 'messages', 'the guard admitted a publish of events or dead letters');
     const given = bufferOf(bytes);
     const count = countRecords(given);
     if (count === undefined || count === 0 || count > MAX_PUBLISH_COUNT) {
-      const expected = `1 to ${MAX_PUBLISH_COUNT} valid records, without headers that begin with ${RESERVED_HEADER_PREFIX}`;
+      const expected = `1 to ${MAX_PUBLISH_COUNT} valid records, without headers that start with ${RESERVED_HEADER_PREFIX}`;
       reject('INVALID_INPUT', `expected ${expected}: length=${bytes.length} count=${count}`);
     }
     const encoding = requireEncoding(topic, given);
@@ -107,9 +107,12 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
 /** @throws Rejection LIMIT_REACHED if the topic or the quota of the publisher is full. */
 export function requireTopicCapacity(topics: Topics, topic: Topic, publisher: Publisher, rules: EffectiveRules): void {
   if (isTopicFull(topic)) {
-    const advice = 'Start the consumer that is behind, drop it, or raise maxBytes';
+    const advice = 'Start the lagging consumer, drop it, or raise maxBytes';
     const details = `topic=${topic.name} maxBytes=${topic.settings.maxBytes}`;
-    reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${details}. ${advice}`);
+    reject(
+      'LIMIT_REACHED',
+      `the topic is full of messages that a consumer has not yet processed: ${details}. ${advice}`,
+    );
   }
   // The quota is not checked while the topic exceeds `maxBytes`, because a publish may be needed to free space. After
   // `maxBytes` was lowered, the newest segment alone can exceed it. That segment can be deleted only after a publish
@@ -129,7 +132,7 @@ function changeSettings(
   const { access, encoding } = changes;
   const declared = declaredEncodingOf(rules, topic.name);
   if (topic.kind === 'deadLetters' && (access ?? encoding) !== undefined) {
-    reject('INVALID_INPUT', `dead letters have the access and the encoding of their topic: topic=${topic.name}`);
+    reject('INVALID_INPUT', `dead letters inherit the access and encoding of their topic: topic=${topic.name}`);
   }
   if (declared !== undefined && ![undefined, declared, 'any'].includes(encoding ?? undefined)) {
     reject('INVALID_INPUT', `the service publishes ${declared} to the topic: topic=${topic.name} encoding=${encoding}`);

@@ -38,7 +38,7 @@ export function merged(settings: TopicSettings, changes: Changes): TopicSettings
   const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
   const { length } = encode(lists);
   if (length > MAX_ACCESS_LENGTH) {
-    reject('INVALID_INPUT', `the ACLs of a topic are too long: length=${length} maxLength=${MAX_ACCESS_LENGTH}`);
+    reject('INVALID_INPUT', `the topic's ACLs are too large: length=${length} maxLength=${MAX_ACCESS_LENGTH}`);
   }
   return { ...settings, ...changes, access: Object.fromEntries(lists) };
 }
@@ -87,7 +87,7 @@ export function requireEncoding({ name, settings }: Topic, records: Uint8Array):
     if (isPackedAt(records, start) !== takesValues) {
       const details = `topic=${name} encoding=${encoding} given=${takesValues ? 'bytes' : 'values'}`;
       const advice = `Open it ${takesValues ? 'with' : 'without'} a schema, or run aeron-topics configure ${name} --encoding any`;
-      reject('INVALID_INPUT', `the readers of the topic could not decode the message: ${details}. ${advice}`);
+      reject('INVALID_INPUT', `the topic's readers would be unable to decode the message: ${details}. ${advice}`);
     }
   }
   return encoding;

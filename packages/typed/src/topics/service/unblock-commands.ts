@@ -36,7 +36,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     const { deliveries } = consumer;
     const one = offset === null ? NONE : rowOf(call, consumer, { ...named, offset });
     if (offset !== null && (one === NONE || deliveries.table.queueOf(one) === undefined)) {
-      fail('this message waits neither for a retry nor for its time', { ...named, offset });
+      fail('this message is neither delayed nor waiting for a retry', { ...named, offset });
     }
     return () => {
       const rows = offset === null ? retriesFrom(call, consumer, fromId, entryContext.nowMs) : [one];
@@ -61,7 +61,9 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     if (!isNext && !isFirst) {
       const isAhead = !isRedriven && offset >= topic.log.nextOffset;
       const isWaiting = row !== NONE || (!isRedriven && offset > consumer.offset);
-      const waiting = isWaiting ? 'waits for an earlier one, which must be skipped first' : 'is done';
+      const waiting = isWaiting
+        ? 'is waiting for an earlier one, which must be skipped first'
+        : 'is already acknowledged';
       fail(isAhead ? 'the topic has no such message yet' : `this message ${waiting}`, input);
     }
     if (consumer.kind === 'single') {
@@ -97,7 +99,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
         ? consumer.sessionId !== null && consumer.instance === id
         : consumer.deliveries.workers.instances.has(id);
     if (!isKnown) {
-      reject('INVALID_INPUT', `the consumer has no such instance: topic=${topicName} consumer=${name} instance=${id}`);
+      reject('INVALID_INPUT', `consumer instance not found: topic=${topicName} consumer=${name} instance=${id}`);
     }
     return () => {
       consumer.evicted = [...consumer.evicted, id].slice(-MAX_EVICTED_COUNT);

@@ -175,7 +175,7 @@ export class WaitingReaders {
     }
     if (!reader.requestIds.includes(requestId)) {
       if (reader.requestIds.length === MAX_REQUESTS_PER_READER) {
-        reject('LIMIT_REACHED', `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_READER}`);
+        reject('LIMIT_REACHED', `too many pending reads for one loop: limit=${MAX_REQUESTS_PER_READER}`);
       }
       reader.requestIds.push(requestId);
     }
@@ -388,7 +388,7 @@ export class WaitingReaders {
     if (wait.consumer !== null) {
       activeConsumerOf(topic, wait.consumer, wait.epoch);
     } else if (wait.epoch !== 0 && wait.epoch !== this.audienceOf(guard, topic)) {
-      reject('FENCED', `the rights on the topic may have changed: topic=${topic.name} audience=${wait.epoch}`);
+      reject('FENCED', `the permissions on the topic may have changed: topic=${topic.name} audience=${wait.epoch}`);
     }
     if (wait.from.offset === topic.log.nextOffset) {
       return undefined;

@@ -264,7 +264,7 @@ export class Deliveries {
   dequeue(row: number): void {
     const { id, mark, state } = this.table.columns;
     if (state[row] === HELD) {
-      const lease = this.workers.leases.get(mark[row]) ?? fail('a message is held without a lease');
+      const lease = this.workers.leases.get(mark[row]) ?? fail('a message is in flight without a lease');
       this.#countRetry(row, lease.instance, -1);
       this.workers.release(lease, id[row]);
     } else if (state[row] === DEAD_LETTERING) {

@@ -87,7 +87,7 @@ export class OwnerUsage {
   }
 
   removeTopic(topic: Topic): void {
-    assert(this.#counted.get(topic) === topic.log.diskBytes, 'a change of a topic was not counted');
+    assert(this.#counted.get(topic) === topic.log.diskBytes, 'a topic change was not counted');
     this.#counted.delete(topic);
     this.#countTopic(topic, -1);
   }

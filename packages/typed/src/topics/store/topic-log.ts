@@ -199,7 +199,7 @@ export class TopicLog {
   /** Makes the oldest messages unreadable. Their bytes stay on the disk until their segment is deleted. */
   trim(trim: Trim): void {
     const isInOldest = trim.firstOffset >= this.firstOffset && trim.firstOffset <= this.oldestSegmentEnd;
-    assert(isInOldest, 'a cut lies in the oldest segment, and brings no deleted message back');
+    assert(isInOldest, 'a trim point must be in the oldest segment, and must not restore deleted messages');
     Object.assign(this.scalars, trim);
   }
 

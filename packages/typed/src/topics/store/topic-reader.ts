@@ -371,7 +371,7 @@ export class TopicReader {
       (start) => start.offset <= offset,
       (cached) => findSpanPart(cached, offset) instanceof Batch || cached.every((each) => each instanceof Batch),
     ).parts;
-    return findSpanPart(this.#last, offset) ?? fail(`a topic was read beyond its end: offset=${offset}`);
+    return findSpanPart(this.#last, offset) ?? fail(`a topic was read past its end: offset=${offset}`);
   }
 
   /**
@@ -530,13 +530,13 @@ function gapBetween(segmentNumber: number, start: Boundary, end: Boundary): Gap 
 
 function rejectOtherIncarnation({ name, log }: Topic, offset: number, consumer: string | null): never {
   const details = `topic=${name} offset=${offset} nextOffset=${log.nextOffset}`;
-  const cause = 'The cluster was restored, the topic was made anew, or the checkpoint is of another topic';
+  const cause = 'The cluster was restored, the topic was recreated, or the checkpoint belongs to another topic';
   const advice =
     consumer === null
-      ? 'To go on, read from "start", "now" or a time'
-      : 'To go on, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
+      ? 'To continue, read from "start", "now" or a time'
+      : 'To continue, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
   return reject(
     'INCARNATION_CHANGED',
-    `the topic has other messages before this place: ${details}. ${cause}. ${advice}`,
+    `the checkpoint does not match the topic's history: ${details}. ${cause}. ${advice}`,
   );
 }

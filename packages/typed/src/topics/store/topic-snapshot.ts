@@ -317,5 +317,8 @@ function loaded(topics: Topics, name: string): Topic {
 }
 
 function throwMissing(name: string): never {
-  throw new AeronError('SNAPSHOT_UNUSABLE', withFields`the snapshot refers to a topic that it lacks: topic=${name}`);
+  throw new AeronError(
+    'SNAPSHOT_UNUSABLE',
+    withFields`the snapshot refers to a topic that it does not contain: topic=${name}`,
+  );
 }

@@ -178,7 +178,7 @@ export function consumerOwnerOf(topic: Topic, consumer: string): string | undefi
 export function consumerOf(topic: Topic, name: string): Consumer {
   return (
     topic.consumers.get(name) ??
-    reject('UNKNOWN_CONSUMER', `there is no such consumer, or it was dropped: topic=${topic.name} consumer=${name}`)
+    reject('UNKNOWN_CONSUMER', `consumer not found, or dropped: topic=${topic.name} consumer=${name}`)
   );
 }
 
@@ -187,7 +187,7 @@ export function activeConsumerOf(topic: Topic, name: string, epoch: number): Sin
   const consumer = consumerOf(topic, name);
   if (consumer.kind !== 'single' || consumer.epoch !== epoch || consumer.isReset) {
     const details = `topic=${topic.name} consumer=${name}`;
-    reject('FENCED', `another instance has taken over, or the consumer was reset: ${details}`);
+    reject('FENCED', `another instance took over, or the consumer was reset: ${details}`);
   }
   return consumer;
 }
@@ -201,17 +201,17 @@ export function sharedConsumerOf(topic: Topic, name: string): SharedConsumer {
 /** @throws Rejection FENCED. */
 export function rejectEvicted(topic: Topic, name: string, instance: number): void {
   if (topic.consumers.get(name)?.evicted.includes(instance)) {
-    reject(
-      'FENCED',
-      `an operator has evicted this instance: topic=${topic.name} consumer=${name} instance=${instance}`,
-    );
+    reject('FENCED', `an operator evicted this instance: topic=${topic.name} consumer=${name} instance=${instance}`);
   }
 }
 
 export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
   const origin = kind === 'single' ? 'consume(), so it has no workers or dead letters' : 'work()';
   const details = `topic=${topic.name} consumer=${name}`;
-  return reject('INVALID_INPUT', `this consumer was made by ${origin}: ${details}. Use another name, or drop it first`);
+  return reject(
+    'INVALID_INPUT',
+    `this consumer was created by ${origin}: ${details}. Use another name, or drop it first`,
+  );
 }
 
 /** The oldest message that the consumer may still need. */
@@ -302,7 +302,7 @@ export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null
   if (offset > log.nextOffset) {
     reject(
       'INVALID_INPUT',
-      `the offset is beyond the end: topic=${name} offset=${offset} nextOffset=${log.nextOffset}`,
+      `the offset is past the end of the topic: topic=${name} offset=${offset} nextOffset=${log.nextOffset}`,
     );
   }
   return offset >= log.firstOffset ? offset : rejectDeleted(topic, `offset=${offset}`, consumer);
@@ -314,8 +314,5 @@ export function rejectDeleted({ name, log }: Topic, wanted: string, consumer: st
     consumer === null
       ? 'read from "start"'
       : 'delete your checkpoint if you store one, and reset the consumer to "start" with resetConsumer or aeron-topics reset';
-  return reject(
-    'MESSAGES_DELETED',
-    `retention has deleted unread messages: ${details}. To go on with a gap, ${advice}`,
-  );
+  return reject('MESSAGES_DELETED', `retention deleted unread messages: ${details}. To continue with a gap, ${advice}`);
 }

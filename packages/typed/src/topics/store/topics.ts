@@ -86,7 +86,7 @@ export class Topics {
 
   /** @throws Rejection UNKNOWN_TOPIC. */
   get(name: string): Topic {
-    return this.all.get(name) ?? reject('UNKNOWN_TOPIC', `there is no such topic: topic=${name}`);
+    return this.all.get(name) ?? reject('UNKNOWN_TOPIC', `topic not found: topic=${name}`);
   }
 
   create(
@@ -118,7 +118,7 @@ export class Topics {
 
   /** Adds a topic that is new, or comes from a snapshot. */
   add<Kind extends Topic>(topic: Kind): Kind {
-    assert(!this.all.has(topic.name), `a topic is added twice: topic=${topic.name}`);
+    assert(!this.all.has(topic.name), `a topic was added twice: topic=${topic.name}`);
     this.all.set(topic.name, topic);
     this.ownerUsage.addTopic(topic);
     if (topic.kind === 'deadLetters') {
@@ -235,7 +235,7 @@ export class Topics {
   }
 
   addConsumer<Kind extends Consumer>(topic: Topic, consumer: Kind): Kind {
-    assert(!topic.consumers.has(consumer.name), `a consumer is added twice: consumer=${consumer.name}`);
+    assert(!topic.consumers.has(consumer.name), `a consumer was added twice: consumer=${consumer.name}`);
     topic.consumers.set(consumer.name, consumer);
     this.sessions.add(consumer);
     this.ownerUsage.addConsumer(topic, consumer);
