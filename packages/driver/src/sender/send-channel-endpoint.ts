@@ -215,7 +215,7 @@ export class SendChannelEndpoint implements DestinationSocket {
       const countBefore = this.#receivedCount;
       const length = control.poll(handler, 0, 1);
       bytesReceived += length;
-      const hasReceived = this.#receivedCount !== countBefore; // a datagram may be empty, so bytes are no guide
+      const hasReceived = this.#receivedCount !== countBefore; // count datagrams, not bytes: one may be empty
       if (!hasReceived && length === 0) {
         return bytesReceived;
       }
