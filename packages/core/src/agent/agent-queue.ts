@@ -75,7 +75,7 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
 // Sends commands to another agent, without blocking and without losing any. If the queue is full, the outbox keeps the
 // commands in order, and `flush` offers them again in later duty cycles.
 //
-// The list of unsent commands has no limit of its own, so the sending agent must bound it. Either the agent accepts no
+// The list of unsent commands has no built-in limit, so the sending agent must bound it. Either the agent accepts no
 // further work while `isApplyingBackPressure` is true, or it uses `offer` for commands that outside parties can
 // trigger.
 
@@ -93,20 +93,20 @@ export class AgentOutbox<Command> {
     this.#onFailedOffer = onFailedOffer;
   }
 
-  /** Whether the queue is full or commands are waiting for room. */
+  /** Whether the queue is full or commands are waiting for free space. */
   get isApplyingBackPressure(): boolean {
     return this.#unsent.length > 0 || this.#proxy.isFull;
   }
 
   /**
-   * Registers the job that calls `flush`. After each failed offer, that job is made to poll, because no signal says
-   * when the queue has room again.
+   * Registers the job that calls `flush`. After each failed offer, that job is made to poll, because no signal
+   * indicates when the queue has free space again.
    */
   registerRetryJob(job: Job): void {
     this.#job = job;
   }
 
-  /** Sends the command now or, if there is no room, later. */
+  /** Sends the command now or, if the queue is full, later. */
   send(command: Command): void {
     if (!this.offer(command)) {
       this.#unsent.push(command);
@@ -118,7 +118,7 @@ export class AgentOutbox<Command> {
     return this.#unsent.length === 0 && this.#tryOffer(command);
   }
 
-  /** Sends the waiting commands as far as there is room. @returns how many were sent. */
+  /** Sends the waiting commands while the queue has free space. @returns how many were sent. */
   flush(): number {
     let count = 0;
     for (let next = this.#unsent[0]; next !== undefined && this.#tryOffer(next); next = this.#unsent[0]) {

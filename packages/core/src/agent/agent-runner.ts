@@ -13,14 +13,14 @@ import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts';
 
 /**
- * The limits of a slice of duty cycles, after which the event loop gets a turn. Reading the clock takes time, so the
- * runner reads it only every few duty cycles.
+ * The limits of a slice of duty cycles, after which the runner yields to the event loop. Reading the clock takes time,
+ * so the runner reads it only every few duty cycles.
  */
 const SLICE_PASSES = 128;
 const SLICE_NS = 200_000;
 const PASSES_PER_CLOCK_READ = 8;
 
-/** Shortest timer of an event loop. */
+/** The minimum timer delay of an event loop. */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
  * How many short parks in a row the runner replaces with yields. A park is short if it is below the timer resolution.
@@ -198,7 +198,7 @@ export class AgentRunner {
     this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
   }
 
-  /** Runs a step that throws only if the error handler throws. Such an error ends the runner. */
+  /** Runs a step that throws only if the error handler throws. Such an error stops the runner. */
   #guarded(step: () => void): void {
     try {
       step();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The contract between an agent and whatever runs it: a runner, an invoker or a simulation. */
+/** The contract between an agent and its driver loop: a runner, an invoker or a simulation. */
 import type { Schedule } from './schedule.ts';
 
-/** A part of a program that does its work in short duty cycles. */
+/** A part of an application that does its work in short duty cycles. */
 export interface Agent {
   /** Name of the role in this process, e.g. `driver-conductor`. */
   readonly roleName: string;
@@ -11,15 +11,15 @@ export interface Agent {
   /**
    * Runs one duty cycle, which must be short.
    *
-   * @returns how much was done; 0 means idle.
-   * @throws AgentTerminationError to end the agent.
+   * @returns the work count; 0 means idle.
+   * @throws AgentTerminationError to terminate the agent.
    */
   doWork(): number;
   /** @internal The schedule that `doWork` runs. The runner asks it when the next duty cycle is due. */
   readonly schedule?: Schedule | undefined;
   /** Whether the agent waits for promises. If so, its thread must not block the event loop. Default false. */
   readonly needsEventLoop?: boolean;
-  /** Called once after the last `doWork`, also if that failed. */
+  /** Called once after the last `doWork`, even if that failed. */
   onClose?(): void;
 }
 

@@ -28,11 +28,11 @@ export class CountedErrorHandler {
   /** Handles one error. The function needs no `this`, so it can be passed as a callback. */
   readonly onError: ErrorHandler;
   /**
-   * Like `onError`, for an error that a caller has caused. The error log is never emptied, so a caller may fill only
-   * half of what the others have left. Its further errors are still counted, and passed to the delegate.
+   * Like `onError`, for an error caused by a caller. The error log is never emptied, so a caller may fill only half of
+   * the space that others have left free. Its further errors are still counted, and passed to the delegate.
    */
   readonly onCallerError: (error: Error, caller: string) => void;
-  /** The texts that callers have caused, and their bytes. The length of the error log bounds both collections. */
+  /** The error messages caused by callers, and their bytes. The length of the error log bounds both collections. */
   readonly #callerMessages = new Set<string>();
   readonly #lengthByCaller = new Map<string, number>();
   #callersLength = 0;
@@ -67,7 +67,7 @@ export class CountedErrorHandler {
     }
   }
 
-  /** @returns whether the text may be recorded. One that is recorded already takes no more room. */
+  /** @returns whether the message may be recorded. A message that is already recorded takes no more space. */
   #tryCharge(caller: string, text: string, errorLog: DistinctErrorLog): boolean {
     if (this.#callerMessages.has(text)) {
       return true;

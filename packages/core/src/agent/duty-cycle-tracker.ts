@@ -18,7 +18,7 @@ export interface StallCounters {
 
 /**
  * Normally a duty cycle is reported only if it is the longest so far. A duty cycle above this duration is always
- * reported, because somebody may have reset the counter of the maximum.
+ * reported, because the maximum counter may have been reset.
  */
 const LONG_CYCLE_NS = 1_000_000;
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Idle strategies say what a runner does between two duty cycles. A strategy only returns a decision. The runner
- * carries it out, because a worker thread may block to park, whereas an event loop must not.
+ * Idle strategies determine what a runner does between two duty cycles. A strategy only returns a decision. The runner
+ * executes it, because a worker thread may block to park, whereas an event loop must not.
  *
  * @hot
  */
 import { checkArgument, checkOptions, Expect, type OptionKinds } from '@aeron/base/internal';
 
-/** Run the next duty cycle at once. */
+/** Run the next duty cycle immediately. */
 export const IDLE_CONTINUE = 0;
 /** Let other threads or callbacks run first. */
 export const IDLE_YIELD = -1;
@@ -20,11 +20,11 @@ export interface IdleStrategy {
    * @returns IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns.
    */
   idle(workCount: number): number;
-  /** Starts again as after a duty cycle with work. */
+  /** Resets the strategy, as after a duty cycle with work. */
   reset(): void;
 }
 
-/** Always gives the same answer when idle: noop, spin, yield and the sleeping strategies. */
+/** Always returns the same decision when idle: noop, spin, yield and the sleeping strategies. */
 export class FixedIdleStrategy implements IdleStrategy {
   readonly alias: string;
   private readonly response: number;

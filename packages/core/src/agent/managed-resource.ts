@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Resources that are checked at each timer tick of their agent and removed once they report the end of their life. An
- * error in one resource is reported and does not affect the others.
+ * Resources that are checked at each timer tick of their agent and removed once they report their end of life. An error
+ * in one resource is reported and does not affect the others.
  */
 
 import { isAeronError, toError } from '@aeron/base/internal';

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs only the parts of an agent that have work (docs/internals/transport.md#schedules). Each part is a job. A pass
- * visits the due jobs, stage by stage. A job that is woken for a later stage runs in the same pass, so a message can
- * cross all stages at once.
+ * runs the due jobs, stage by stage. A job that is woken for a later stage runs in the same pass, so a message can
+ * cross all stages in one pass.
  *
- *     wake(), a wait queue, a socket, a deadline ─▶ due ─▶ visit ─┬─ it has worked, or was woken again ─▶ due
- *                                                            ├─ it polls ─▶ visited in each pass, between short parks
- *                                                            └─ else ─────▶ rests, and costs nothing
+ *     wake(), a wait queue, a socket, a deadline ─▶ due ─▶  run  ─┬─ it did work, or was woken again ─▶ due
+ *                                                            ├─ it polls ─▶ runs in each pass, between short parks
+ *                                                            └─ else ─────▶ is idle, and costs nothing
  *
- * The wait queues of a job are armed before each visit. So whatever the visit misses is signalled, and no second look
+ * The wait queues of a job are armed before each run. So anything that the run misses is signalled, and no second check
  * is needed.
  *
  * @hot
@@ -20,7 +20,7 @@ import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wa
 import { CachedClock, type CycleTime } from './cached-clock.ts';
 import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
-/** The states of a job. Each says how soon the job needs its next visit. */
+/** The states of a job. Each determines how soon the job must run again. */
 const IDLE = 0;
 const POLLING = 1;
 /** The state of a job that polls because its producer does not signal new work. */
@@ -28,18 +28,18 @@ const UNSIGNALLED = 2;
 const DUE = 3;
 const CLOSED = 4;
 
-/** Special results of `Schedule.restNs`. They are negative, and stand for a job state instead of a duration. */
+/** Special results of `Schedule.idleTimeNs`. They are negative, and stand for a job state instead of a duration. */
 export const IDLE_DUE = -DUE;
 export const IDLE_UNSIGNALLED = -UNSIGNALLED;
 export const IDLE_POLLING = -POLLING;
 const MAX_IDLE_NS = 1_000_000_000;
 const DEFAULT_SWEEP_INTERVAL_MS = 1000;
-/** An aligned interval ends this long before its wake-up, so that the wake-up finds it over. */
+/** An aligned interval ends this long before its wake-up, so that it has elapsed at the wake-up. */
 const ALIGNMENT_MARGIN_NS = 1000;
 const NEVER = Number.POSITIVE_INFINITY;
 
 export interface JobWork {
-  /** Does a bounded amount of work. @returns how much; 0 if there was none. */
+  /** Does a bounded amount of work. @returns the work count; 0 if there was none. */
   doWork(now: CycleTime): number;
 }
 
@@ -47,7 +47,7 @@ export interface JobOptions {
   /** Jobs of lower stages run first; default 0. Use small numbers. */
   readonly stage?: number;
   /**
-   * Whether the job stays due after a visit in which it did work; default true. If false, the job must wake itself when
+   * Whether the job stays due after a run in which it did work; default true. If false, the job must wake itself when
    * it leaves work unfinished.
    */
   readonly repeats?: boolean;
@@ -56,7 +56,7 @@ export interface JobOptions {
    * thread with any other idle strategy, the job then polls.
    */
   readonly needsWakeUps?: boolean;
-  /** Whether the new job rests until it is woken, instead of being due at once; default false. */
+  /** Whether the new job is idle until it is woken, instead of being due immediately; default false. */
   readonly startsIdle?: boolean;
   /** A nested schedule that the job's work runs. The job is due whenever the nested schedule is due. */
   readonly inner?: Schedule | undefined;
@@ -80,13 +80,13 @@ export interface ScheduleOptions {
    */
   readonly tracker?: DutyCycleTracker;
   /**
-   * Receives the errors that jobs throw. Without this handler, an error ends the pass, and the next pass begins with
+   * Receives the errors that jobs throw. Without this handler, an error ends the pass, and the next pass starts with
    * the next stage.
    */
   readonly onError?: (error: unknown) => void;
 }
 
-/** The jobs of one stage that do not rest, in the order of their visits. */
+/** The jobs of one stage that are not idle, in the order in which they run. */
 class Stage {
   first: Job | undefined = undefined;
   last: Job | undefined = undefined;
@@ -94,23 +94,23 @@ class Stage {
 }
 
 /**
- * A part of an agent that a schedule visits. A new job is due. All fields except `isWatching` are maintained by the
+ * A part of an agent that a schedule runs. A new job is due. All fields except `isWatching` are maintained by the
  * schedule.
  */
 export class Job {
   /**
    * Whether the job watches its wait queues. While this is false, the wait queues are not armed again, do not wake the
-   * job, and do not make it poll. `hasUnarmedQueue` then tells whether the job may have missed a signal.
+   * job, and do not make it poll. `hasUnarmedQueue` then shows whether the job may have missed a signal.
    */
   isWatching = true;
-  /** The earliest time that `wakeAt` was given and that has not come yet. */
+  /** The earliest time passed to `wakeAt` that is still in the future. */
   deadlineNs = NEVER;
   /** The time at which the job's timer fires. It is the deadline, delayed by at most the slack given to `wakeAt`. */
   timerNs = NEVER;
   timerIndex = -1;
   state = IDLE;
   next: Job | undefined = undefined;
-  /** Whether a wait queue of the job is not armed. If this is still true during a visit, the job polls. */
+  /** Whether a wait queue of the job is not armed. If this is still true during a run, the job polls. */
   hasUnarmedQueue = false;
   isWokenBySweep = false;
   watches: readonly JobWatch[] = [];
@@ -130,7 +130,7 @@ export class Job {
     this.inner = options.inner;
   }
 
-  /** Asks for a visit as soon as possible. Only the schedule passes `state`. */
+  /** Requests a run as soon as possible. Only the schedule passes `state`. */
   wake(state = DUE): void {
     this.isWokenBySweep = false;
     for (let job: Job | undefined = this; job !== undefined && job.state < state; ) {
@@ -146,7 +146,7 @@ export class Job {
       counts[state] = (counts[state] as number) + 1;
       job.state = state;
       if (schedule.isRunning) {
-        return; // The outer job is told at the end of the pass.
+        return; // The outer job is notified at the end of the pass.
       }
       job = schedule.outer;
       if (job === undefined) {
@@ -156,18 +156,17 @@ export class Job {
   }
 
   /**
-   * Asks for a visit in the next pass, which follows within a millisecond. Use it to wait for work that sends no
-   * signal.
+   * Requests a run in the next pass, which follows within a millisecond. Use it to wait for work that sends no signal.
    */
   poll(): void {
     this.wake(POLLING);
   }
 
   /**
-   * Asks for a visit at this time. Only the earliest time is kept, so ask again in each visit. On a hot path, compare
+   * Requests a run at this time. Only the earliest time is kept, so call it again in each run. On a hot path, compare
    * with `deadlineNs` first, because the argument can allocate.
    *
-   * @param slackNs how late the visit may be. Deadlines with the same slack share their wake-ups.
+   * @param slackNs how late the run may be. Deadlines with the same slack share their wake-ups.
    */
   wakeAt(deadlineNs: number, slackNs = 0): void {
     const { schedule } = this;
@@ -191,7 +190,7 @@ export class Job {
     return new JobWatch(this, waitQueue, kind);
   }
 
-  /** Ends the visits, and closes the watches. Idempotent. @cold */
+  /** Stops the job, and closes the watches. Idempotent. @cold */
   close(): void {
     for (const watch of this.watches) {
       watch.close();
@@ -257,15 +256,15 @@ export class Schedule implements JobWork {
   readonly now: CycleTime;
   readonly watches: WatchSet | undefined;
   /**
-   * A callback that the runner sets. The schedule calls it when a job needs a pass earlier than the schedule last told
-   * the runner.
+   * A callback that the runner sets. The schedule calls it when a job needs a pass earlier than the schedule last
+   * reported to the runner.
    */
   onWake: (() => void) | undefined = undefined;
   /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
   hasParked = true;
   /**
-   * The number of times that a job has found work although only the sweep had woken it. Each time, a wake-up was lost
-   * or forgotten.
+   * The number of times that a job found work although only the sweep had woken it. Each time, a wake-up was lost or
+   * never sent.
    */
   missedWakeUpCount = 0;
   /**
@@ -338,9 +337,9 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Shortens or lengthens an interval that begins in this pass by at most `slackNs`, so that it ends at a multiple of
-   * twice the slack. Periodic work that may be early thus needs only every second wake-up of `wakeAt`.
-   * A thread that polls keeps the exact interval.
+   * Shortens or lengthens an interval that starts in this pass by at most `slackNs`, so that it ends at a multiple of
+   * twice the slack. Periodic work that may be early thus needs only every second wake-up of `wakeAt`. A thread that
+   * polls keeps the exact interval.
    */
   alignedNs(intervalNs: number, slackNs: number): number {
     const periodNs = 2 * slackNs;
@@ -353,7 +352,7 @@ export class Schedule implements JobWork {
 
   /**
    * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread
-   * (docs/internals/testing.md#simulation). Call it for each agent that can have a thread of its own. It has no effect
+   * (docs/internals/testing.md#simulation). Call it for each agent that can have a dedicated thread. It has no effect
    * on a real platform.
    *
    * @cold
@@ -390,15 +389,15 @@ export class Schedule implements JobWork {
         if (watches !== undefined && ((watches.sleeper.words[watches.sleeper.stateIndex] as number) & ~ASLEEP) !== 0) {
           watches.sleeper.takeSignals();
         }
-        // The sockets are scanned once per pass. If the first stage has jobs to visit, the scan comes after those
-        // visits, so that the scan's system call does not delay the jobs.
+        // The sockets are scanned once per pass. If the first stage has jobs to run, the scan comes after those jobs,
+        // so that the scan's system call does not delay the jobs.
         if (watches?.isScanDue === true && stage.length === 0 && !isNested) {
           watches.isScanDue = false;
           watches.scanSockets?.();
         }
         if (stage.length > 0) {
           if (this.#lag !== undefined && this.counts[DUE] !== 0 && this.#lag.isStopped()) {
-            this.#firstStage--; // the next call goes on with this stage
+            this.#firstStage--; // the next call continues with this stage
             return workCount + 1; // adds 1, so that no caller thinks that the agent is idle
           }
           workCount += this.#runJobs(stage);
@@ -420,9 +419,9 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Tells the runner how long it may rest after a pass.
+   * Tells the runner how long it may idle after a pass.
    *
-   * @returns the time until the next deadline in ns, at most a second, or a `REST_` constant.
+   * @returns the time until the next deadline in ns, at most a second, or a `IDLE_` constant.
    */
   idleTimeNs(): number {
     const { counts } = this;
@@ -441,9 +440,9 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Checks whether the runner may continue to rest. The runner calls it after a rest that no wake-up has cut short.
+   * Checks whether the runner may stay idle. The runner calls it after an idle period that no wake-up interrupted.
    *
-   * @returns how much longer the runner may rest without a pass, in ns; 0 if a pass is needed now.
+   * @returns how much longer the runner may idle without a pass, in ns; 0 if a pass is needed now.
    */
   extendIdle(): number {
     const probe = this.watches?.probe;
@@ -481,7 +480,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** Begins a pass that is not nested in the pass of an outer schedule. */
+  /** Starts a pass that is not nested in the pass of an outer schedule. */
   #begin(): void {
     const nowNs = this.#platform.clock.nanoTime();
     if (!this.hasParked) {
@@ -519,7 +518,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** Visits the jobs that are in the stage now. The jobs that remain in the stage take turns at being visited first. */
+  /** Runs the jobs that are in the stage now. The jobs that remain in the stage go first in round-robin order. */
   #runJobs(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;
@@ -584,7 +583,7 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Schedules one more visit shortly. A producer may have published a message without a fence, and that message may not
+   * Schedules one more run shortly. A producer may have published a message without a fence, and that message may not
    * be visible yet. See `WaitQueue`.
    */
   #scheduleRecheck(job: Job): void {

@@ -23,7 +23,7 @@ export function* until<Result, Step extends string>(
   }
 }
 
-/** Runs a task, and polls `source` each time that the task has yielded. */
+/** Runs a task, and polls `source` each time that the task yields. */
 export function* withPolling<Result>(source: { poll(): unknown }, task: Task<Result>): Task<Result> {
   try {
     for (let step = task.next(); ; step = task.next()) {
@@ -39,9 +39,9 @@ export function* withPolling<Result>(source: { poll(): unknown }, task: Task<Res
 }
 
 /**
- * Runs a task with a time limit.
+ * Runs a task with a timeout.
  *
- * @param problem the start of the error message if the time runs out.
+ * @param problem the start of the error message if the timeout expires.
  * @throws AeronError TIMEOUT.
  */
 export function* withTimeout<Result>(
@@ -103,7 +103,7 @@ export function* ignoreErrorCode<Result>(code: AeronError['code'], task: Task<Re
   }
 }
 
-/** Waits for a promise. @throws what it rejects with. */
+/** Waits for a promise. @throws the rejection reason. */
 export function* awaitPromise<T>(step: string, promise: PromiseLike<T>): Task<T> {
   let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
   promise.then(

@@ -19,7 +19,7 @@ export interface ErrorData {
   readonly code?: AeronErrorCode | undefined;
   readonly category?: ErrorCategory | undefined;
   readonly fields?: LogFields | undefined;
-  /** What an error of the operating system has. */
+  /** The fields of an operating system error. */
   readonly system?: { readonly code: string; readonly path: string | undefined } | undefined;
   readonly cause?: ErrorData | undefined;
 }
@@ -68,7 +68,7 @@ export function errorText(error: Error): string {
   return formatErrorChain(error, seen);
 }
 
-/** Whether a text from `errorText` describes a warning. Java Aeron marks its warnings in the same way. */
+/** Whether a string from `errorText` describes a warning. Java Aeron marks its warnings in the same way. */
 export function isWarningText(text: string): boolean {
   return /^[^:\n]*: WARN - /.test(text);
 }

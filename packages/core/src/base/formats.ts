@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The formats that Java Aeron does not have. See docs/reference/FORMATS.md and
- * docs/internals/typed-services.md#formats. A file begins with format headers:
+ * docs/internals/typed-services.md#formats. A file starts with format headers:
  *
  *     0                         18        22  23                       31
  *     | magic, and then spaces  | version |   | FNV-1a of bytes 0..21  | line feed |
  *
- * The checksum tells a newer version, which nothing may touch, from damage, which is repaired.
+ * The checksum distinguishes a newer version, which must not be modified, from corruption, which is repaired.
  */
 import { AeronError, FNV_OFFSET_BASIS, fnv1a, type MessageText, withFields } from '@aeron/base/internal';
 
 export interface Format {
-  /** The text that identifies the format in a format header. Error messages use it as the name of the format. */
+  /** The string that identifies the format in a format header. Error messages use it as the name of the format. */
   readonly magic: string;
   /** The version that this release writes, which is also the newest version that it reads. */
   readonly version: number;
-  /** Matches the names of the files that begin with the header of this format. */
+  /** Matches the names of the files that start with the header of this format. */
   readonly fileName?: RegExp;
 }
 
@@ -46,8 +46,8 @@ export const FORMATS = {
 
 /**
  * The formats whose data lies within recordings, or whose positions are replicated state. Their format headers are
- * stored apart from the data: in the record of a member, and in the manifest of a backup. A starting member therefore
- * finds the headers before it writes anything.
+ * stored separately from the data: in the record of a member, and in the manifest of a backup. A starting member
+ * therefore finds the headers before it writes anything.
  */
 export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.serviceFile,
@@ -62,7 +62,7 @@ export const MAX_FORMAT_HEADERS_LENGTH = 8 * FORMAT_HEADER_LENGTH;
 const MAGIC_LENGTH = 18;
 const CHECKED_LENGTH = 22;
 
-/** Creates a FORMAT_TOO_NEW error. @param details a text that names the format and says where it was found. */
+/** Creates a FORMAT_TOO_NEW error. @param details a string that names the format and says where it was found. */
 export function formatTooNewError(details: MessageText): AeronError {
   return new AeronError(
     'FORMAT_TOO_NEW',
@@ -90,8 +90,8 @@ export function checkFormatVersion(format: Format, found: number, place?: string
 }
 
 /**
- * Returns the format version of a text that people write or copy. After any comments, such a text begins with
- * `MAGIC-VERSION`. A text without that prefix has version 1.
+ * Returns the format version of text that users write or copy. After any comments, such text starts with
+ * `MAGIC-VERSION`. Text without that prefix has version 1.
  */
 export function parseFormatVersion({ magic }: Format, text: string): number {
   const firstWord = /^[ \t\uFEFF]*([^#\s][^\s:+]*)/m.exec(text)?.[1] ?? '';
@@ -128,7 +128,7 @@ export function checkFormatHeaders(content: Uint8Array, path: string): void {
   }
 }
 
-/** @returns what follows the format headers; undefined if they are damaged. @throws AeronError FORMAT_TOO_NEW. */
+/** @returns what follows the format headers; undefined if they are corrupt. @throws AeronError FORMAT_TOO_NEW. */
 export function skipFormatHeaders(
   formatHeaders: Uint8Array,
   content: Uint8Array,
@@ -142,7 +142,7 @@ export function encodeVersionedJson(format: Format, value: unknown): Uint8Array 
   return new TextEncoder().encode(`${String.fromCharCode(...encodeFormatHeaders(format))}${JSON.stringify(value)}\n`);
 }
 
-/** @returns null if the file is damaged. @throws AeronError FORMAT_TOO_NEW. */
+/** @returns null if the file is corrupt. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeVersionedJson(format: Format, content: Uint8Array, path: string): unknown {
   const json = skipFormatHeaders(encodeFormatHeaders(format), content, path);
   try {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks user code for a permission, and refuses if that code fails. */
+/** Asks user code for a permission, and denies it if that code fails. */
 import { AeronError, toError, withFields } from '@aeron/base/internal';
 
 /**
  * Returns true only if `ask` returns `true`. If `ask` throws, or returns a promise or anything else that is not a
- * boolean, the permission is refused and the problem is reported to `onError`.
+ * boolean, the permission is denied and the problem is reported to `onError`.
  *
  * @param who the name of the user code in that report.
  */
@@ -14,7 +14,7 @@ export function isApproved(who: string, ask: () => unknown, onError: (error: Err
     if (typeof response === 'boolean') {
       return response;
     }
-    // An unhandled rejection would end the process.
+    // An unhandled rejection would crash the process.
     Promise.resolve(response).catch((error) => onError(toError(error)));
     const type = Object.prototype.toString.call(response);
     onError(

@@ -18,17 +18,17 @@ import {
 /** A client, a driver or anything else that {@link openOnce} can close. */
 export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };
 
-/** What {@link openOnce} returns. */
+/** The result of {@link openOnce}. */
 export interface OpenOnce<Value> {
   /**
    * Returns the value, and opens it first if it is not open. If a resource of the value has closed, for example because
    * its driver was lost, this call closes the other resources and opens the value again.
    *
-   * @throws the error that the `open` function has thrown. The next call tries again.
+   * @throws the error thrown by the `open` function. The next call retries.
    */
   get(): Promise<Value>;
   /**
-   * Closes the resources, the last one first. A later `get` opens them again.
+   * Closes the resources in reverse order. A later `get` opens them again.
    *
    * @throws the first error of a resource, after all were closed.
    */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tables that map the names of fields in the code to their names in a file. The compiler demands a row for each field.
+ * Tables that map the names of fields in the code to their names in a file. The compiler requires a row for each field.
  * Renaming a field therefore changes only the key in the table, and no new field enters a file format unnoticed.
  */
 

@@ -45,8 +45,8 @@ export type BytesLike = ArrayBufferView | ArrayBufferLike;
 /**
  * Bytes with plain, ordered and atomic access, little-endian. An offset out of range is a RangeError.
  *
- * The methods do not check types. As with a DataView, `undefined` and `NaN` become 0, a fraction is cut off, and a
- * value that is too large loses its high bits. That holds for offsets too.
+ * The methods do not check types. As with a DataView, `undefined` and `NaN` become 0, a fraction is truncated, and a
+ * value that is too large loses its high bits. The same applies to offsets too.
  */
 export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
@@ -86,8 +86,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     const aligned = base % ATOMIC_ALIGNMENT === 0;
     const atomicMemory = aligned ? memory : NO_BYTES;
     const atomicBase = aligned ? base : 0;
-    // The length of a file arrives as a floating-point number. If one buffer stored it so, V8 would switch this field
-    // of all buffers to floating point, and later each offset that is computed from it.
+    // The length of a file arrives as a floating-point number. If one buffer stored it that way, V8 would switch this
+    // field of all buffers to floating point, and later each offset that is computed from it.
     this.capacity = capacity | 0;
     this.memory = memory;
     this.memoryOffset = base;
@@ -409,7 +409,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return this.getAscii(offset + STRING_HEADER_BYTES, this.getInt32(offset));
   }
 
-  /** Writes what `getStringAscii` reads. @returns the number of bytes written, including the length. */
+  /** Writes a string in the format of `getStringAscii`. @returns the number of bytes written, including the length. */
   putStringAscii(offset: number, value: string): number {
     this.putInt32(offset, this.putAscii(offset + STRING_HEADER_BYTES, value));
     return STRING_HEADER_BYTES + value.length;
@@ -420,7 +420,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return this.getUtf8(offset + STRING_HEADER_BYTES, this.getInt32(offset));
   }
 
-  /** Writes what `getStringUtf8` reads. @returns the number of bytes written, including the length. */
+  /** Writes a string in the format of `getStringUtf8`. @returns the number of bytes written, including the length. */
   putStringUtf8(offset: number, value: string): number {
     const length = this.putUtf8(offset + STRING_HEADER_BYTES, value);
     this.putInt32(offset, length);

@@ -25,7 +25,7 @@ export interface CopyViews {
 
 /**
  * Whether `Buffer.copy` works without creating a view. On Node 20 it creates one internally, and takes 30 ns longer
- * than `set` with a view of our own.
+ * than `set` with an explicit view.
  */
 const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
 /**
@@ -34,7 +34,7 @@ const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >=
  */
 const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 512 : 2048;
 const SHORT_UNALIGNED_LENGTH = 128;
-/** From this length on, a whole array is copied with `set`. */
+/** At or above this length, a whole array is copied with `set`. */
 const BULK_COPY_MIN_BYTES = 256;
 /** Up to this length, an array is copied byte by byte. */
 const SHORT_ARRAY_LENGTH = 32;
@@ -43,7 +43,7 @@ const SHORT_ARRAY_LENGTH = 32;
  * creates garbage on Node 20.
  */
 export const LONG_MESSAGE_LENGTH = 32 * 1024;
-/** From this length on, a fragment is copied by a native call instead of a loop. */
+/** At or above this length, a fragment is copied by a native call instead of a loop. */
 const BLOCK_FRAGMENT_LENGTH = 1024;
 
 interface BufferMethods {
@@ -104,7 +104,7 @@ export function copyArray(
 }
 
 /**
- * Copies a fragment of a long message into or out of a log. The log's memory was last used by another core, so its
+ * Copies a fragment of a large message into or out of a log. The log's memory was last used by another core, so its
  * cache lines must be fetched. `memcpy` fetches more of them at a time than a loop over words does. The caller has
  * checked both ranges.
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Turns bytes into text. Node's Buffer is the fastest way; browsers do not have it. */
+/** Decodes bytes to strings. Node's Buffer is the fastest way; browsers do not have it. */
 
 const HAS_BUFFER = typeof Buffer !== 'undefined';
 

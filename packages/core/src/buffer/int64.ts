@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts between 64-bit fields of shared memory and JavaScript values. Only this module knows how (ADR 0001).
+ * Converts between 64-bit fields of shared memory and JavaScript values. Only this module implements the conversion
+ * (ADR 0001).
  *
  * Positions, ids and times are numbers, exact up to 2^53. They are read with one aligned 8-byte access, through a
  * Float64Array, so that they can't tear. The bits are then split into two words without any arithmetic on the double. A
  * double may not preserve the bits of a NaN, and small negative values and the largest int64 have such bit patterns. So
  * these values, and all other negative values, are read as BigInts, which is slower, but rare.
  *
- * `loadInt64Volatile` acquires and `storeInt64Release` releases on every processor, because both include an ordered
- * access to the low word.
+ * `loadInt64Volatile` acquires and `storeInt64Release` releases on every CPU, because both include an ordered access to
+ * the low word.
  *
  * @hot
  */

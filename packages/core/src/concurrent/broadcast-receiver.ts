@@ -34,7 +34,7 @@ export class BroadcastReceiver {
   offset = 0;
   /** Length of the message body in bytes. */
   length = 0;
-  /** How often the transmitter has overtaken this receiver. Each time, the receiver has lost messages. */
+  /** How many times the transmitter has lapped this receiver. Each time, the receiver lost messages. */
   lappedCount = 0;
   private readonly tailIntentOffset: number;
   private readonly tailOffset: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends messages to any number of receivers in other processes. It does not know them and never waits for them: a
- * receiver that is too slow is overtaken, and notices it. There is one transmitter per buffer.
+ * receiver that is too slow is lapped, and notices it. There is one transmitter per buffer.
  *
  * @hot
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a broadcast buffer safely: copies each message and delivers the copy only if the message was not overwritten
- * meanwhile. The buffer passed to the handler is reused by the next call.
+ * Reads a broadcast buffer safely: copies each message and delivers the copy only if the message was not overwritten in
+ * the meantime. The buffer passed to the handler is reused by the next call.
  *
  * @source agrona/CopyBroadcastReceiver
  */

@@ -60,7 +60,7 @@ export class ManyToOneRingBuffer {
   /**
    * Copies a message into the ring.
    *
-   * @returns false if there is no room.
+   * @returns false if the ring is full.
    * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long; AERON if the consumer has
    * unblocked the record while it was written.
    */
@@ -282,7 +282,7 @@ export class ManyToOneRingBuffer {
   }
 
   // Releases a claimed record to the consumer. This uses a compare-and-set instead of a store, so that a slow producer
-  // notices if its claim was unblocked meanwhile.
+  // notices if its claim was unblocked in the meantime.
   private release(recordOffset: number, length: number): void {
     if (!this.buffer.compareAndSetInt32(recordOffset, -length, length)) {
       throwNoClaim(recordOffset + RECORD_HEADER_LENGTH, this.buffer.getInt32(recordOffset));

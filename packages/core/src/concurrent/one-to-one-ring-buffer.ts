@@ -59,7 +59,7 @@ export class OneToOneRingBuffer {
   /**
    * Copies a message into the ring. For the producer.
    *
-   * @returns false if there is no room.
+   * @returns false if the ring is full.
    * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long.
    */
   offer(typeId: number, source: AtomicBuffer, offset: number, length: number): boolean {
@@ -85,7 +85,7 @@ export class OneToOneRingBuffer {
     return true;
   }
 
-  /** Returns whether there is room for a message of this length. For the producer. */
+  /** Returns whether the ring has capacity for a message of this length. For the producer. */
   hasCapacityFor(length: number): boolean {
     const required = alignRecord(length + RECORD_HEADER_LENGTH);
     const newTail = this.tail + this.paddingBefore(required) + required;

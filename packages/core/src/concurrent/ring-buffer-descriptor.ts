@@ -25,7 +25,7 @@ export const CORRELATION_COUNTER_OFFSET = 512;
 export const CONSUMER_HEARTBEAT_OFFSET = 640;
 export const RING_BUFFER_TRAILER_LENGTH = 768;
 
-/** Result of a claim if there is no room. */
+/** Result of a claim if the ring has too little free space. */
 export const INSUFFICIENT_CAPACITY = -2;
 
 export function alignRecord(length: number): number {

@@ -56,7 +56,7 @@ export function idleStrategyArgsSetting(property: string): Setting<string | unde
 //
 // @source agrona/IdleStrategy, aeron-driver/Configuration.agentIdleStrategy, aeron_agent.c
 
-/** What some strategies need besides their name. */
+/** The dependencies that some strategies need besides their name. */
 export interface IdleStrategyDependencies {
   /** A duration for `sleep-ns` and `sleep-ms`, `spins-yields-minPark-maxPark` for `backoff`. */
   readonly initArgs?: string | undefined;

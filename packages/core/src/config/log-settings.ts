@@ -3,7 +3,7 @@ import { LOG_LEVELS } from '../log/component-logger.ts';
 import { choice } from './setting-kinds.ts';
 import { settingsTable } from './settings.ts';
 
-/** The settings of the log of a server program, and of `serve` without a `logger`. */
+/** The logging settings of a server process, and of `serve` without a `logger`. */
 export const logSettings = settingsTable({
   logLevel: choice(LOG_LEVELS, {
     property: 'aeron.log.level',

@@ -9,7 +9,7 @@ const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f
 /**
  * Parses lines of the form `name=value` or `name:value`. Lines that start with `#` or `!` are comments. A backslash at
  * the end of a line continues it on the next line, without the leading spaces there. Java's escapes are replaced (`\t`,
- * `\\`, `\:`, `\u` with four hex digits). If a name occurs twice, the last value counts. An empty value is kept, and
+ * `\\`, `\:`, `\u` with four hex digits). If a name occurs twice, the last value wins. An empty value is kept, and
  * unsets the setting.
  *
  * @throws ConfigurationError with `source` and the number of a line without name or separator.
@@ -28,7 +28,7 @@ export function parseProperties(text: string, source = 'properties'): Record<str
 }
 
 /**
- * Splits a text of the form `name=value`.
+ * Splits a string of the form `name=value`.
  *
  * @param decode undoes the escapes in name and value. By default nothing is undone, because on a command line a
  * backslash is part of a Windows path. Only files have escapes.

@@ -28,13 +28,13 @@ import {
 export interface SettingsSources<T> {
   readonly options?: SettingsOptions<T>;
   /**
-   * The names under which the user has given the options, such as `--timeout` for `timeoutMs`. Error messages use these
+   * The names under which the user passed the options, such as `--timeout` for `timeoutMs`. Error messages use these
    * names. Default: the keys of the table.
    */
   readonly optionNames?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Tells whether the process is being debugged, in which case `debugTimeoutNs` applies. Default: not debugged. */
+  /** Reports whether the process is being debugged, in which case `debugTimeoutNs` applies. Default: not debugged. */
   readonly host?: { isDebugged(): boolean };
   /** Gets one line for each value that is replaced by a bound of its setting. */
   readonly warn?: (text: string) => void;
@@ -43,7 +43,7 @@ export interface SettingsSources<T> {
 /**
  * Creates the setting `debugTimeoutNs`, for a table in which some rows have a `debugFactor`.
  *
- * @param replaced a text for the documentation that lists the properties of those rows.
+ * @param replaced documentation text that lists the properties of those rows.
  */
 export function debugTimeoutSetting(replaced: string) {
   return duration({
@@ -53,7 +53,7 @@ export function debugTimeoutSetting(replaced: string) {
   });
 }
 
-/** A value that resets a setting to its default, whatever the other sources have. An empty text does the same. */
+/** A value that resets a setting to its default, regardless of the other sources. An empty string does the same. */
 const UNSET_TEXT = '@null';
 
 /**
@@ -114,7 +114,7 @@ export function splitOptions<Options extends object, Key extends keyof Options>(
     }
     delete settings[key];
   }
-  // Only this function knows the names of both kinds, from which the suggestion for an unknown option comes.
+  // Only this function knows the names of both kinds, which the suggestion for an unknown option needs.
   const unknown = unknownOptions([...Object.keys(table.rows), ...Object.keys(kinds)], settings);
   if (unknown.length > 0) {
     throwIfInvalid([...unknown, ...invalidOptions(table, settings as Record<string, unknown>)]);
@@ -144,7 +144,7 @@ function throwIfInvalid(problems: readonly MessageText[]): void {
 interface FoundValue {
   readonly input: unknown;
   readonly name: string;
-  /** Says in parentheses where the value comes from, for the error message. Empty if the name makes that clear. */
+  /** The source of the value, in parentheses, for the error message. Empty if the name makes that clear. */
   readonly origin: string;
 }
 
@@ -212,7 +212,7 @@ function violatedRules<C>(config: C, rules: readonly SettingsRule<C>[]): Message
   return problems;
 }
 
-/** Whether the value of a setting such as `aeron.event.log` asks for any events. */
+/** Whether the value of a setting such as `aeron.event.log` enables any events. */
 export function selectsEvents(selection: string | undefined): boolean {
   return selection !== undefined && !['', UNSET_TEXT, 'none'].includes(selection.trim().toLowerCase());
 }

@@ -11,9 +11,11 @@ import type { Platform } from '../platform/platform.ts';
 export interface ServerDependencies {
   /** Called for errors and warnings. They are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
-  /** Receives the log records. By default, warnings and errors go to standard error, and also `info` of a member. */
+  /**
+   * Receives the log messages. By default, warnings and errors go to standard error, as do a member's `info` messages.
+   */
   readonly logger?: Logger | undefined;
-  /** Settings from a properties file. Options and the environment have priority. */
+  /** Settings from a properties file. Options and the environment take precedence. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Replaces the environment of the process. */
   readonly environment?: Readonly<Record<string, string | undefined>>;

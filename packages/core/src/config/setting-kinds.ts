@@ -27,7 +27,7 @@ interface Info<D> extends SettingInfo {
 interface QuantityInfo extends Info<string> {
   readonly min?: string;
   readonly max?: string;
-  /** A further check. Returns what is wrong, or undefined. */
+  /** A further check. Returns an error message, or undefined. */
   readonly check?: (value: number) => string | undefined;
 }
 
@@ -35,7 +35,7 @@ type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends
 
 /**
  * Marks one of Aeron's settings as having no effect here. The setting is still accepted and validated, so that a
- * configuration written for Aeron works. The component must report the setting at its start, with
+ * configuration written for Aeron works. The component must report the setting at startup, with
  * `ignoredSettingNotices`.
  *
  * @param row the setting. It must have no default, so that any value is known to come from the user.
@@ -49,7 +49,7 @@ export function ignored<V, I>(row: Setting<V, I>, reason: string, aeronDefault?:
   return Object.freeze({ ...row, doc, ignoredBecause: reason, aeronDefault });
 }
 
-/** A duration setting in ns. An option can give it as a number of ns, or as a text such as `'500ms'`. */
+/** A duration setting in ns. An option can give it as a number of ns, or as a string such as `'500ms'`. */
 export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
   return quantity(info, parseDurationNs, {
     kind: 'duration',
@@ -61,7 +61,7 @@ export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<
 
 /**
  * A duration setting in ms, for the few settings that Java Aeron counts in ms. An option can give it as a number of ms,
- * or as a text such as `'10s'`.
+ * or as a string such as `'10s'`.
  */
 export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
   const setting = quantity(info, parseDurationMs, {
@@ -73,7 +73,7 @@ export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unl
   return Object.freeze({ ...setting, defaultText: info.default });
 }
 
-/** A size setting in bytes. An option can give it as a number, or as a text such as `'64k'`. */
+/** A size setting in bytes. An option can give it as a number, or as a string such as `'64k'`. */
 export function size<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
   // The C driver reads only the first letter of a unit, so its users also write `16MB` or `16MiB`.
   const read = (text: string) => parseSize(text.replace(/(?<=[kmg])i?b$/i, ''));
@@ -97,7 +97,7 @@ export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S,
     kind: 'integer',
     expected: 'an integer',
     format: String,
-    // Ids and counts have 32 bits in Aeron's messages, so a larger value would stand for another one.
+    // Ids and counts have 32 bits in Aeron's messages, so a larger value would wrap around.
     min: info.min ?? -INT32_MAX - 1,
     max: info.max ?? INT32_MAX,
     bounds: boundsText(info.min, info.max),
@@ -180,7 +180,7 @@ const BOOLEAN_TEXTS: ReadonlyMap<string, boolean> = new Map([
   ['off', false],
 ]);
 
-/** True or false. As text also `1`, `on`, `0` and `off`, as in the C driver. */
+/** True or false. A string can also be `1`, `on`, `0` or `off`, as in the C driver. */
 export function boolean<const S extends Info<boolean>>(info: S): Setting<Unless<S, boolean>, boolean> {
   return define(info, {
     kind: 'boolean',
@@ -200,7 +200,7 @@ interface TextInfo extends Info<string> {
   readonly check?: (value: string) => string | undefined;
 }
 
-/** A text. */
+/** A string. */
 export function text<const S extends TextInfo>(info: S): Setting<Unless<S, string>, string> {
   const { maxLength = Number.POSITIVE_INFINITY, check } = info;
   const parse = (value: string): Parsed<string> => {
@@ -243,7 +243,7 @@ export function choice<const C extends string, const S extends ChoiceInfo<C>>(
   });
 }
 
-/** A list of texts, separated by commas. */
+/** A list of strings, separated by commas. */
 export function list<const S extends Info<string>>(info: S): Setting<Unless<S, readonly string[]>, readonly string[]> {
   const parse = (input: string): Parsed<readonly string[]> => ({
     value: Object.freeze(

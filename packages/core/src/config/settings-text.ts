@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Texts about a settings table: for `--help`, for the documentation, and for the output at start-up. */
+/** Describes a settings table for `--help`, for the documentation, and for the output at start-up. */
 import type { Setting, SettingRows, SettingsConfig, SettingsTable } from './settings.ts';
 
 const HELP_COLUMNS = 100;
@@ -41,7 +41,7 @@ export function describeSettings<T extends SettingsTable>(table: T, config: Sett
     .join('\n');
 }
 
-/** One line for each setting that the user has given although it has no effect, for the output at start-up. */
+/** One line for each setting that the user set although it has no effect, for the output at start-up. */
 export function ignoredSettingNotices(table: SettingsTable, config: object): string[] {
   const values = config as Readonly<Record<string, unknown>>;
   return Object.entries(table.rows)
@@ -70,7 +70,7 @@ function code(text: string | undefined): string {
   return text === undefined || text === '' ? '–' : `\`${text}\``;
 }
 
-/** Breaks a text into lines for a terminal, and indents each line by `indentLength` spaces. */
+/** Wraps text into lines for a terminal, and indents each line by `indentLength` spaces. */
 export function wrapWords(doc: string, indentLength: number): string[] {
   const indent = ' '.repeat(indentLength);
   const lines: string[] = [];

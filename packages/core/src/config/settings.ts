@@ -25,7 +25,7 @@ export interface SettingInfo {
   readonly isBasic?: boolean;
   /**
    * Whether a property or variable beyond the bounds is replaced by the nearest bound, with a warning. Aeron's C driver
-   * does that, so existing configurations can contain such numbers. An option in code is still refused.
+   * does that, so existing configurations can contain such numbers. An option in code is still rejected.
    */
   readonly isClamped?: boolean;
   /** One or two sentences for help and documentation. */
@@ -36,7 +36,7 @@ export interface SettingInfo {
  * One row of a settings table, which describes one setting.
  *
  * @typeParam V the type of the value in the resolved configuration.
- * @typeParam I the type of the option. A text is always accepted, too.
+ * @typeParam I the type of the option. A string is always accepted, too.
  */
 export interface Setting<V, I = V> extends SettingInfo {
   /** Name of the kind, for the documentation. */
@@ -49,18 +49,18 @@ export interface Setting<V, I = V> extends SettingInfo {
   readonly defaultValue: V;
   /** Why the setting has no effect here. It is present only for those of Aeron's settings that are ignored. */
   readonly ignoredBecause?: string;
-  /** For an ignored setting, its default in Aeron. That value asks for nothing, so it gets no warning. */
+  /** For an ignored setting, its default in Aeron. That value requests no change, so it gets no warning. */
   readonly aeronDefault?: string | undefined;
-  /** Converts a text to a value. */
+  /** Converts a string to a value. */
   parse(text: string): Parsed<V>;
-  /** Converts an option, which can be a text, to a value. */
+  /** Converts an option, which can be a string, to a value. */
   accept(option: I | string): Parsed<V>;
-  /** Converts a value to a text that `parse` accepts; undefined if it is unset. */
+  /** Converts a value to a string that `parse` accepts; undefined if it is unset. */
   format(value: V): string | undefined;
 }
 
 /**
- * A value, or what is wrong with the input. The problem follows `name=value: ` in error messages. If the setting is
+ * A value, or the problem with the input. The problem follows `name=value: ` in error messages. If the setting is
  * clamped, `bound` is the value to use instead.
  */
 export type Parsed<V> =
@@ -93,7 +93,7 @@ export type SettingsOptions<T> =
     ? { readonly [K in keyof R]?: R[K] extends Setting<infer _, infer I> ? I | string | undefined : never }
     : never;
 
-/** A rule about several settings: its name, and a function that returns what is wrong, or undefined. */
+/** A rule about several settings: its name, and a function that returns an error message, or undefined. */
 export type SettingsRule<C> = readonly [name: string, check: (config: C) => MessageText | undefined];
 
 /** Creates a table. The keys are the names in code, with their units: `timerIntervalNs`. */

@@ -33,7 +33,7 @@ export type CounterMetadataConsumer = (counterId: number, typeId: number, key: A
 
 /** Reads the counters of a driver and its clients, from any thread. */
 export class CountersReader {
-  /** The result of a search that has found no counter. */
+  /** The result of a search that found no counter. */
   static readonly NULL_COUNTER_ID = NULL_COUNTER_ID;
   /** The state of a counter that was never allocated. */
   static readonly RECORD_UNUSED = CounterState.UNUSED;
@@ -118,7 +118,7 @@ export class CountersReader {
     return id;
   }
 
-  /** @returns the first id of an allocated counter from `counterId` on, or NULL_COUNTER_ID. */
+  /** @returns the first id of an allocated counter at or after `counterId`, or NULL_COUNTER_ID. */
   nextAllocated(counterId: number): number {
     checkArgument('counterId', counterId, Expect.int32);
     for (let id = Math.max(counterId, 0); id <= this.maxCounterId; id++) {
@@ -177,7 +177,7 @@ export class CountersReader {
     return this.metaDataBuffer.getInt32Volatile(this.metadataOffsetOf(counterId));
   }
 
-  /** The type of the counter: see the tables of counters. Applications use types from 1000 on. */
+  /** The type of the counter: see the tables of counters. Applications use types of 1000 and above. */
   getCounterTypeId(counterId: number): number {
     return this.metaDataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
   }
@@ -227,7 +227,7 @@ export class CountersReader {
     );
   }
 
-  /** Text for logs, without the counters. */
+  /** A string for logs, without the counters. */
   toString(): string {
     return `CountersReader{maxCounterId=${this.maxCounterId}}`;
   }

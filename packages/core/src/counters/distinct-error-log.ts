@@ -92,7 +92,7 @@ export class DistinctErrorLog {
   }
 }
 
-// Reads an error log. The process that writes it may be running, or have ended long ago.
+// Reads an error log. The process that writes it may be running, or have exited long ago.
 //
 // @source agrona/ErrorLogReader
 
@@ -174,8 +174,8 @@ export function formatErrorLog(errorLog: AtomicBuffer): ErrorLogReport {
 }
 
 /**
- * Makes the text of a stored error printable. A further line of its message is indented, so that a peer's text can't
- * pose as another error.
+ * Makes the text of a stored error printable. Continuation lines are indented, so that a peer's input can't forge
+ * another error.
  */
 export function printableError(text: string): string {
   return printableLines(text).replace(/\n(?=\S)(?!Caused by: |Together with: )/g, '\n  | ');

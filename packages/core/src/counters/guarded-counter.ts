@@ -40,7 +40,7 @@ export function counterReference(counters: CountersReader, counterId: number): C
  * @param read a function that checks that this is the wanted counter, and copies the fields that it needs. It may see a
  * cleared key, or the fields of two different counters. Its result is then dropped, so it must not act on what it
  * reads.
- * @returns the result of `read`, or undefined unless the id has belonged to one counter for the whole time.
+ * @returns the result of `read`, or undefined unless the id belonged to one counter for the whole time.
  */
 export function readCounter<T>(
   counters: CountersReader,

@@ -79,7 +79,7 @@ export class ReadableCounter {
     this.closed = true;
   }
 
-  /** Text for logs: id, value and label. */
+  /** A string for logs: id, value and label. */
   toString(): string {
     const isMapped = this.values.bytes.length > 0; // The memory is unmapped once the client has closed.
     const content = isMapped ? ` value=${this.get()} label=${this.label}` : '';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Limits the records that callers can cause. A limit for all callers together would let one of them push out the
- * records of the others.
+ * Limits the log messages that each caller can cause. A shared limit would let one caller crowd out the messages of the
+ * others.
  */
 const MAX_LOGS_PER_CALLER = 20;
-/** Beyond this many records in a second, each further caller gets only its first. */
+/** Beyond this many messages in a second, each further caller may log only its first message. */
 const THROTTLE_THRESHOLD = 100;
 const MAX_LOGS_PER_SECOND = 1000;
 
@@ -13,7 +13,7 @@ export class CallerLogLimiter {
   #totalCount = 0;
   #secondEndMs = Number.NEGATIVE_INFINITY;
 
-  /** @returns whether this caller may cause another record in the current second. If so, that record is counted. */
+  /** @returns whether this caller may cause another message in the current second. If so, that message is counted. */
   admit(caller: string, nowMs: number): boolean {
     if (nowMs >= this.#secondEndMs) {
       this.#secondEndMs = nowMs + 1000;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How our code writes the log that operators read. See docs/ARCHITECTURE.md#logging. */
+/** Writes the log that operators read. See docs/ARCHITECTURE.md#logging. */
 import {
   type AeronErrorCode,
   ConfigurationError,
@@ -33,23 +33,23 @@ export function levelOf(code: LogCode): LogLevel {
   return code in INFO_CODES ? 'info' : code in WARNING_CODES ? 'warn' : 'error';
 }
 
-/** The record that stands in the place of lost ones. */
+/** The log message that replaces dropped messages. */
 export function droppedLogMessage(count: number, timeMs: number): LogMessage {
   const message = `log messages were dropped: count=${count}`;
   return { timeMs, level: 'warn', code: 'LOG_DROPPED', component: 'log', message, fields: { count } };
 }
 
-/** Leaves out the records of errors, for an owner whose `errorHandler` reports them. */
+/** Omits the log messages for errors, for an owner whose `errorHandler` reports them. */
 export function withoutErrors(logger: Logger): Logger {
   return loggerFromSink((record) => record.errorName ?? dispatchLogMessage(logger, record));
 }
 
 /**
- * Makes the records of one component, and never throws. It is also a `Logger` for the parts that the component
- * launches, whose records get its member id.
+ * Creates the log messages of one component, and never throws. It is also a `Logger` for the parts that the component
+ * launches, whose messages get its member id.
  */
 export class ComponentLogger implements Logger {
-  /** It is set by the component, or taken from the records of its parts. */
+  /** Set by the component, or taken from the log messages of its parts. */
   memberId: number | undefined;
   readonly #component: string;
   readonly #target: Logger;
@@ -57,7 +57,7 @@ export class ComponentLogger implements Logger {
   readonly #repeats = new LogDeduplicator();
   #droppedCount = 0;
 
-  /** @throws ConfigurationError if the target is no logger, since all records would be lost without a sign. */
+  /** @throws ConfigurationError if the target is not a logger, since all messages would be silently lost. */
   constructor(component: string, target: Logger, clock: LogClock = SYSTEM_CLOCK) {
     if (LOG_LEVELS.some((level) => typeof target?.[level] !== 'function')) {
       throw new ConfigurationError(`the logger option must have the methods ${LOG_LEVELS.join(', ')}`);
@@ -67,7 +67,7 @@ export class ComponentLogger implements Logger {
     this.#clock = clock;
   }
 
-  /** The table that has the code supplies the level. Make a message that names values with `withFields`. */
+  /** The level comes from the code's table. Use `withFields` to build a message that includes values. */
   log(code: LogCode, message: MessageText): void {
     const timeMs = this.#clock.epochMs();
     const details = { timeMs, code, component: this.#component, fields: fieldsOf(message) };
@@ -85,20 +85,20 @@ export class ComponentLogger implements Logger {
     return () => this.log('STOPPED', withFields`${subject} stopped: uptimeMs=${elapsedMs()}`);
   }
 
-  /** Call it when a problem is reported. @returns the function that logs its end. */
+  /** Call it when a problem is reported. @returns the function that logs its resolution. */
   beginProblem(code: LogCode): (message: MessageText) => void {
     const elapsedMs = this.startTimer();
     return (message) =>
       this.log('PROBLEM_RESOLVED', withFields`${message} (problem=${code} durationMs=${elapsedMs()})`);
   }
 
-  /** @returns a function that gives the whole milliseconds since this call. */
+  /** @returns a function that returns the whole milliseconds since this call. */
   startTimer(): () => number {
     const startNs = this.#clock.nanoTime();
     return () => Math.round((this.#clock.nanoTime() - startNs) / 1e6);
   }
 
-  /** The error handler of a server. The default logger stays silent about errors that the user's handler gets. */
+  /** The error handler of a server. The default logger does not log errors that the user's handler gets. */
   errorHandlerFor(given: {
     readonly logger?: Logger | undefined;
     readonly errorHandler?: ((error: Error) => void) | undefined;
@@ -134,7 +134,7 @@ export class ComponentLogger implements Logger {
     this.#pass(record, 1);
   }
 
-  /** Only its own records are folded. Those of its parts have been folded by their loggers. */
+  /** Deduplicates only this logger's messages. Those of its parts were deduplicated by their own loggers. */
   #deduplicate(record: LogMessage): void {
     for (const each of this.#repeats.deduplicate(record, this.#clock.nanoTime())) {
       this.write(each);
@@ -146,7 +146,7 @@ export class ComponentLogger implements Logger {
       this.#droppedCount += count;
     };
     try {
-      // A logger with async methods rejects instead of throwing, which would end the process.
+      // A logger with async methods rejects instead of throwing, which would crash the process.
       (dispatchLogMessage(this.#target, { ...record, memberId: this.memberId }) as Promise<void> | undefined)?.catch?.(
         onLost,
       );
@@ -156,7 +156,7 @@ export class ComponentLogger implements Logger {
   }
 }
 
-/** The problems of one owner that were reported and have not ended, by any key. */
+/** The reported, unresolved problems of one owner, by an arbitrary key. */
 export class ActiveProblems<Key> {
   readonly #ends = new Map<Key, (message: MessageText) => void>();
 
@@ -164,12 +164,12 @@ export class ActiveProblems<Key> {
     return this.#ends.has(key);
   }
 
-  /** Call it when the problem is reported. If it is open already, its duration goes on. */
+  /** Call it when the problem is reported. If it is already active, it keeps its start time. */
   begin(key: Key, logger: ComponentLogger, code: AeronErrorCode): void {
     this.#ends.set(key, this.#ends.get(key) ?? logger.beginProblem(code));
   }
 
-  /** Logs the end, if the problem is open. */
+  /** Logs the resolution, if the problem is active. */
   end(key: Key, message: MessageText): void {
     this.#ends.get(key)?.(message);
     this.#ends.delete(key);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Folds the repeats of a warning or an error, so that a fault which lasts can't flood the log. Records count as repeats
- * if they differ only in fields that are figures, such as a position or a duration. An id, a name or an address tells
- * them apart, so the records about one peer or caller never hide those about another.
+ * Deduplicates warnings and errors, so that a persistent fault can't flood the log. Messages count as duplicates if
+ * they differ only in measurements, such as a position or a duration. An id, a name or an address makes them distinct,
+ * so the messages about one peer or caller never hide those about another.
  */
 import type { LogMessage } from '@aeron/base/internal';
 
 const PERIOD_NS = 60e9;
-/** This many repeats are written in each period, so that a reader sees how fast they come. */
+/** This many duplicates are written in each period, so that a reader sees their frequency. */
 const REPEATS_PER_PERIOD = 3;
 /** Bounds the memory. Beyond this, the oldest period ends early. */
 const MAX_KIND_COUNT = 256;
@@ -22,7 +22,7 @@ export class LogDeduplicator {
   /** In the order in which the periods end. */
   readonly #periods = new Map<string, Period>();
 
-  /** @returns what to write now: the sums of the periods that have ended, and the record unless it is folded. */
+  /** @returns what to write now: the summaries of the ended periods, and the message unless it is suppressed. */
   deduplicate(record: LogMessage, nowNs: number): LogMessage[] {
     const records: LogMessage[] = [];
     for (const [kind, period] of this.#periods) {
@@ -48,12 +48,12 @@ export class LogDeduplicator {
   }
 }
 
-/** After the end of a problem, its next report is news. And a component that has stopped writes no later sum. */
+/** After a problem is resolved, its next report is not a duplicate. A stopped component writes no later summary. */
 function endsPeriod({ code, fields }: LogMessage, repeated: LogMessage): boolean {
   return code === 'STOPPED' || code.endsWith('_REACHABLE') || fields.problem === repeated.code;
 }
 
-/** The text of a record without its figures. A correlation id names an attempt, and not a subject. */
+/** The text of a message without its measurements. A correlation id identifies an attempt, not a subject. */
 function deduplicationKey({ code, message, fields }: LogMessage): string {
   return Object.entries(fields)
     .filter(

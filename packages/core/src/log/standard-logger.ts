@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The logger of our programs, and the default of all servers. It is not pino, whose destination retries without end
- * when it flushes into a blocked pipe, so that the process can't exit.
+ * The logger of the Aeron commands, and the default of all servers. It is not pino, whose destination retries
+ * indefinitely when it flushes into a blocked pipe, so that the process can't exit.
  */
 import {
   formatLogMessage,
@@ -16,7 +16,7 @@ import {
 import { standardOutput } from '../platform/node/line-output.ts';
 import { droppedLogMessage, LOG_LEVELS } from './component-logger.ts';
 
-/** Plain data, from which another thread can make an equal logger. */
+/** Plain data, from which another thread can create an equivalent logger. */
 export interface StandardLogOptions {
   readonly logLevel: LogLevel;
   readonly logFormat?: 'text' | 'json';
@@ -26,7 +26,7 @@ export interface StandardLogOptions {
 
 export interface StandardLogger extends Logger {
   readonly standardOptions: StandardLogOptions;
-  /** Passes on a line that a child process has formatted. */
+  /** Forwards a line that a child process formatted. */
   writeLine(line: string): void;
 }
 
@@ -52,12 +52,14 @@ function levelOfLine(line: string): LogLevel {
   return (text?.toLowerCase() ?? json ?? 'info') as LogLevel;
 }
 
-/** @returns undefined for a logger of the user. */
+/** @returns undefined for a user-supplied logger. */
 export function standardOptionsOf(logger: Logger): StandardLogOptions | undefined {
   return (logger as Partial<StandardLogger>).standardOptions;
 }
 
-/** The default of a server inside an application. It is silent while all is well, unless it prints its settings. */
+/**
+ * The default of a server inside an application. It logs nothing in normal operation, unless it prints its settings.
+ */
 export function quietLogger({ printConfiguration = false } = {}): Logger {
   return standardLogger({ logLevel: printConfiguration ? 'info' : 'warn', usesStandardOutput: true });
 }

@@ -3,9 +3,9 @@
  * Makes this process the owner of a server's directory: that of an archive, or of a member or service of a cluster.
  * Fails if another process owns it. The last owner is known to be dead, and the file can be claimed, if
  *
- *  - it has ended cleanly, or its last sign of life is older than the liveness timeout;
+ *  - it exited cleanly, or its last heartbeat is older than the liveness timeout;
  *  - it held the lock of the file, which is free now, and the machine was not restarted since;
- *  - it gave no sign of life while we waited for the liveness timeout. This covers owners in other containers and on
+ *  - it sent no heartbeat during a wait of the liveness timeout. This covers owners in other containers and on
  *    other machines, whose process ids mean nothing here, and owners whose clock was ahead.
  *
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
@@ -24,7 +24,7 @@ import { deleteUnfinished, MarkFile } from './mark-file.ts';
 import { lockScopeOf, MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
 
 const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
-/** The minimum room for the error log in the file. With less room, errors are recorded in process memory. */
+/** The minimum space for the error log in the file. With less space, errors are recorded in process memory. */
 const ERROR_LOG_MIN_LENGTH = 64 * 1024;
 
 export interface MarkFileOptions extends SaveErrorsOptions {
@@ -53,7 +53,7 @@ export interface MarkFileOptions extends SaveErrorsOptions {
    * Default 10 000.
    */
   readonly livenessTimeoutMs?: number;
-  /** Ends the wait for the last owner. */
+  /** Aborts the wait for the last owner. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -61,7 +61,7 @@ export type MarkFilePlatform = Pick<Platform, 'clock' | 'files' | 'mapper' | 'ho
 
 /**
  * Claims the mark file, which is created if needed. Waits up to the liveness timeout if it is not known whether the
- * last owner lives.
+ * last owner is alive.
  *
  * The caller writes the rest of the header, completes its start and calls `signalReady`. If the start fails it must
  * call `close`, or the next start may have to wait; `startWithMarkFile` does that.
@@ -147,7 +147,7 @@ function reserve(file: OpenFile, { path, layout, length }: MarkFileOptions): boo
     return true;
   } catch (error) {
     if (file.length() >= layout.errorLog) {
-      return false; // A full disk must not keep a server from starting, because the server may be needed to free space.
+      return false; // A full disk must not prevent a server from starting, because the server may be needed to free space.
     }
     throw asFileError(error, 'create', path, length);
   }
@@ -212,7 +212,7 @@ function withFileErrors<T>(action: string, path: string, work: () => T): T {
   }
 }
 
-// Finds out whether the last owner of a mark file lives, and claims the file if not.
+// Determines whether the last owner of a mark file is alive, and claims the file if not.
 
 const POLL_MS = 100;
 
@@ -231,7 +231,7 @@ export function lockFile(file: OpenFile): boolean {
 }
 
 export interface PreviousOwnerOptions {
-  /** The header of the file, in the layout that the last owner has used. */
+  /** The header of the file, in the layout that the last owner used. */
   readonly header: MarkFileHeader;
   readonly path: string;
   readonly isLocked: boolean;
@@ -240,7 +240,9 @@ export interface PreviousOwnerOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Resolves when the file was claimed. @throws AeronError ACTIVE_MARK_FILE if the owner lives; the signal's reason. */
+/**
+ * Resolves when the file was claimed. @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason.
+ */
 export async function awaitClaim(
   { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
   options: PreviousOwnerOptions,
@@ -291,7 +293,7 @@ export interface SaveErrorsOptions {
 
 /**
  * Writes the errors to a text file and clears the log. Never fails: if the file can't be written, the errors stay in
- * the log, and the next start tries again.
+ * the log, and the next start retries.
  *
  * @returns where new errors may be recorded: 0, or the end of the errors that could not be saved.
  */
@@ -314,8 +316,8 @@ export function saveOldErrors(
     );
     return usedLength;
   }
-  // Each election logs a warning. If the log has only warnings, the record should not alarm an operator who restarts
-  // the server weeks later.
+  // Each election logs a warning. If the log has only warnings, the log message should not alarm an operator who
+  // restarts the server weeks later.
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
@@ -345,7 +347,7 @@ function usedErrorLogLength(errorLog: AtomicBuffer): number {
 const LIVENESS_TIMEOUT_MS = 10_000;
 
 /**
- * Locks a mark file without changing it, so that its server can't start while a tool is at work.
+ * Locks a mark file without changing it, so that its server can't start while a tool is running.
  *
  * @returns a function that unlocks the file, or undefined if the server is running.
  */

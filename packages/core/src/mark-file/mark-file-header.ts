@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The fields of a mark file's header that say who owns the server's directory, and whether that owner is still alive.
+ * The fields of a mark file's header that record who owns the server's directory, and whether that owner is still
+ * alive.
  *
- * Java Aeron detects an owner by its activity timestamp alone. We also lock the file, and write a lock mark to unused
- * bytes of the header. If the header has that mark but the lock is free, the owner's process has ended. A restart then
- * need not wait until the timestamp is old.
+ * Java Aeron detects an owner by its activity timestamp alone. This implementation also locks the file, and writes a
+ * lock mark to unused bytes of the header. If the header has that mark but the lock is free, the owner's process has
+ * exited. A restart then need not wait until the timestamp is old.
  */
 
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
@@ -18,16 +19,13 @@ import type { Host } from '../platform/platform.ts';
 export interface MarkFileLayout {
   /** Semantic version, int32. 0 until the first start has completed. */
   readonly version: number;
-  /**
-   * Last sign of life, epoch ms, int64. -1 after a clean end; the largest int64 while a Java component
-   * starts.
-   */
+  /** Last heartbeat, epoch ms, int64. -1 after a clean shutdown; the largest int64 while a Java component starts. */
   readonly activityTimestamp: number;
   /** Epoch ms, int64. */
   readonly startTimestamp: number;
   /** Process id, int64. */
   readonly pid: number;
-  /** The mark that says that the owner has locked the file. It takes 8 bytes that Java Aeron does not use. */
+  /** The mark that shows that the owner has locked the file. It takes 8 bytes that Java Aeron does not use. */
   readonly lockMark: number;
   /** The distinct error log, up to the end of the file. */
   readonly errorLog: number;
@@ -70,7 +68,7 @@ export class MarkFileHeader {
     return this.activityTimestampMs === INT64_MAX_AS_NUMBER;
   }
 
-  /** Whether the last owner has ended cleanly, or its last sign of life is too old. */
+  /** Whether the last owner exited cleanly, or its last heartbeat is too old. */
   isFree(nowMs: number, livenessTimeoutMs: number): boolean {
     const activityMs = this.activityTimestampMs;
     return activityMs <= 0 || nowMs - activityMs >= livenessTimeoutMs;
@@ -81,7 +79,7 @@ export class MarkFileHeader {
    * implementation tries to claim the file too.
    */
   tryClaim(expectedMs: number, nowMs: number): boolean {
-    // The exchange uses BigInts, because a damaged timestamp may have more bits than a number holds.
+    // The exchange uses BigInts, because a corrupt timestamp may have more bits than a number holds.
     const { bigInt64 } = this.#buffer;
     const index = this.#layout.activityTimestamp / bigInt64.BYTES_PER_ELEMENT;
     const exact = Atomics.load(bigInt64, index);
@@ -131,8 +129,8 @@ export class MarkFileHeader {
 }
 
 /**
- * Names the kernel whose file locks this process sees, because a network file system may not share locks between
- * machines. Containers share the boot id of their kernel. Without a boot id, the host name stands for the machine.
+ * Identifies the kernel whose file locks this process sees, because a network file system may not share locks between
+ * machines. Containers share the boot id of their kernel. Without a boot id, the host name identifies the machine.
  */
 export function lockScopeOf({ bootId, hostName }: Pick<Host, 'bootId' | 'hostName'>): string {
   return bootId ?? `host ${hostName}`;

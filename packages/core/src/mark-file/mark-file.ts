@@ -11,7 +11,7 @@ import { isRemoved } from '../platform/durable-files.ts';
 import type { Files, MappedFile, OpenFile, Platform } from '../platform/platform.ts';
 import type { MarkFileHeader } from './mark-file-header.ts';
 
-/** What `claimMarkFile` has prepared. */
+/** The resources that `claimMarkFile` prepared. */
 export interface ClaimedMarkFile {
   readonly platform: Pick<Platform, 'files' | 'host'>;
   readonly file: OpenFile;
@@ -74,7 +74,7 @@ export class MarkFile {
   }
 
   /**
-   * Gives up the directory. Call it last, after everything in the directory was closed, or when the start has failed.
+   * Releases the directory. Call it last, after everything in the directory was closed, or when the start has failed.
    * Also called when the thread exits. Idempotent.
    */
   close(): void {
@@ -110,7 +110,7 @@ export function deleteUnfinished(files: Files, file: OpenFile): void {
   }
 }
 
-// A mark file may lie in another directory than the server's files, for example in shared memory. A link file in the
+// A mark file may be in a different directory from the server's files, for example in shared memory. A link file in the
 // server's directory then tells tools where it is.
 //
 // @source agrona/MarkFile (ensureMarkFileLink), aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile

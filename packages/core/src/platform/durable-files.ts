@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Changes of whole files that survive a power failure. */
+/** Whole-file updates that survive a power failure. */
 import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 
 /** The error codes for a missing permission. Windows uses EPERM. */
@@ -26,7 +26,7 @@ export function writeReplacement(files: Files, path: string, content: Uint8Array
   return `${path}.new`;
 }
 
-/** As `replaceFile`, without blocking. The caller goes on only when the yielded sync is done. */
+/** As `replaceFile`, without blocking. The caller continues only when the yielded sync is done. */
 export function* replaceFileInBackground(files: Files, path: string, content: Uint8Array): Generator<FileSync, void> {
   files.write(`${path}.new`, content);
   yield startFileSync(files, `${path}.new`);
@@ -60,8 +60,8 @@ export function startFileSync(files: Files, path: string, includesMetadata = fal
 }
 
 /**
- * Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with
- * its content.
+ * Syncs a directory's ancestors. They may be new, and a power failure could remove an unsynced directory with its
+ * content.
  */
 export function syncParentDirectories(files: Files, directory: string): void {
   Array.from(syncEachParentDirectory(files, directory));
@@ -85,13 +85,13 @@ export function* syncEachParentDirectory(files: Files, directory: string): Gener
   }
 }
 
-/** The directory that has this file. */
+/** The directory that contains this file. */
 export function parentDirectory(path: string): string {
   const end = path.lastIndexOf('/');
   return end < 0 ? '.' : path.slice(0, end) || '/';
 }
 
-/** Whether an open file was deleted, replaced or moved away, also with its directory. */
+/** Whether an open file was deleted, replaced or moved away, alone or together with its directory. */
 export function isRemoved(files: Pick<Files, 'kind'>, file: OpenFile): boolean {
   return file.linkCount() === 0 || files.kind(file.path) === 'none';
 }

@@ -12,16 +12,16 @@ export interface MemoryLimit {
   readonly limitBytes: number;
   /** The part of the limit that in-memory files may take. */
   readonly allowedBytes: number;
-  /** What they may still take. */
+  /** The bytes that in-memory files may still use. */
   readonly freeBytes: number;
 }
 
-/** What the kernel tells about a cgroup. */
+/** The kernel's data about a cgroup. */
 export interface CgroupMemory {
   readonly limitBytes: number;
-  /** What in-memory files take now. */
+  /** The bytes that in-memory files use now. */
   readonly sharedBytes: number;
-  /** What the processes take now, for their heaps and stacks. */
+  /** The bytes that the processes use now, for their heaps and stacks. */
   readonly processBytes: number;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Refuses a directory that has files from a newer release. The check must come before the first write to the directory,
+ * Rejects a directory that has files from a newer release. The check must come before the first write to the directory,
  * because a starting server would otherwise "repair" the files that it can't read.
  */
 import { checkFormatHeaders, FORMATS, type Format, MAX_FORMAT_HEADERS_LENGTH } from '../base/formats.ts';

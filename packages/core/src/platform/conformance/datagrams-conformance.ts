@@ -59,7 +59,7 @@ function collect(socket: DatagramSocket, into: Delivery[], context = 0, limit = 
   );
 }
 
-/** Repeats a send until the socket accepts it. */
+/** Retries a send until the socket accepts it. */
 async function send(subject: Subject, socket: DatagramSocket, content: Uint8Array, to?: SocketAddress): Promise<void> {
   await eventually(
     subject,
@@ -287,7 +287,7 @@ function exchanging(make: MakeSubject): void {
   });
 }
 
-/** The runs to test. Each lists the lengths of its datagrams. */
+/** The batches to test. Each lists the lengths of its datagrams. */
 const BATCHES: readonly (readonly number[])[] = [
   [100],
   [64, 64],
@@ -349,7 +349,7 @@ function sendingBatches(make: MakeSubject): void {
   });
 }
 
-/** Sends a whole run, in as many calls as necessary, from an offset in a larger buffer. */
+/** Sends a whole batch, in as many calls as necessary, from an offset in a larger buffer. */
 async function exchangeBatch(
   subject: Subject,
   sender: DatagramSocket,
@@ -422,7 +422,7 @@ function connecting(make: MakeSubject): void {
     };
     expect(await reconnected(addressOf(second))).toBe(undefined);
     if (process.platform === 'linux') {
-      // A loopback address can't reach another machine. Without a route, Linux reports that lack first.
+      // A loopback address can't reach another machine. Without a route, Linux reports the missing route first.
       expect(['EINVAL', 'ENETUNREACH']).toContain(await reconnected(REMOTE_ADDRESS));
       expect(socket.state).toBe('open');
     }

@@ -193,7 +193,7 @@ function openFiles(make: MakeSubject): void {
     const holeAfterTruncation = file.nextHole(0);
     file.close();
     if (subject.platform.host.operatingSystem !== 'linux') {
-      return; // other operating systems may answer undefined
+      return; // other operating systems may return undefined
     }
     expect(holes).toEqual([expect.any(Number), holes[0], 5 * BLOCK, 9 * BLOCK, 20 * BLOCK]);
     expect(data).toEqual([0, BLOCK, 8 * BLOCK, 8 * BLOCK, 20 * BLOCK]);

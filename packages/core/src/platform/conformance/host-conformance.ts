@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What each implementation of the host, clock and diagnostics APIs must do. */
+/** Requirements for every implementation of the host, clock and diagnostics APIs. */
 import { eventually, type MakeSubject, withSubject } from './subjects.ts';
 
 // Requirements for every implementation of the host, names and threads APIs.
@@ -96,7 +96,7 @@ export function namesConformance(name: string, make: MakeSubject): void {
 export interface ThreadModules {
   /** Replies to each message with `[data, message]`. */
   readonly echo: string;
-  /** Throws `new Error('thread failed')` at once. */
+  /** Throws `new Error('thread failed')` immediately. */
   readonly failing: string;
 }
 

@@ -229,7 +229,7 @@ function unmapping(make: MakeSubject): void {
     view[5] = 9;
     expect([undefined, 9]).toContain(view[5]);
     expect([0, mapped.length]).toContain(view.length);
-    // Calls on an empty view may throw, but must not end the process.
+    // Calls on an empty view may throw, but must not crash the process.
     for (const call of [() => view.fill(2), () => view.slice(), () => Atomics.add(words, 1, 1), () => view.at(-1)]) {
       thrownCode(call);
     }

@@ -12,7 +12,7 @@ export interface Subject {
   readonly directory: string;
   /** Waits for a few ms at most, in real or virtual time. */
   pass(): Promise<void>;
-  /** Releases everything that `make` has created. */
+  /** Releases everything that `make` created. */
   dispose(): void;
 }
 
@@ -20,8 +20,8 @@ export interface Subject {
 export type MakeSubject = () => Subject;
 
 /**
- * How often `eventually` calls `pass` before it gives up, which takes at least two minutes of real time. The limit is
- * high because starting a thread or looking up a name can take many seconds on a busy machine.
+ * How many times `eventually` calls `pass` before it gives up, which takes at least two minutes of real time. The limit
+ * is high because starting a thread or looking up a name can take many seconds on a busy machine.
  */
 const PASSES_MAX = 120_000;
 

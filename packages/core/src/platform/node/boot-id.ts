@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Identifies the present boot of the machine. */
+/** Identifies the current boot of the machine. */
 import { readFileSync } from 'node:fs';
 import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
 
@@ -7,7 +7,7 @@ interface Koffi {
   load(path: null): { func(definition: string): (...values: unknown[]) => number };
 }
 
-/** Room for a UUID and its terminating zero. */
+/** Space for a UUID and its terminating zero. */
 const TEXT_LENGTH = 64;
 
 const boundSysctl = boundOnce(() =>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the memory limit of a container, and its use, from a cgroup of version 1 or 2. */
+/** Reads the memory limit of a container, and its usage, from a cgroup of version 1 or 2. */
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import type { CgroupMemory } from '../memory-limit.ts';
@@ -35,8 +35,8 @@ export function cgroupMemory(): CgroupMemory | undefined {
 /**
  * Finds the lowest limit among the process's cgroup and those above it. A container sees its own cgroup at the root.
  *
- * @param textOf returns the content of a file, or an empty text if it can't be read.
- * @returns a function that reads the present values, because a limit can change while the process runs.
+ * @param textOf returns the content of a file, or an empty string if it can't be read.
+ * @returns a function that reads the current values, because a limit can change while the process runs.
  */
 export function cgroupReader(textOf: (path: string) => string, machineBytes: number): CgroupReader {
   const lines = textOf('/proc/self/cgroup');

@@ -93,7 +93,7 @@ export class NodeClock implements Clock {
   }
 
   excludePauses(): () => void {
-    this.#detectPause(); // Records a reading, so that the time before this request is not taken for a pause.
+    this.#detectPause(); // Records a reading, so that the time before this request is not mistaken for a pause.
     Atomics.add(this.#pauses, REQUEST_COUNT, 1);
     return () => void Atomics.sub(this.#pauses, REQUEST_COUNT, 1);
   }

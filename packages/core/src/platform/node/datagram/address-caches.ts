@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Caches that convert between the kernel's records of addresses and their text.
+ * Caches that convert between the kernel's sockaddr records and address strings.
  *
  * @hot
  */
@@ -10,10 +10,10 @@ import { AF_INET, type NativeSockets, Sockaddr } from '../native/native-sockets.
 import { NativeBlock } from './native-block.ts';
 import { ADDRESS_TEXT_LENGTH, type SockaddrCodec } from './sockaddr-codec.ts';
 
-// Converts the source addresses of datagrams to text. There are only a few distinct addresses, so each text is created
-// once and cached. Address records are compared word by word, and only an unknown address is decoded.
+// Converts the source addresses of datagrams to strings. There are only a few distinct addresses, so each string is
+// created once and cached. Address records are compared word by word, and only an unknown address is decoded.
 
-/** The maximum number of cached address texts. A cache that would exceed it is cleared. */
+/** The maximum number of cached address strings. A cache that would exceed it is cleared. */
 const MAX_CACHED_SOURCES = 4096;
 const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // address and scope
 const [WORD_2, WORD_3, WORD_4, WORD_5, WORD_6] = IPV6_WORDS;
@@ -91,8 +91,8 @@ export class SourceAddressCache {
   }
 }
 
-// Caches the kernel's records of target addresses. Callers pass the same address objects again and again, so each one
-// is encoded once and found by its identity.
+// Caches the sockaddr records of target addresses. Callers pass the same address objects repeatedly, so each one is
+// encoded once and found by its identity.
 
 /** Maximum number of targets. A further one replaces the oldest. */
 const MAX_CACHED_TARGETS = 4096;

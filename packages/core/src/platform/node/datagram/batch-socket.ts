@@ -24,7 +24,7 @@ import type { SocketOpener } from './socket-opener.ts';
 import type { SocketSelector, SocketWatch } from './socket-selector.ts';
 import { isTransient } from './transient-errors.ts';
 
-/** What all sockets of a thread share. */
+/** The dependencies shared by all sockets of a thread. */
 export interface BatchDependencies {
   readonly native: NativeSockets;
   readonly opener: SocketOpener;
@@ -44,8 +44,8 @@ export interface BatchDependencies {
 /** Maximum number of datagrams per call of `sendBatch`. */
 const MAX_BATCH_SIZE = 64;
 /**
- * The maximum number of bytes to send at once if the kernel does not join datagrams. A longer burst could overflow the
- * receive buffer, even within the receiver window.
+ * The maximum number of bytes to send at once if the kernel does not coalesce datagrams. A larger burst could overflow
+ * the receive buffer, even within the receiver window.
  *
  * The kernel counts more than a datagram's length against that buffer: 2,304 bytes for 1,408, and 16,640 for 8 KiB. It
  * also releases a quarter of those bytes late. So a buffer of 128 KiB, which Linux doubles, is only sure to hold 85
@@ -219,7 +219,7 @@ export class BatchSocket implements DatagramSocket {
    * Handles the error of the first of several datagrams.
    *
    * @param isPartial whether some datagrams were already sent. The error is then left for the next call to report.
-   * @returns whether to try again with fewer datagrams at a time.
+   * @returns whether to retry with fewer datagrams at a time.
    * @cold
    */
   #mayRetry(errno: number, length: number, isPartial: boolean): boolean {

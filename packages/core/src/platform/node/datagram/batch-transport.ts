@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The datagram transport for Linux. It sends and receives several datagrams per system call, without copying them. Each
- * thread has its own instance, whose memory and descriptor are released when the thread ends.
+ * thread has its own instance, whose memory and descriptor are released when the thread exits.
  */
 import { AeronError, withFields } from '@aeron/base/internal';
 import type {
@@ -24,7 +24,7 @@ import { SockaddrCodec } from './sockaddr-codec.ts';
 import { SocketOpener } from './socket-opener.ts';
 import { SocketSelector } from './socket-selector.ts';
 
-/** `batch` uses plain system calls. With `offload`, the kernel also splits and joins datagrams. */
+/** `batch` uses plain system calls. With `offload`, the kernel also segments and coalesces datagrams. */
 export type BatchTransportKind = 'batch' | 'offload';
 
 /** Tests replace some system calls, to simulate other kernels. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Bounded memory for received datagrams that wait for the next poll: a ring of bytes, and a descriptor per datagram.
- * Datagrams are rejected if there is no room. A datagram is never split: if it does not fit at the end of the ring, it
+ * Datagrams are rejected if the ring is full. A datagram is never split: if it does not fit at the end of the ring, it
  * is stored at the start.
  *
  * @hot
@@ -9,8 +9,8 @@
 import type { DatagramHandler } from '../../platform.ts';
 
 /**
- * The minimum length of a ring. An empty ring of this length has room for a datagram of the maximum length, wherever
- * its head is.
+ * The minimum length of a ring. An empty ring of this length fits a datagram of the maximum length, wherever its head
+ * is.
  */
 export const RING_LENGTH_MIN = 2 * 65536;
 
@@ -47,7 +47,7 @@ export class DatagramRing {
     return (this.#tail - this.#head) | 0;
   }
 
-  /** @returns false if there is no room. */
+  /** @returns false if the ring is full. */
   push(datagram: Uint8Array, address: string, port: number): boolean {
     const length = datagram.length;
     const offset = this.#claim(length);
@@ -86,7 +86,7 @@ export class DatagramRing {
     return bytesReceived;
   }
 
-  /** Returns the offset for `length` bytes, or -1 if there is no room. */
+  /** Returns the offset for `length` bytes, or -1 if they do not fit. */
   #claim(length: number): number {
     const count = this.count;
     if (count === 0) {
