@@ -18,7 +18,7 @@ program
   .option('--name <name>', 'name of the vehicle', 'taxi-1')
   .option('--trips <count>', 'number of trips', Number, 1000);
 program
-  .option('--pause <ms>', 'between its trips', Number, 500)
+  .option('--pause <ms>', 'delay between trips', Number, 500)
   .option('--http <host:port>', 'the page', 'localhost:8080');
 const options = program.parse().opts();
 

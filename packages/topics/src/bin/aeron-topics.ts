@@ -68,7 +68,7 @@ type Call = ProgramContext<typeof toolSettings>;
 
 const program: Program<typeof toolSettings> = {
   name: 'aeron-topics',
-  description: `Runs a topic server, and works with its topics\n\nA place is ${POSITIONS}.\nFor rights, write ${PERMISSIONS}.`,
+  description: `Runs a topic server and manages its topics\n\nA position is ${POSITIONS}.\nFor permissions, write ${PERMISSIONS}.`,
   commands: ALL,
   arguments: [
     { usage: '<command>', doc: 'the command to run' },

@@ -178,7 +178,7 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
       ? 'This client has no key, so members with keys ignore it'
       : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
   const text = withFields`no response from any member: members=${members}. Check that they are running at these addresses. ${aboutKeys}.`;
-  return new AeronError('TIMEOUT', withFields`${text}\nIn detail: ${error.message}`, { cause: error });
+  return new AeronError('TIMEOUT', withFields`${text}\nDetails: ${error.message}`, { cause: error });
 }
 
 /**
