@@ -58,8 +58,8 @@ it('npm start -- cluster loses nothing when it kills the leader, and leaves noth
   expect(killed).toBeGreaterThan(0);
   expect(isAlive(killed)).toBe(false);
   expect(stdout).toMatch(/^The outage lasted \d+\.\d s\./m);
-  expect(stdout).toMatch(/^Nothing was lost, and nothing came twice: 1000 of 1000 numbers are counted\.$/m);
-  expect(stdout).toMatch(/^It does not vote, because the log is corrupt: .*\nIt has repaired its log/m);
+  expect(stdout).toMatch(/^Nothing was lost, and nothing was duplicated: 1000 of 1000 numbers are counted\.$/m);
+  expect(stdout).toMatch(/^It does not vote, because the log is corrupt: .*\nIt repaired its log/m);
   expect(stdout.split('\n').length).toBeLessThan(SCREEN_LINES);
   expect(readdirSync(directory)).toEqual([]);
 });
@@ -69,7 +69,7 @@ it('npm start -- topics has each trip once although it kills the leader, and lea
     .ended;
   expect({ code, stderr, stdout }).toMatchObject({ code: 0, stderr: '' });
   expect(isAlive(Number(/kill -9 (\d+)$/m.exec(stdout)?.[1] ?? process.pid))).toBe(false);
-  expect(stdout).toMatch(/^The journal has each of the 600 trips once.*\n599 trips are billed.* taxi-1\/7: /m);
+  expect(stdout).toMatch(/^The journal contains each of the 600 trips once.*\n599 trips are billed.* taxi-1\/7: /m);
   expect(readdirSync(directory)).toEqual([]);
 });
 

@@ -122,7 +122,7 @@ it.each([
   expect(restart).toMatch(/steps\.\w+ changed.*The state is kept/);
   expect(await project.add()).toBe(20);
   await until(
-    () => /INFO .*other results/.test(project.output),
+    () => /INFO .*different results/.test(project.output),
     () => project.output,
   );
   expect(restart).not.toContain('ERROR');

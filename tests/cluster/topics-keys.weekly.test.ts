@@ -56,16 +56,16 @@ beforeAll(async () => {
 afterAll(() => nodes?.close());
 
 it('a client has no right until a member grants one', async () => {
-  expect(await tool('shop', 'create trips')).toMatch(/^1 .*may not do this.*aeron-topics grant shop /);
+  expect(await tool('shop', 'create trips')).toMatch(/^1 .*permission denied.*aeron-topics grant shop /);
   expect(await tool('shop', 'grant shop all *')).toMatch(/^1 .*this call is for operators/);
-  expect(await tool('node', 'grant shop create trip*')).toBe('0 CALLER RIGHTS TOPICS\nshop create trip*\n');
+  expect(await tool('node', 'grant shop create trip*')).toBe('0 CALLER PERMISSIONS TOPICS\nshop create trip*\n');
   expect(await tool('shop', 'create trips')).toMatch(/^0 .*OWNER ACCESS\ntrips .* shop -\n$/);
   expect(await tool('office', 'list --json')).toBe('0 ');
 });
 
 it("a backup's key can't publish, whatever it was granted", async () => {
   expect(await tool('node', 'grant backup all *')).toMatch(/^0 /);
-  expect(await tool('backup', 'publish trips forged')).toMatch(/^1 .*The key of a replica changes nothing/);
+  expect(await tool('backup', 'publish trips forged')).toMatch(/^1 .*A replica key is read-only/);
 });
 
 it('grants survive a restart, from the snapshot and from the log', async () => {
@@ -75,7 +75,7 @@ it('grants survive a restart, from the snapshot and from the log', async () => {
   await nodes.stop(0);
   nodes.serveTopics(0, keyOptionsOf('node'));
   expect(await tool('node', 'grants')).toBe(
-    '0 CALLER RIGHTS TOPICS\noffice publish,read,consume trips\nshop create trip*\n',
+    '0 CALLER PERMISSIONS TOPICS\noffice publish,read,consume trips\nshop create trip*\n',
   );
   expect(await tool('office', 'publish trips one')).toBe('0 published: count=1 lastOffset=0\n');
 });
@@ -91,7 +91,7 @@ it('revoke ends a loop that runs', async () => {
 
 it('remove-caller passes on or deletes what a caller holds', async () => {
   expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4\.1 KiB .*\nshop 1 0 0 B/);
-  expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers may use a topic of this caller/);
+  expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers have access to a topic of this caller/);
   expect(await tool('node', 'remove-caller shop --new-owner office')).toBe(
     '0 passed on to office: topics=1 consumers=0\nrevoked: grants=1\n',
   );

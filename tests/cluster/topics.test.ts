@@ -68,12 +68,12 @@ it('creates, publishes and tails, as text and as JSON', async () => {
 
 it('refuses bad input with one clear line @weekly', async () => {
   const cases = {
-    'tail typo': /^1 .*there is no such topic: topic=typo/,
+    'tail typo': /^1 .*topic not found: topic=typo/,
     'create trips --max-age 7': /^2 .*'7' is invalid/,
     'create trips --max-bytes lots': /^2 .*maxBytes=lots/,
     'publish trips x --max-age 1s': /^2 .*unknown option for command publish: option=--max-age/,
     'reset trips': /^2 .*Expected: reset <topic> <consumer> <place>/,
-    'reset trips nobody yesterday': /^2 .*place=yesterday/,
+    'reset trips nobody yesterday': /^2 .*position=yesterday/,
   };
   for (const [words, problem] of Object.entries(cases)) {
     const output = await tool(words);
@@ -134,7 +134,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
     /\ntrips +billing +shared +\d .* 1 +\w+ +-\ntrips +journal +single +4 .* no instance +-\n$/,
   );
   expect(await tool('dead trips billing')).toMatch(/^0 0 .*aeron-error=no funds {2}one\n$/);
-  expect(await tool('redrive trips billing')).toBe('0 dead letters sent back to billing: 1\n');
+  expect(await tool('redrive trips billing')).toBe('0 dead letters redriven to billing: 1\n');
   await until(() => seen.length === 5, 'the dead letter', LIMIT_MS / 2);
   expect([seen.at(-1), await tool('dead trips billing')]).toEqual([0, '0 ']);
   expect(rowsOf(await tool('reset trips journal 3 --json'))).toMatchObject([{ offset: 3, lagMessages: 1 }]);
@@ -163,10 +163,10 @@ it('says why a consumer is stuck, and gets it going @weekly', async () => {
   expect(output).toMatch(/\n +0 +shop-7 .* retry +1 +in [\d.]+ (h|min) +.*503 no\. 1\n$/);
   const [, instance, host, pid] = /\n +(\d+) +(\S+) +(\d+) +0 +connected\n/.exec(output) ?? [];
   expect([host, Number(pid)]).toEqual([hostname().slice(0, 64), process.pid]);
-  expect(await tool('retry hooks sender')).toBe('0 messages that are due now: 1\n');
+  expect(await tool('retry hooks sender')).toBe('0 messages now due: 1\n');
   await untilRetrying(2);
   expect(await tool('skip hooks sender 0')).toBe('0 skipped: consumer=sender offset=0\n');
-  expect(await tool('why hooks')).toBe('0 no consumer has messages left\n');
+  expect(await tool('why hooks')).toBe('0 no consumer has pending messages\n');
   expect(await tool(`evict hooks sender ${instance}`)).toMatch(/^0 evicted/);
   expect(await working).toBe('FENCED');
   await hooks.delete();

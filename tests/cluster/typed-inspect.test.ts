@@ -176,15 +176,15 @@ it('compare names the first difference in a backup, and tries new migrations', a
   expect(await tool(backup, 'compare', upgrades, deployed)).toEqual([
     1,
     expect.stringMatching(
-      /^no difference: calls=7 .*\nthe migration works: version=2 .*\naeron-typed: CLUSTER: the migration fails.*version=3/,
+      /^no difference: calls=7 .*\nthe migration succeeded: version=2 .*\naeron-typed: CLUSTER: the migration fails.*version=3/,
     ),
   ]);
 });
 
 it('compare works with one module and with permissions, and a damaged backup is refused @weekly', async () => {
   const backup = join(nodes.rootDirectory, 'backup');
-  expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('do not say which results')]);
-  expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('another result')]);
+  expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('contain no recorded results')]);
+  expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('a different result')]);
   // The module also exports the link before the permission, under a name that comes first.
   const whole = `shop.allow('consumers', () => false).allow('admin', () => false)`;
   const closed = moduleOf('closed', `shopWith(10, false);\nexport const whole = ${whole}`);

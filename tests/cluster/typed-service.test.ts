@@ -112,7 +112,7 @@ it('a single member that was killed ends its process rather than replay with a c
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
   await nodes.kill(0);
   const changed = nodes.serve(0, MEMBER, { members: peers, step: 2 });
-  expect(await changed.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
+  expect(await changed.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('results that differ') });
 });
 
 it('a member with keys serves clients and backups with a trusted key, and no others @weekly', async () => {
@@ -134,7 +134,7 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   await expect(connect(counter, { members: peers, connectTimeoutMs: 2000, messageTimeoutNs: '2s' })).rejects.toThrow();
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
   await expect(connect(counter, { members: peers, aeronDirectoryName: directory, ...clientKeys })).rejects.toThrow(
-    'runs already',
+    'external media driver',
   );
 
   const [, consensus] = nodes.endpoints[0] as [string, string];
@@ -180,12 +180,12 @@ it('serve names the data directory if another member uses it', async () => {
   await using _running = await start(0);
   await expect(start(1)).rejects.toMatchObject({
     code: 'ACTIVE_DRIVER',
-    message: `another member uses this data directory: directory=${directory} pid=${process.pid}. Stop that member, or give this one another directory`,
+    message: `data directory is in use by another member: directory=${directory} pid=${process.pid}. Stop that member, or give this one another directory`,
   });
 });
 
 it.each([
-  [{ self: 'a:9000', members: ['b:9000'] }, 'also this one'],
+  [{ self: 'a:9000', members: ['b:9000'] }, 'including this one'],
   [{ self: 'a:9000', members: ['a:9000', 'a:9001'] }, 'the 5 ports above'],
   [{ self: 'a' }, 'address=a'],
   [{ self: 'a:9000', keyFile: 'a.key' }, 'option=keyFile'],

@@ -233,7 +233,7 @@ describe('tokens', () => {
   it('end their connections when they expire, unless the same caller has renewed them', async () => {
     const { open, sessions } = await start({ peersFile });
     const [renewed, expiring, changed] = [await open(shop.token), await open(shop.token), await open(shop.token)];
-    expect(await changed.show(eve.token)).toEqual(rejected('UNAUTHENTICATED', 'another caller'));
+    expect(await changed.show(eve.token)).toEqual(rejected('UNAUTHENTICATED', 'a different caller'));
     expect(await renewed.show(shop.issue(3 * HOUR_MS))).toMatchObject({ type: 'accepted' });
     const { now } = Date;
     const clock = jest.spyOn(Date, 'now').mockImplementation(() => now() + 2 * HOUR_MS);
@@ -260,7 +260,7 @@ describe('tokens', () => {
       expect(await peer.next()).toEqual(rejected('UNAUTHENTICATED'));
     }
     rmSync(join(root, 'revoked'));
-    await until(() => errors[0]?.includes('goes on with what it has read'), 'a warning');
+    await until(() => errors[0]?.includes('Continuing with the previously loaded contents'), 'a warning');
     for (const token of tokens) {
       expect((await open(token)).first).toEqual(rejected('UNAUTHENTICATED'));
     }
@@ -289,7 +289,7 @@ describe('tokens', () => {
 
   it('are demanded beside an authenticator', async () => {
     const { open } = await start({}, { hasAuthenticator: true });
-    expect((await open(null)).first).toEqual(rejected('UNAUTHENTICATED', 'nobody can issue'));
+    expect((await open(null)).first).toEqual(rejected('UNAUTHENTICATED', 'no token issuer'));
   });
 });
 
@@ -396,7 +396,7 @@ describe('a hostile peer', () => {
         held.push(await open(token));
       }
     }
-    expect(await held[11]?.next()).toEqual(rejected('LIMIT_REACHED', 'holds most: caller=guest0'));
+    expect(await held[11]?.next()).toEqual(rejected('LIMIT_REACHED', 'uses the most: caller=guest0'));
     await held[11]?.closed;
     expect((await open(shop.token)).first).toMatchObject({ type: 'accepted' });
   });
@@ -458,7 +458,7 @@ describe('a hostile peer', () => {
     expect(await long.closed).toBe(1009);
     expect(await early.ping()).toEqual(rejected('INVALID_MESSAGE'));
     wordy.socket.send(Buffer.alloc(20_000), { fin: false });
-    expect(await wordy.next()).toEqual(rejected('INVALID_MESSAGE', 'before a token'));
+    expect(await wordy.next()).toEqual(rejected('INVALID_MESSAGE', 'before authentication'));
     expect(await http(`${url}/${'a'.repeat(17_000)}`)).toMatchObject({ status: 431, body: { code: 'INVALID_INPUT' } });
     for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
       const options = { token: eve.token, headers, body: Buffer.alloc(2 ** 21) };

@@ -171,7 +171,7 @@ describe('an identity provider', () => {
     const provider = { jwks: join(root, 'jwks'), issuer: 'login', audience: 'events' };
     const publish = (key: object) => writeFileSync(provider.jwks, JSON.stringify({ keys: [key] }), { mode: 0o600 });
     publish({ kty: 'oct', k: 'AA' });
-    await expect(start({ provider })).rejects.toThrow('no public key');
+    await expect(start({ provider })).rejects.toThrow('no public signing key');
     publish((await newSigner()).key);
     const [{ statusOf }, next] = [await start({ provider }), await newSigner()];
     publish(next.key);
@@ -195,7 +195,7 @@ it.each([/^upgrade/, /^(upgrade|sec-)/])('a proxy that drops the headers %s is n
   });
   const open = await webSocketsTo([socketUrlOf(`http://${await hostOf(proxy)}`)]);
   const { message } = await new Promise<Error>((onClose) => open({ onOpen: ignore, onFrame: ignore, onClose }));
-  expect(message).toContain('a proxy in front of the gateway does not pass WebSockets on');
+  expect(message).toContain('a proxy in front of the gateway does not forward WebSocket upgrades');
 });
 
 describe('a forward proxy', () => {
@@ -238,7 +238,7 @@ describe('a forward proxy', () => {
     expect(await run('192.0.2.1', 'http://me:wrong@')).toContain('status=407 proxy=127.0.0.1:');
     expect(await run('192.0.2.1', 'socks5://me:secret@')).toContain('proxy=socks5://127.0.0.1:');
     expect(await run('192.0.2.2', 'http://me:secret@')).toContain("does not match certificate's altnames");
-    expect(await run('silent.invalid', 'http://me:secret@')).toContain('no answer has come');
+    expect(await run('silent.invalid', 'http://me:secret@')).toContain('no response from');
   });
 });
 

@@ -38,7 +38,7 @@ const TOPICS = {
     },
     {
       within: 'takeOut',
-      from: "'a message is held without a lease'",
+      from: "'a message is in flight without a lease'",
       to: '""',
       reason: 'This is the wording of an assertion.',
     },
@@ -86,7 +86,7 @@ const TOPICS = {
     { within: '#maySeeAnyEvent', from: "'*'", to: '""', reason: "A name without a permission falls back on '*'." },
     {
       within: 'requirePermission',
-      from: `\`a call about a topic names none: name=\${name}\``,
+      from: `\`a topic call has no topic name: name=\${name}\``,
       to: '``',
       reason: 'This is the wording of an assertion that no row which compiles can reach.',
     },

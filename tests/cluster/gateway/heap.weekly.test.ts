@@ -45,5 +45,5 @@ it("a gateway has a small heap whatever the member's is, and starts again when i
   const run = promisify(execFile)(process.execPath, [...options, '-e', PROGRAM, ...args], { timeout: 100_000 });
   const { stdout, stderr } = await run.finally(() => rmSync(root, { recursive: true }));
   expect(stdout).toContain('{"isSmall":true,"othersKeepSize":true,"offset":0}');
-  expect(stderr).toMatch(/the gateway has failed, and starts again.*memory limit/);
+  expect(stderr).toMatch(/the gateway failed, and will restart.*memory limit/);
 }, 120_000);

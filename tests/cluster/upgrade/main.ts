@@ -93,7 +93,7 @@ await expectLevel(oldLevel, undefined);
 await restart(2, 'new', 'SIGTERM');
 await until(async () => (await operator.status()).featureLevel === NEW_LEVEL, 'the level has risen');
 await expectLevel(NEW_LEVEL, 'new');
-await until(() => nodes.node(0).output.includes('the feature level has risen'), 'member 0 says so');
+await until(() => nodes.node(0).output.includes('feature level raised'), 'member 0 says so');
 
 await stop(0, 'SIGTERM');
 start(0, 'old');
@@ -120,7 +120,7 @@ function start(id: number, build: Build): Child {
 /** A member that diverges repairs itself, which would hide a rule that differs. */
 async function stop(id: number, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
   const { code, stderr } = (await (signal === 'SIGKILL' ? nodes.kill(id) : nodes.stop(id))) as Ended;
-  if ((signal === 'SIGTERM' && code !== 0) || /diverge|other results|repaired:/i.test(stderr)) {
+  if ((signal === 'SIGTERM' && code !== 0) || /diverge|different results|results that differ|repaired:/i.test(stderr)) {
     throw new Error(`a member has failed: id=${id} status=${code}\n${stderr}`);
   }
 }

@@ -259,7 +259,7 @@ const OTHER_FAILURES = {
     provoke: (site) => readCorrupt(site).then(() => undefined),
   },
   MESSAGES_CORRUPT: {
-    says: 'messages are damaged',
+    says: 'messages are corrupt',
     steps: ['REPAIR_TOPIC', 'ACCEPT_LOSS'],
     sizes: [1, 3],
     provoke: readCorrupt,

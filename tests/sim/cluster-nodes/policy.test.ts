@@ -72,6 +72,6 @@ it('a member whose code lacks a permission ends, and names it', () => {
     const node = cluster.nodes.find((each) => each !== cluster.leader) as SimulatedNode;
     deploy(node, open);
     await cluster.until(() => node.failure !== undefined);
-    expect(node.failure?.message).toContain('this code has other permissions (none) than the version had');
+    expect(node.failure?.message).toContain('the permissions (none) of this version changed');
   });
 });

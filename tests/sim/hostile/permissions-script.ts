@@ -242,7 +242,7 @@ function expectRejections({ successes }: HostileCaller, rights: readonly TopicPe
 
 /** A member reports a forged announcement on purpose. Any other error of the service is a fault. */
 function expectNoFailures({ nodes }: SimulatedCluster, { codes }: HostileCaller): void {
-  const forged = /an announcement of a version is ignored: .* principal=hostile/;
+  const forged = /version announcement ignored: .* principal=hostile/;
   const error = nodes
     .flatMap(({ errors }) => errors)
     .find((each) => isAeronError(each, 'CLUSTER_SERVICE') && !forged.test(each.message));

@@ -48,7 +48,7 @@ describe('a single consumer', () => {
       first.cluster.hooks.session?.egressSubscription.close();
       await cluster.until(() => next.items.length === 6);
       resume();
-      await cluster.until(() => reports.some((text) => text.includes('has lost the name of its consumer')));
+      await cluster.until(() => reports.some((text) => text.includes('lost its consumer')));
       await next.stop();
       await topic.publish('10');
       await cluster.until(() => stuck.items.length === 5);
@@ -80,9 +80,7 @@ describe('a single consumer', () => {
       expect(await texts(orders.consume('books'), 1)).toEqual(['o1']);
       await expect(orders.work('books', () => undefined)).rejects.toThrow(/was made by consume/);
       const { checkpoint } = (await orders.last()) as { checkpoint: string };
-      expect(() => orders.consume('books', { from: checkpoint as never })).toThrow(
-        /pass consume the option checkpoint/,
-      );
+      expect(() => orders.consume('books', { from: checkpoint as never })).toThrow(/pass the option checkpoint/);
       await expect(texts(refunds.consume('books', { checkpoint: () => checkpoint }))).rejects.toMatchObject({
         code: 'INCARNATION_CHANGED',
       });
@@ -148,7 +146,7 @@ describe('shared work', () => {
       expect(times.slice(1).map((timeMs, index) => Math.floor((timeMs - (times[index] as number)) / 1000))).toEqual([
         1, 2,
       ]);
-      expect(reports.map((text) => /it will come again|it becomes a dead letter/.exec(text)?.[0])).toHaveLength(3);
+      expect(reports.map((text) => /it will be redelivered|it becomes a dead letter/.exec(text)?.[0])).toHaveLength(3);
       expect(reports[0]).toContain('reason=failed: no such\\u000aaccount');
       const letter = await topic.deadLetters('billing').last();
       const headers = { source: 'x', 'aeron-offset': '0', 'aeron-deliveries': '3', 'aeron-error': 'no such\naccount' };
@@ -312,12 +310,12 @@ it('logs each change of rights and each deleted topic, and nothing that is refus
       expect(
         lines.flatMap((line) => / (by=.* \[(?:PERMISSIONS_CHANGED|TOPIC_DELETED)\])/.exec(line)?.[1] ?? []),
       ).toEqual([
-        'by=member caller=ann rights=create,read topics=pay [PERMISSIONS_CHANGED]',
+        'by=member caller=ann permissions=create,read topics=pay [PERMISSIONS_CHANGED]',
         'by=ann topic=pay access={"read":["bob"]} [PERMISSIONS_CHANGED]',
         'by=ann topic=pay access={"read":[]} [PERMISSIONS_CHANGED]',
         'by=ann topic=pay [TOPIC_DELETED]',
-        'by=member caller=ann rights=read topics=pay [PERMISSIONS_CHANGED]',
-        'by=member caller=ann heir=null grantCount=1 topicCount=0 [PERMISSIONS_CHANGED]',
+        'by=member caller=ann permissions=read topics=pay [PERMISSIONS_CHANGED]',
+        'by=member caller=ann newOwner=null grantCount=1 topicCount=0 [PERMISSIONS_CHANGED]',
       ]);
     },
     { ...as('member'), nodes: 1, module: () => ({ authenticator: authenticator() }), log: (line) => lines.push(line) },

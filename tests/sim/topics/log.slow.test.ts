@@ -138,9 +138,9 @@ it('reads from the start, an offset, a time, a checkpoint and now', () =>
     expect(await texts(topic.read({ from: { offset: 2 }, end: 'now' }))).toEqual(['c', 'd']);
     expect(await texts(topic.read({ from: between, end: 'now' }))).toEqual(['d']);
     expect(await texts(topic.read({ from, end: between }))).toEqual(['b', 'c']);
-    await expect(texts(topic.read({ from: { offset: 5 } }))).rejects.toThrow(/beyond the end/);
+    await expect(texts(topic.read({ from: { offset: 5 } }))).rejects.toThrow(/past the end/);
     expect(() => topic.read({ from: new Date(date().getTime() + 60_000) })).toThrow(/in the future/);
-    expect(() => topic.read({ from: 2 as never })).toThrow(/A number alone is refused/);
+    expect(() => topic.read({ from: 2 as never })).toThrow(/A bare number is not accepted/);
     const live = follow((signal) => topic.read({ from: 'now', signal }));
     await topic.info();
     await topic.publish('e');
@@ -221,7 +221,7 @@ it('deletes by size, and with keepUnread refuses to publish instead of passing a
 
       await topic.resetConsumer('audit', 'start');
       await topic.configure({ keepUnread: true });
-      await expect(publish(100)).rejects.toThrow(/full of messages that a consumer lacks/);
+      await expect(publish(100)).rejects.toThrow(/full of messages that a consumer has not yet processed/);
       expect(await topic.info()).toMatchObject({ firstOffset });
       await texts(topic.consume('audit'), 100);
       await publish(20);

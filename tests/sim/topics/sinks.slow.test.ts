@@ -151,14 +151,14 @@ it('a refused message is done, and one that the command cannot take stops the si
     await expect(sink()).rejects.toMatchObject(stopped);
     expect([rejected, await client.placed()]).toEqual([['NEGATIVE 1'], range(3)]);
     const [stuck] = (await client.admin.inspect(orders.name, 'intake')).messages;
-    expect(stuck).toMatchObject({ offset: 4, state: 'stopped', lastError: expect.stringContaining('the sink stops') });
+    expect(stuck).toMatchObject({ offset: 4, state: 'stopped', lastError: expect.stringContaining('sink stopped') });
     await orders.resetConsumer('intake', { offset: 5 });
     const sinking = sink().catch(({ code }) => code);
     await simulation.cluster.poll(isDone);
     expect(await effects()).toEqual([range(5), range(5)]);
     await orders.dropConsumer('intake');
     expect(await sinking).toBe('UNKNOWN_CONSUMER');
-    await expect(orders.sink('other', (order) => client.place(order))).rejects.toThrow('without a function around it');
+    await expect(orders.sink('other', (order) => client.place(order))).rejects.toThrow('without a wrapper function');
   }));
 
 it('each call of onRejected begins in the async context in which sink was called', () =>

@@ -205,7 +205,7 @@ it('evicts the instance of a single consumer, and skips its next message @weekly
       instances: [],
       messages: [{ key: 'a', state: 'ready' }, { state: 'behind' }],
     });
-    await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toThrow('waits for an earlier one');
+    await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toThrow('is waiting for an earlier one');
     await expect(client.admin.skip('hooks', 'journal', 9999)).rejects.toThrow('no such message yet');
     await client.admin.skip('hooks', 'journal', 0);
     await expect(client.admin.skip('hooks', 'journal', 0)).rejects.toThrow('this message is done');
@@ -245,14 +245,14 @@ it.each(checkpoints)('shows what has ended a consumer whose checkpoint %s, and s
     };
     for (const offset of [1, 2]) {
       await expect(consume()).rejects.toThrow(`aeron-topics skip orders CONSUMER ${offset}`);
-      await expectStop(offset, 'does not fit the schema');
+      await expectStop(offset, 'does not match the schema');
       await client.admin.skip('orders', 'books', offset);
     }
     await cluster.snapshot();
     await Promise.all(cluster.nodes.map((node) => node.stop()));
     await cluster.recover();
     await expect(consume()).rejects.toThrow('a bug of the program');
-    await expectStop(3, 'has left its loop');
+    await expectStop(3, 'left its loop');
     expect(seen).toEqual(expected);
 
     const force = kind !== 'the cluster stores';

@@ -94,7 +94,7 @@ it('a program starts after an operator has configured its topic, and undoes noth
     expect([maxAgeMs, maxBytes, access]).toEqual([7 * DAY_MS, 2 ** 30, {}]);
     expect(reports.at(-1)).toMatch(/topic=trips maxBytes=1073741824 given=10737418240 access.read=null/);
     expect(await start('cabs')).toMatchObject({ maxAgeMs: DAY_MS, maxBytes: 10 * 2 ** 30 });
-    expect(await tool(client, 'create cabs', { maxAge: '2d' })).toContain('exists with other settings');
+    expect(await tool(client, 'create cabs', { maxAge: '2d' })).toContain('exists with different settings');
   }, ALONE));
 
 it('the settings are the same in whichever order the programs start, and a further start adds nothing to the log @weekly', () =>

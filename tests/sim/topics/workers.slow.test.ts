@@ -116,7 +116,10 @@ describe('finished work counts', () => {
         await Promise.race([working, cluster.until(() => reports.length > 0)]);
         cluster.leader?.freeDisk();
         await Promise.race([working, drained(stage, topic)]);
-        expect([runCount, reports]).toEqual([1, [expect.stringContaining('wait until the cluster has disk space')]]);
+        expect([runCount, reports]).toEqual([
+          1,
+          [expect.stringContaining('are paused until the cluster has disk space')],
+        ]);
       },
       { ...ONE, properties: { 'aeron.cluster.storage.reserve.bytes': '4m' } },
     ));
@@ -148,7 +151,7 @@ describe('finished work counts', () => {
         await cluster.until(() => done.length === expected.length);
         await drained(stage, topic);
         expect(done).toEqual(expected);
-        expect(reports.some((text) => /may come again.* reason=lost host=clients pid=/.test(text))).toBe(
+        expect(reports.some((text) => /may be redelivered.* reason=lost host=clients pid=/.test(text))).toBe(
           done.length > 2,
         );
       },
@@ -237,9 +240,9 @@ describe('a bad message harms only its key', () => {
         await cluster.poll(async () => `${(await topic.consumers()).map(({ lagMessages }) => lagMessages)}` === '0,0');
         expect((await texts(topic.deadLetters('a').read({ end: 'now' }))).sort()).toEqual(['20', '5']);
         expect([done.size, (await topic.deadLetters('a').last())?.headers['aeron-reason']]).toEqual([58, 'lost']);
-        expect((await topic.deadLetters('a').last())?.headers['aeron-error']).toContain('its worker has crashed');
+        expect((await topic.deadLetters('a').last())?.headers['aeron-error']).toContain('its worker crashed');
         expect(reports).toContainEqual(
-          expect.stringMatching(/comes again: .*consumer=a offset=\d+ delivery=2 reason=lost/),
+          expect.stringMatching(/message redelivered: .*consumer=a offset=\d+ delivery=2 reason=lost/),
         );
       }, ONE),
   );
@@ -254,7 +257,7 @@ describe('a bad message harms only its key', () => {
       expect(await topic.deadLetters('w').last()).toMatchObject({
         value: undefined,
         invalid: { problem: expect.stringContaining('bike'), value: { kind: 'bike' } },
-        headers: { 'aeron-error': expect.stringMatching(/^the message does not fit the schema; caused by: .*bike/) },
+        headers: { 'aeron-error': expect.stringMatching(/^the message does not match the schema; caused by: .*bike/) },
       });
       const error = await follow(() => topic.consume('c')).ended;
       expect(error.message).toMatch(/offset: 2 }, or for a named consumer run aeron-topics skip \w+ CONSUMER 1/);
@@ -277,7 +280,7 @@ describe('a bad message harms only its key', () => {
       await topic.publish('next', { key: 'k' });
       await Promise.race([working, drained(stage, topic)]);
       expect([seen, await infoOf(topic)]).toMatchObject([['bad', 'next'], { expiredCount: 2, hasLostMessages: false }]);
-      expect(reports).toEqual([expect.stringMatching(/deleted messages while they waited.* count=2 offset=0/)]);
+      expect(reports).toEqual([expect.stringMatching(/deleted messages that were waiting.* count=2 offset=0/)]);
     }, ONE));
 
   it.each([
@@ -302,7 +305,7 @@ describe('a bad message harms only its key', () => {
       void topic.work('w', QUIET, handle);
       await cluster.advance(500);
       expect(await infoOf(topic)).toMatchObject({ lagMessages: 0, deadLetterCount: 0, expiredCount: 1 });
-      expect(reports).toEqual([expect.stringMatching(/deleted messages while they waited.* count=1/)]);
+      expect(reports).toEqual([expect.stringMatching(/deleted messages that were waiting.* count=1/)]);
     }, ONE),
   );
 
@@ -459,7 +462,9 @@ describe('a stage', () => {
       await drained(stage, input);
       const outputs = await Promise.all([first, second].map((topic) => texts(topic.read({ end: 'now' }))));
       expect([outputs, seen.slice(4)]).toEqual([[['one', 'both'], ['both']], ['both refused']]);
-      expect(reports).toContainEqual(expect.stringMatching(/offset=0 .*reason=refused: .*no such topic: topic=second/));
+      expect(reports).toContainEqual(
+        expect.stringMatching(/offset=0 .*reason=refused: .*topic not found: topic=second/),
+      );
     }, ONE));
 });
 

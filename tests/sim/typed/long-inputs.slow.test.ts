@@ -72,7 +72,7 @@ it('refuses a slow long input before the log, in each form, and keeps the order 
     expect([await responseTo(2), await responseTo(3)]).toEqual(Array(2).fill([null, LENGTH]));
 
     const startPosition = commitPositionOf(cluster);
-    const tooSlow = ['INVALID_INPUT', expect.stringContaining('too much time'), 'not-logged'];
+    const tooSlow = ['INVALID_INPUT', expect.stringContaining('validation took too long'), 'not-logged'];
     await send(command(4, 'put', HOSTILE));
     expect(await responseTo(4)).toEqual(tooSlow);
     await send([command(5, 'put', HOSTILE)]);

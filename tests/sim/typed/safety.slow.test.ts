@@ -164,7 +164,7 @@ describe('events for a consumer that is away', () => {
         await cluster.advance(300);
       }
       expect(cluster.leader?.errors.join()).toMatch(
-        /limit of the service is near: name=eventDiskBytes.*consumer=journal/,
+        /approaching a service limit: name=eventDiskBytes.*consumer=journal/,
       );
       expect(await client.events.info()).toMatchObject({ firstOffset: 0, nextOffset: count });
       expect(await client.events.dropConsumer('journal')).toBe(true);

@@ -44,7 +44,7 @@ describe('an upgrade', () => {
       expect((await client.transfer(pay(3))).fee).toBe(1n);
       deploy(a, bankV1);
       expect(await rejectionOf(cluster, a)).toMatch(
-        /lacks the rules.*version=2 knownVersions=1 .*Deploy the newer code/,
+        /is missing the code.*version=2 knownVersions=1 .*Deploy the newer code/,
       );
 
       cluster.nodes.forEach((node) => void deploy(node, bankV2Alone));
@@ -94,7 +94,7 @@ describe('an upgrade', () => {
       await client.transfer(pay(1));
       deploy(node, broken);
       await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
-      expect(node.errors.join()).toMatch(/version 2 never begins.*a bug/);
+      expect(node.errors.join()).toMatch(/version 2 will never be activated.*a bug/);
       expect([(await client.status()).version, await client.balance('a')]).toEqual([1, 999n]);
       deploy(node, bankV1.upgrade({ version: 3 }));
       await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
@@ -185,12 +185,12 @@ describe('an upgrade', () => {
           );
         }
       }
-      await cluster.until(() => /announcement of a version is ignored/.test(cluster.leader?.errors.join() ?? ''));
+      await cluster.until(() => /version announcement ignored/.test(cluster.leader?.errors.join() ?? ''));
       await cluster.throughout(500, () =>
         expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([undefined, undefined, undefined]),
       );
       expect(await client.status()).toMatchObject({ version: 1, readyMembers: [] });
-      expect(cluster.leader?.errors.join()).toMatch(/announcement of a version is ignored.*secret/);
+      expect(cluster.leader?.errors.join()).toMatch(/version announcement ignored.*secret/);
     });
   });
 
@@ -307,7 +307,7 @@ describe('changed code under an unchanged version', () => {
         await client.transfer(pay(1, 1000n));
         for (let start = 0; start < 2; start++) {
           deploy(node, bankWith({}, { fee: 1n }));
-          expect(await rejectionOf(cluster, node)).toMatch(/other results than this member had before/);
+          expect(await rejectionOf(cluster, node)).toMatch(/results that differ from this member's earlier results/);
         }
         deploy(node, bankV1);
         expect(await client.balance('b')).toBe(2000n);
@@ -333,8 +333,10 @@ describe('changed code under an unchanged version', () => {
           deploy(node, edited);
           expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was refused
         }
-        expect(lines.filter((line) => line.includes('other results'))).toHaveLength(1);
-        expect(lines.join('\n')).toMatch(/this code has other .* than the version had.*accept\.changed\.code/);
+        expect(lines.filter((line) => line.includes('different results'))).toHaveLength(1);
+        expect(lines.join('\n')).toMatch(
+          /the .* of this version changed after it was activated.*accept\.changed\.code/,
+        );
       },
     );
   });

@@ -262,7 +262,7 @@ class TopicCheck {
     for (const { consumer, code, text, at } of this.#history.errors.filter(({ topic }) => topic === name)) {
       const isRestored = this.#eraAt(at.timeMs) > 0;
       const mayBeGone = (maxAge ?? maxBytes) !== undefined && !(keepUnread && consumer !== undefined && !isRestored);
-      const isBeyond = code === 'INVALID_INPUT' && text.includes('beyond the end');
+      const isBeyond = code === 'INVALID_INPUT' && text.includes('past the end');
       // A consumer that runs must wait for space. Only one that starts may be refused.
       const isStart = code === 'DISK_FULL' && /^aeron\.(join|acquire):/.test(text);
       if (

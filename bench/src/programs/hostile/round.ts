@@ -171,7 +171,7 @@ async function measure(environment: JobEnvironment, plan: RoundPlan, windowMs: n
     await new HonestCaller(at(leaderId).target).follow().catch((error) => faults.push(`after a restart: ${error}`));
   }
   for (const { hasExited, stderr } of members.map((member) => member.child)) {
-    faults.push(...(stderr.match(/the gateway has failed.*/) ?? []));
+    faults.push(...(stderr.match(/(the gateway failed|internal gateway error).*/) ?? []));
     faults.push(...(hasExited ? [`a member has ended: ${/FATAL.*/.exec(stderr) ?? stderr.slice(-500)}`] : []));
   }
   return { figures: { growthMiB, cpuMs, quietP99Ms, p99Ms, sentBytes }, faults };

@@ -33,7 +33,7 @@ describe('the value of a message', () => {
     ['trims', v.pipe(v.string(), v.trim()), ' a ', 'a'],
     ['makes a date', after(v.union([v.string(), v.date()]), (each) => new Date(each)), '1970', new Date(0)],
     [
-      'only checks',
+      'only validates',
       v.tuple([v.nan(), v.instance(Uint8Array)]),
       [Number.NaN, Uint8Array.of(1)],
       [Number.NaN, Uint8Array.of(1)],

@@ -20,9 +20,9 @@ import {
 const FIELDS = { a: COUNT, b: FLAG };
 
 it.each<[doc: string, kind: Field, accepted: unknown[], rejected: unknown[]]>([
-  ['a whole number', COUNT, [0, 2 ** 53 - 1], [-1, 0.5, 2 ** 53, Number.NaN, '1', null]],
-  ['a whole number from 2', between(2), [2, 2 ** 40], [1, 2.5, '3']],
-  ['a whole number from 2 to 4', between(2, 4), [2, 4], [1, 5]],
+  ['an integer', COUNT, [0, 2 ** 53 - 1], [-1, 0.5, 2 ** 53, Number.NaN, '1', null]],
+  ['an integer from 2', between(2), [2, 2 ** 40], [1, 2.5, '3']],
+  ['an integer from 2 to 4', between(2, 4), [2, 4], [1, 5]],
   [
     'a name of 1 to 255 characters',
     NAME,
@@ -31,7 +31,7 @@ it.each<[doc: string, kind: Field, accepted: unknown[], rejected: unknown[]]>([
   ],
   ['true or false', FLAG, [true, false], [0, 'true', null]],
   ['bytes', BYTES, [Buffer.alloc(0)], ['a', [1]]],
-  ['a text of up to 2 characters', stringUpTo(2), ['', 'ab'], ['abc', ['a']]],
+  ['a string of up to 2 characters', stringUpTo(2), ['', 'ab'], ['abc', ['a']]],
   ['digits', matching('digits', /^\d+$/), ['12'], ['a', 12, ['12']]],
   ['"a" or "b"', oneOf('a', 'b'), ['a', 'b'], ['c', ['a']]],
   ['bytes or a whole number', either(BYTES, COUNT), [Buffer.alloc(0), 1], ['a']],
@@ -55,7 +55,7 @@ it.each<[string, Field, object]>([
   ['a range', between(2, 4), { type: 'integer', minimum: 2, maximum: 4 }],
   ['an open range', between(2), { ...INTEGER, minimum: 2 }],
   ['a name', NAME, { type: 'string', minLength: 1, maxLength: 255 }],
-  ['a text', stringUpTo(2), { type: 'string', maxLength: 2 }],
+  ['a string', stringUpTo(2), { type: 'string', maxLength: 2 }],
   ['a pattern', matching('letters', /^[a-z]+$/), { type: 'string', pattern: '^[a-z]+$' }],
   ['a choice', either(oneOf('a', 'b'), COUNT), { anyOf: [{ enum: ['a', 'b'] }, INTEGER] }],
   ['a value or nil', orNull(COUNT), { anyOf: [INTEGER, { type: 'null' }] }],

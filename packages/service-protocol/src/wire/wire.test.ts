@@ -63,10 +63,10 @@ describe('frozen copies', () => {
     [[undefined], 'type=undefined'],
     [{ f: () => 1 }, 'type=function'],
     [Promise.resolve(), 'must not be async'],
-    [cycle, 'contains itself'],
+    [cycle, 'is circular'],
     [JSON.parse('{"__proto__":1}'), '__proto__'],
     [`\ufeff${'x'.repeat(300)}`, 'byte order mark'],
-    [[new Uint8Array(1_000_000)], 'too long'],
+    [[new Uint8Array(1_000_000)], 'too large'],
   ])('exclude case %#', (value, problem) => {
     expect(() => frozenCopy(value)).toThrow(problem);
   });

@@ -4,11 +4,11 @@ import { connect } from './connect.ts';
 const url = 'http://localhost:1';
 
 it.each([
-  [undefined, 'needs the URL of a gateway'],
-  [{ url: [] }, 'needs the URL of a gateway'],
+  [undefined, 'requires a gateway URL'],
+  [{ url: [] }, 'requires a gateway URL'],
   [{ url: 'localhost:9080' }, 'url=localhost:9080'],
   [{ url: [url, '127.0.0.1'] }, 'url=127.0.0.1'],
-  [{ url: 'https://me:secret@a' }, /Use the option token: host=a$/],
+  [{ url: 'https://me:secret@a' }, /Use the token option: host=a$/],
   [{ url: [url, 'http://10.0.0.1'], token: 't' }, 'without TLS: host=10.0.0.1'],
   [{ url: 'ws://127.0.0.1.example.com', token: () => 't' }, 'without TLS'],
   [{ url, allowInsecureToken: 'false' }, 'option=allowInsecureToken type=string'],

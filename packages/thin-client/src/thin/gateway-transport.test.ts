@@ -142,8 +142,8 @@ it('a long outage has growing and uneven pauses, and is reported once', async ()
   fixture.isDown = false;
   await fixture.pass(10_000);
   expect(fixture.reports).toEqual([
-    'the client has lost the cluster: ECONNREFUSED',
-    expect.stringMatching(/^the cluster is back: outageMs=4\d{4}$/),
+    'lost connection to the cluster: ECONNREFUSED',
+    expect.stringMatching(/^the cluster is reachable again: outageMs=4\d{4}$/),
   ]);
 });
 
@@ -156,7 +156,7 @@ it.each([true, false])('an outage lasts from the last frame of a silent gateway:
   }
   await fixture.pass(12_000);
   fixture.say(READY);
-  expect(fixture.reports.at(-1)).toMatch(/^the cluster is back: outageMs=1[23]\d{3}$/);
+  expect(fixture.reports.at(-1)).toMatch(/^the cluster is reachable again: outageMs=1[23]\d{3}$/);
 });
 
 it('the timeout of a connect names what has happened at each gateway', async () => {
@@ -282,7 +282,7 @@ describe('a token', () => {
     fixture.replies.open = [accepted('shop')];
     fixture.say(accepted('shop'));
     await fixture.pass(599_000);
-    expect([fixture.got, fixture.reports]).toEqual([['open t3'], ['the function for the token has failed: busy']]);
+    expect([fixture.got, fixture.reports]).toEqual([['open t3'], ['the token function failed: busy']]);
   });
 
   it.each<[string, TokenSource, ControlFrame, number]>([

@@ -219,7 +219,7 @@ export function formatCorruptRange(part: CorruptRange): string {
 
 export function grantTable(grants: readonly Grant[]): string[] {
   return alignColumns([
-    ['CALLER', 'RIGHTS', 'TOPICS'],
+    ['CALLER', 'PERMISSIONS', 'TOPICS'],
     ...grants.map(({ caller, permissions, topics }) => [caller, permissions, topics]),
   ]);
 }

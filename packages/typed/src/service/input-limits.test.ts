@@ -122,7 +122,9 @@ describe('a long text', () => {
       ann.askStandby(ann.query('get', hostile)),
       ann.log(ann.query('get', hostile)).outcome,
     ];
-    expect(outcomes.map(textOf)).toEqual(Array(5).fill(expect.stringContaining('too much time for it: limitMs=103')));
+    expect(outcomes.map(textOf)).toEqual(
+      Array(5).fill(expect.stringContaining('validation took too long: limitMs=103')),
+    );
     expect([hostile, text].map((input) => ann.validateEarly(ann.command('put', input)))).toEqual([false, true]);
     expect(ann.lateResponses).toEqual([]);
   });
@@ -160,7 +162,7 @@ it('a recursive union does not double its work for each level', () => {
     v.union(['and', 'or'].map((kind) => v.object({ next, kind: v.literal(kind) }))),
   );
   expect(outcomesOf(Filter, nested(8)).map(codeOf)).toEqual(Array(4).fill('ok'));
-  expect(outcomesOf(Filter, nested(18)).map(textOf)).toEqual(rejections('too many reads'));
+  expect(outcomesOf(Filter, nested(18)).map(textOf)).toEqual(rejections('too many property reads'));
 });
 
 it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tree of %d levels', (depth) => {
@@ -183,7 +185,9 @@ it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tr
 it('a schema for records does not check each byte of a byte array, and one for bytes gets real bytes', () => {
   const check = jest.fn(() => false);
   const bytes = new Uint8Array(5000);
-  expect(outcomesOf(v.record(v.string(), v.custom(check)), bytes).map(textOf)).toEqual(rejections('too many reads'));
+  expect(outcomesOf(v.record(v.string(), v.custom(check)), bytes).map(textOf)).toEqual(
+    rejections('too many property reads'),
+  );
   expect(check).not.toHaveBeenCalled();
   const Bytes = v.pipe(
     v.instance(Uint8Array),
@@ -196,7 +200,7 @@ it('each byte array of an input counts with its own length', () => {
   const [short, long] = [new Uint8Array(2), new Uint8Array(5000)];
   const schema = v.tuple([v.record(v.string(), v.number()), v.instance(Uint8Array)]);
   expect(outcomesOf(schema, [short, long]).map(codeOf)).toEqual(Array(4).fill('ok'));
-  expect(outcomesOf(schema, [long, short]).map(textOf)).toEqual(rejections('too many reads'));
+  expect(outcomesOf(schema, [long, short]).map(textOf)).toEqual(rejections('too many property reads'));
 });
 
 it('the bytes of a call get no new prototype, which only a full collection would free', () => {

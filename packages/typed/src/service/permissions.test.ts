@@ -85,11 +85,11 @@ describe('grants', () => {
     const { member, grant } = start();
     grant('read');
     expect(member.attempt(...valid('aeron.grant', { permissions: [] }))).toEqual(
-      rejection('INVALID_INPUT', /one right/),
+      rejection('INVALID_INPUT', /one permission/),
     );
     for (const mistake of [{ caller: 'bop' }, { topics: '*' }, { permissions: ['publish'] }]) {
       expect(member.attempt(...valid('aeron.revoke', mistake))).toEqual(
-        rejection('INVALID_INPUT', /no such grant: caller=/),
+        rejection('INVALID_INPUT', /grant not found: caller=/),
       );
     }
   });
@@ -370,9 +370,12 @@ describe('a refusal', () => {
   it.each<[RegExp, Rejected]>([
     [/action=publish topic=orders caller=bob\. .* aeron-topics grant bob publish orders$/, { call: 'aeron.publish' }],
     [/topic=orders consumer=billing caller=bob\. .* grant bob read,consume orders$/, { call: 'aeron.take' }],
-    [/grant bob consume,share orders\. That covers all consumers/, { call: 'aeron.take', permissions: ['read'] }],
-    [/grant bob share orders\. That covers all consumers/, { call: 'aeron.take', permissions: ['read', 'consume'] }],
-    [/grant bob RIGHTS orders\. For RIGHTS, write/, { call: 'aeron.topic' }],
+    [/grant bob consume,share orders\. The grant covers all consumers/, { call: 'aeron.take', permissions: ['read'] }],
+    [
+      /grant bob share orders\. The grant covers all consumers/,
+      { call: 'aeron.take', permissions: ['read', 'consume'] },
+    ],
+    [/grant bob PERMISSIONS orders\. For PERMISSIONS, use/, { call: 'aeron.topic' }],
     [/action=read .* grant bob read orders$/, { call: 'aeron.read', is: replica }],
     [/action=read .* grant bob read orders$/, { call: 'aeron.locate' }],
     [/action=read .* grant bob read orders$/, { call: 'aeron.consumers' }],
@@ -381,16 +384,16 @@ describe('a refusal', () => {
     [/action=consume .* grant bob read,consume orders$/, { call: 'aeron.finish' }],
     [/action=consume .* grant bob read,consume orders$/, { call: 'aeron.receive' }],
     [/action=consume .* grant bob read,consume orders$/, { call: 'aeron.await' }],
-    [/replica can only read\. .* grant bob read orders$/, { call: 'aeron.topic', is: replica }],
-    [/replica changes nothing/, { call: 'aeron.take', is: replica }],
+    [/replica key is read-only\. .* grant bob read orders$/, { call: 'aeron.topic', is: replica }],
+    [/replica key is read-only\. Use a key/, { call: 'aeron.take', is: replica }],
     [/Only the cluster writes/, { call: 'aeron.publish', about: DEAD }],
     [/Only the cluster writes/, { call: 'aeron.publish', about: EVENTS }],
     [/'consumers' and 'admin'/, { call: 'aeron.delete', about: EVENTS }],
     [/has no topics/, { call: 'aeron.create', code: defineService({ version: 1 }) }],
-    [/code of the service forbids it/, { call: 'aeron.take', code: noReading }],
+    [/service's code denies it/, { call: 'aeron.take', code: noReading }],
     [/needs a key or a principal/, { call: 'aeron.read', is: { name: '', key: 'keyless' } }],
     [/for operators: name=aeron.grant caller=bob/, { call: 'aeron.grant' }],
-    [/no such topic: topic=trips/, { call: 'aeron.delete', about: { topic: 'trips' }, code: open }],
+    [/topic not found: topic=trips/, { call: 'aeron.delete', about: { topic: 'trips' }, code: open }],
   ])('says what would help: %s', (advice, { call, about, permissions = [], is, code }) => {
     const { service, grant } = start(code);
     grant(...permissions);
@@ -449,7 +452,7 @@ describe('a client that opens a topic', () => {
   it('is told who owns it, and how to accept that', async () => {
     const bob = bobWith(['create']);
     const rejected = {
-      ...rejection('FORBIDDEN', /topic=orders owner=ann\. .*the option owner/),
+      ...rejection('FORBIDDEN', /topic=orders owner=ann\. .*the owner option/),
       outcome: 'not-applied',
     };
     await expect(openWith(bob, {})).rejects.toMatchObject(rejected);

@@ -68,7 +68,7 @@ describe('a handler that publishes', () => {
   });
 
   it.each([
-    [['other', 'x'], 'no such topic'],
+    [['other', 'x'], 'topic is not declared'],
     [['orders', { id: 1 }], 'invalid value'],
     [['raw', 'x', { id: 'i' }], 'option=id'],
     [['raw', 'x', { headers: { 'aeron-error': '' } }], 'reserved'],

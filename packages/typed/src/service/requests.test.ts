@@ -195,7 +195,7 @@ describe('the service', () => {
     send([4, 0, [0], 1, 2, 'code', false, 0, 'mine']);
     send([4, 0, [0], 1, 2, 'code']);
     expect(send([3, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
-    expect(() => send([4, 0, [0], 1, 2, 'code', false, 0, 'secret'], 'member')).toThrow('lacks the rules');
+    expect(() => send([4, 0, [0], 1, 2, 'code', false, 0, 'secret'], 'member')).toThrow('is missing the code');
   });
 });
 
@@ -266,7 +266,7 @@ describe('a permission', () => {
 
   it('for all calls is asked before the schema, and so can take no input', () => {
     expect(start(service.allow('*', () => false)).call('set', 1)?.[0]).toBe('FORBIDDEN');
-    expect(() => service.allow('*', isAda)).toThrow('gets no input');
+    expect(() => service.allow('*', isAda)).toThrow('receives no input');
   });
 });
 
@@ -540,7 +540,7 @@ it.each([
   [() => base.command('a', v.void(), () => 1).command('a', v.void(), () => 2), 'twice'],
   [() => base.allow('typo' as never, () => true), 'name=typo'],
   [() => base.upgrade({ version: 2, migrate: async () => 1 }), 'async'],
-  [() => defineService({ version: 1, state: { t: table<{ a: 1 }>().index('i', ['a', '-a']) } }), 'only once'],
+  [() => defineService({ version: 1, state: { t: table<{ a: 1 }>().index('i', ['a', '-a']) } }), 'no duplicate fields'],
   // @ts-expect-error an index takes only fields of the row
   [() => defineService({ version: 1, state: { t: table<{ a: 1 }>().index('i', [7]) } }), 'fields=7'],
 ])('a definition is refused: %s', (define, problem) => {

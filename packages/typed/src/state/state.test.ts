@@ -329,7 +329,7 @@ describe('a snapshot', () => {
 
   it('is refused if it is cut off, or of another service', async () => {
     await expect(load([...filled().snapshot()].slice(0, -1))).rejects.toThrow(
-      expect.objectContaining({ code: 'SNAPSHOT_UNUSABLE', message: expect.stringContaining('ends early') }),
+      expect.objectContaining({ code: 'SNAPSHOT_UNUSABLE', message: expect.stringContaining('is truncated') }),
     );
     await expect(load([Buffer.from('42')])).rejects.toThrow(
       expect.objectContaining({

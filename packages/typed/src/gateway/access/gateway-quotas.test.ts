@@ -40,7 +40,7 @@ it('a caller opens a burst of sessions, and then only some in each second', () =
   const rate = new OpenRateLimiter(1000);
   for (const length of [1000, 200]) {
     Array.from({ length }, () => rate.count('a'));
-    expect(() => rate.count('a')).toThrow('too often');
+    expect(() => rate.count('a')).toThrow('rate limit exceeded');
     rate.count('b');
     rate.onSecond();
   }

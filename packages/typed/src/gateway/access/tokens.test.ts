@@ -106,16 +106,11 @@ describe('the token of a key', () => {
     ['a member', { role: 'member' }, {}, 'only a key with the role client'],
     ['a client that is called member', { name: 'member' }, {}, 'only a key with the role client'],
     ['a client at its address', { addresses: ['::1', '10.0.0.1'] }, {}, 'caller billing'],
-    ['a client at another address', { addresses: ['10.0.0.2'] }, {}, 'does not list the key of the token for 10.0.0.1'],
-    [
-      'a client of another cluster',
-      { cluster: 'test' },
-      {},
-      'the token is for the cluster test, but this is production',
-    ],
+    ['a client at another address', { addresses: ['10.0.0.2'] }, {}, "does not list the token's key for 10.0.0.1"],
+    ['a client of another cluster', { cluster: 'test' }, {}, 'the token is for cluster test, but this is production'],
     ['a client, for another audience', {}, { aud: 'aeron:test' }, 'the token is invalid'],
     ['a client, without the time of its issue', {}, { iat: undefined }, 'the token is invalid'],
-    ['a client, without an expiry', {}, { exp: undefined }, 'a token must expire'],
+    ['a client, without an expiry', {}, { exp: undefined }, 'a token must have an expiry time'],
     ['a client, after its expiry', {}, { exp: 1 }, 'the token has expired'],
   ] as const)('of %s', (_, entry, claims, decision) => {
     const { line, token } = newPeer({ cluster: 'production', ...entry }, claims);
@@ -135,7 +130,7 @@ describe('the token of a key', () => {
       `${header}.${partOf({ aud: 'aeron', iat: 1, exp: 2 ** 40 })}.${signature}`,
       'the token is invalid',
     ],
-    ['an unknown key', newPeer().token, 'was never in the peers file'],
+    ['an unknown key', newPeer().token, "was never in the gateway's peers file"],
     ['an identity provider', newProvider().issue(), 'the gateway has no identity provider'],
   ])('is not replaced by %s', (_, token, decision) =>
     withGateway({ peers: billing.line }, async ({ verdictOn }) => expect(await verdictOn(token)).toContain(decision)),
@@ -201,13 +196,13 @@ describe('the token of a key', () => {
       expect([await verdictOn(billing.token, bearer), await verdictOn(billing.token, bearer)]).toEqual(
         Array(2).fill('caller billing'),
       );
-      expect(await verdictOn(audit.token, bearer)).toContain('names another caller');
+      expect(await verdictOn(audit.token, bearer)).toContain('is for a different caller');
     });
   });
 
   it('lets nobody in if the gateway has no keys at all', () =>
     withGateway({}, async ({ verdictOn }) =>
-      expect(await verdictOn(billing.token)).toContain('nobody can issue tokens'),
+      expect(await verdictOn(billing.token)).toContain('no token issuer is configured'),
     ));
 
   it.each([
@@ -230,8 +225,8 @@ describe('the token of an identity provider', () => {
     [{ iss: 'https://other.example.com' }, 'sub', 'the token is invalid'],
     [{ aud: ['other', 'shop'] }, 'sub', 'caller user:ann'],
     [{ aud: undefined, azp: 'shop' }, 'sub', 'caller user:ann'],
-    [{ aud: 'other', azp: 'shop' }, 'sub', 'for another audience'],
-    [{ aud: undefined }, 'sub', 'for another audience'],
+    [{ aud: 'other', azp: 'shop' }, 'sub', 'for a different audience'],
+    [{ aud: undefined }, 'sub', 'for a different audience'],
     [{ aud: 'x'.repeat(300) }, 'sub', `aud="${'x'.repeat(195)} audience=shop`],
     [{ exp: nowS() - 1 }, 'sub', 'the token has expired'],
     [{ nbf: nowS() + 30 }, 'sub', 'caller user:ann'],
@@ -252,8 +247,8 @@ describe('the token of an identity provider', () => {
       expect(await verdictOn(token, bearer)).toBe('caller user:ann');
       const ended = bearer.nextEnd();
       change({ jwks: newProvider().jwks });
-      expect(await verdictOn(token)).toContain('no key of the identity provider has signed it');
-      expect(await ended).toEqual([expect.stringContaining('no key of the identity provider has signed it')]);
+      expect(await verdictOn(token)).toContain("not signed by any of the identity provider's keys");
+      expect(await ended).toEqual([expect.stringContaining("not signed by any of the identity provider's keys")]);
     }));
 
   it('does not end a connection that has released it while its key was checked again', () => {
@@ -276,6 +271,6 @@ describe('the token of an identity provider', () => {
       const decision = verdictOn(issue());
       await Promise.resolve();
       change({ jwks: newProvider().jwks });
-      expect(await decision).toContain('no key of the identity provider has signed it');
+      expect(await decision).toContain("not signed by any of the identity provider's keys");
     }));
 });

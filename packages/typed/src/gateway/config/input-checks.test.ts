@@ -17,7 +17,7 @@ it('the schema for a long input over HTTP has a time limit', async () => {
   };
   const text = 'a'.repeat(3000);
   try {
-    expect((await check(`${text}!`)).failure?.text).toContain('too much time');
+    expect((await check(`${text}!`)).failure?.text).toContain('validation took too long');
     expect((await check(text)).stored).toBe(text);
   } finally {
     channel.close();

@@ -44,7 +44,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       // Revoking nothing is an error, so that an operator who has mistyped a name does not believe that a permission is
       // gone.
       if (permissions.length === earlier.length) {
-        const details = `caller=${grant.caller} rights=${grant.permissions} topics=${grant.topics}`;
+        const details = `caller=${grant.caller} permissions=${grant.permissions} topics=${grant.topics}`;
         reject('INVALID_INPUT', `grant not found: ${details}. Specify it as aeron-topics grants shows it`);
       }
       return () => {
@@ -62,7 +62,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       } = call;
       if (caller === guard.caller || caller === newOwner || caller === EVERY_CALLER || newOwner === EVERY_CALLER) {
         const rule = "the caller to remove must be a single key other than your own and the new owner's";
-        reject('INVALID_INPUT', `${rule}: caller=${caller} heir=${newOwner} ownName=${guard.caller}`);
+        reject('INVALID_INPUT', `${rule}: caller=${caller} newOwner=${newOwner} ownName=${guard.caller}`);
       }
       const all = [...topics.all.values()];
       const owned = all.filter(({ owner }) => owner === caller);

@@ -358,7 +358,7 @@ export class Guard {
       return `A replica key is read-only. ${adviceOf('read')}`;
     }
     if (permission === 'see') {
-      return `${adviceOf('RIGHTS')}. ${DEFAULT_PERMISSIONS}`;
+      return `${adviceOf('PERMISSIONS')}. ${DEFAULT_PERMISSIONS}`;
     }
     return `${adviceOf(missing.join())}${missing.includes('share') ? '. The grant covers all consumers of the topic' : ''}`;
   }
