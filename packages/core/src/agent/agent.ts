@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The contract between an agent and its driver loop: a runner, an invoker or a simulation. */
+/** The contract between an agent and the code that runs it: a runner, an invoker or a simulation. */
 import type { Schedule } from './schedule.ts';
 
 /** A part of an application that does its work in short duty cycles. */

@@ -4,7 +4,7 @@
  * runs the due jobs, stage by stage. A job that is woken for a later stage runs in the same pass, so a message can
  * cross all stages in one pass.
  *
- *     wake(), a wait queue, a socket, a deadline ─▶ due ─▶  run  ─┬─ it did work, or was woken again ─▶ due
+ *     wake(), wait queue, socket, deadline ─▶ due ─▶ run ────┬─ it did work, or was woken again ─▶ due
  *                                                            ├─ it polls ─▶ runs in each pass, between short parks
  *                                                            └─ else ─────▶ is idle, and costs nothing
  *

@@ -26,14 +26,14 @@ export interface Clock {
    * Makes `nanoTime`, in all threads, leave out the periods in which the whole process was paused. The caller must then
    * read `nanoTime` at least once a second. This method is absent if the clock has no such pauses.
    *
-   * @returns a function that withdraws this request to leave out pauses.
+   * @returns a function that cancels this request.
    */
   excludePauses?(): () => void;
   /** Like `nanoTime`, but includes the pauses that `nanoTime` leaves out. Absent if the clock has no such pauses. */
   elapsedNs?(): number;
 }
 
-/** What a path names. */
+/** The kind of entry at a path. */
 export type PathKind = 'file' | 'directory' | 'other' | 'none';
 
 /**
@@ -43,33 +43,33 @@ export type PathKind = 'file' | 'directory' | 'other' | 'none';
  */
 export type FileMode = 'read' | 'read-write' | 'create' | 'open-or-create';
 
-/** An open file. All calls block. Each read or write names its position, so there is no shared cursor. */
+/** An open file. All calls block. Each read or write specifies its position, so there is no shared cursor. */
 export interface OpenFile {
   readonly path: string;
   /** The length of the file in bytes. */
   length(): number;
   /**
    * Number of names (hard links) of the file. 0 means that it was deleted, or replaced by a rename, while open. Windows
-   * may not tell.
+   * may not report it.
    */
   linkCount(): number;
   /**
    * Returns the start of the first hole at or after `position`. A hole is a part of the file that was never written, in
    * whole blocks of the file system. After a crash, this distinguishes lost data from zeros that were written.
    *
-   * @returns the length of the file if there is no hole; undefined if the file system does not tell.
+   * @returns the length of the file if there is no hole; undefined if the file system does not report holes.
    */
   nextHole(position: number): number | undefined;
   /** As `nextHole`, for the next part that was written. */
   nextData(position: number): number | undefined;
   /**
-   * Whether every write that a power failure has lost is a hole afterwards. This is not certain on systems without
+   * Whether every write lost in a power failure is a hole afterwards. This is not certain on systems without
    * `posix_fallocate`, whose file systems may fill a gap with zeros.
    */
   readonly areHolesExact: boolean;
   /**
-   * Asks the operating system to forget the file's cached pages, except those that it has yet to write. On ext4,
-   * reserved space counts as a hole only while it is not cached. Does nothing where there is no such call.
+   * Asks the operating system to evict the file's cached pages, except dirty ones. On ext4, reserved space counts as a
+   * hole only while it is not cached. Does nothing where there is no such call.
    */
   dropCache(): void;
   /** @returns bytes read; fewer than `length` only at the end of the file. */
@@ -85,9 +85,9 @@ export interface OpenFile {
    * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file
    * is extended with zeros, a longer one keeps its length. If it fails, the length is as before. Where the file system
    * can't reserve space in an existing part of the file, only the new part is covered. That part is then written with
-   * zeros, so it is no hole.
+   * zeros, so it is not a hole.
    *
-   * @param reservedLength the bytes at the start that an earlier call has reserved. Skipping them saves time.
+   * @param reservedLength the bytes at the start that an earlier call reserved. Skipping them saves time.
    */
   allocate(length: number, reservedLength?: number): void;
   /** Returns once content and length are on the disk. Enough to read the file back after a power failure. */
@@ -98,15 +98,15 @@ export interface OpenFile {
    */
   sync(): void;
   /**
-   * As `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed
-   * meanwhile. The thread's event loop must turn for `state` to change.
+   * As `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed in the
+   * meantime. The thread's event loop must run for `state` to change.
    *
    * @param includesMetadata true to sync the metadata too, as `sync` does.
    */
   startSync(includesMetadata?: boolean): FileSync;
   /**
    * Tries to lock the file for this OpenFile, without waiting. The operating system releases the lock when the file is
-   * closed or the process ends, however that happens. The lock is advisory, so it blocks only other calls for a lock.
+   * closed or the process exits, for any reason. The lock is advisory, so it blocks only other calls for a lock.
    *
    * @returns `busy` if another OpenFile, in this or another process, has the lock. `unsupported` if the platform or the
    * file system has no such locks.
@@ -119,7 +119,7 @@ export interface OpenFile {
 }
 
 /**
- * A sync that runs in the background. If it fails, data that was written earlier may never reach the disk. That holds
+ * A sync that runs in the background. If it fails, data that was written earlier may never reach the disk. This is true
  * even if the data can still be read, and even if a later sync succeeds. So write the data again, or stop using the
  * file.
  */
@@ -149,7 +149,7 @@ export interface Files {
   /** Deletes a file. On Windows, this fails with EPERM if a process has mapped the file. */
   deleteFile(path: string): void;
   /**
-   * As `deleteFile`, without blocking the thread: freeing the pages of a long file takes many milliseconds. It counts
+   * As `deleteFile`, without blocking the thread: freeing the pages of a large file takes many milliseconds. It counts
    * as a pending sync.
    */
   startDelete(path: string): FileSync;
@@ -172,7 +172,7 @@ export interface Files {
   /** Number of syncs that run in the background, started by this thread. */
   readonly pendingSyncCount: number;
   /**
-   * Calls `listener` whenever a background sync that this thread started has ended.
+   * Calls `listener` whenever a background sync that this thread started completes.
    *
    * @returns a function that removes the listener.
    */
@@ -190,9 +190,7 @@ export interface Files {
   canonical(path: string): string;
 }
 
-/**
- * A mapped region of a file: `length` bytes from `memoryOffset` in `memory`. It can be longer than 2 GiB.
- */
+/** A mapped region of a file: `length` bytes from `memoryOffset` in `memory`. It can be larger than 2 GiB. */
 export interface MappedFile {
   readonly path: string;
   readonly length: number;
@@ -202,16 +200,16 @@ export interface MappedFile {
   /** Writes modified pages to the disk. */
   sync(): void;
   /**
-   * Gives whole pages of a writable mapping back to the file system. They then read as zeros in all processes, and take
-   * space again when they are touched. Nobody may write to them during the call.
+   * Releases whole pages of a writable mapping to the file system. They then read as zeros in all processes, and take
+   * space again when they are touched. They must not be written during the call.
    *
    * @param offset in the region. Like `length`, a multiple of the page size.
    * @returns false if the platform or the file system has no holes.
    */
   discard(offset: number, length: number): boolean;
   /**
-   * Unmaps the region and releases the file at once. Views that are still in use become empty or read zeros; they never
-   * crash the process. Idempotent.
+   * Unmaps the region and releases the file immediately. Views that are still in use become empty or read zeros; they
+   * never crash the process. Idempotent.
    */
   unmap(): void;
 }
@@ -261,7 +259,7 @@ export interface NetworkInterface {
   /** The length of the network prefix in bits. */
   readonly prefixLength: number;
   readonly isLoopback: boolean;
-  /** Whether the interface supports multicast. Assumed true if the platform does not tell. */
+  /** Whether the interface supports multicast. Assumed true if the platform does not report it. */
   readonly supportsMulticast: boolean;
 }
 
@@ -286,7 +284,7 @@ export interface DatagramOptions {
   /** Bytes; default: that of the operating system. */
   readonly receiveBufferLength?: number;
   readonly sendBufferLength?: number;
-  /** Whether the socket receives long streams. Then several datagrams can be received as one; see `poll`. */
+  /** Whether the socket receives high-volume streams. Then several datagrams can be received as one; see `poll`. */
   readonly isBulkReceiver?: boolean;
   /**
    * Called when a datagram arrives at a socket that had none waiting, to wake the code that polls the socket. The
@@ -306,10 +304,10 @@ export type DatagramHandler = (
 ) => void;
 
 /**
- * Called for several datagrams that a bulk receiver got as one message. They lie one after the other in `buffer`, and
- * all but the last have `segmentLength` bytes.
+ * Called for several datagrams that a bulk receiver got as one message. They are contiguous in `buffer`, and all but
+ * the last are `segmentLength` bytes long.
  *
- * @returns whether the handler has taken them all. Otherwise the `DatagramHandler` gets them one by one.
+ * @returns whether the handler consumed them all. Otherwise the `DatagramHandler` gets them one by one.
  */
 export type DatagramBatchHandler = (
   buffer: Uint8Array,
@@ -327,7 +325,7 @@ export const UNBOUNDED_BURST = 0x40000000;
 /** A non-blocking datagram socket. */
 export interface DatagramSocket {
   /**
-   * `opening` until the socket is bound, which takes a turn of the event loop with dgram. See `error` if it has
+   * `opening` until the socket is bound, which takes one event loop iteration with dgram. See `error` if it has
    * `failed`.
    */
   readonly state: 'opening' | 'open' | 'failed' | 'closed';
@@ -354,10 +352,10 @@ export interface DatagramSocket {
    */
   readonly burstLength: number;
   /**
-   * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one joined message count as one.
-   * If a poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
+   * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one coalesced message count as
+   * one. If a poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
    *
-   * @param onBatch may take a joined message as a whole. If it does not, `handler` gets the datagrams one by one. A
+   * @param onBatch may take a coalesced message as a whole. If it does not, `handler` gets the datagrams one by one. A
    * socket need not call `onBatch`.
    * @returns number of bytes received.
    */
@@ -365,8 +363,8 @@ export interface DatagramSocket {
   /**
    * Sends one datagram to the connected address, or to `target`. The caller can reuse `source` afterwards.
    *
-   * @returns number of bytes sent: `length`, or 0 if the socket can't send now or the peer has refused. Count that as a
-   * short send.
+   * @returns number of bytes sent: `length`, or 0 if the socket can't send now or the peer refused the connection.
+   * Count that as a short send.
    * @throws Error with `code` for a permanent problem (EMSGSIZE, EACCES, …). Some platforms report it late: then the
    * next `send` throws it.
    */
@@ -404,8 +402,8 @@ export interface Datagrams {
   open(options: DatagramOptions): DatagramSocket;
   interfaces(): readonly NetworkInterface[];
   /**
-   * Blocks the thread until a datagram arrives at a polled socket, or the time is over. Undefined if datagrams arrive
-   * on the event loop, which must turn for them.
+   * Blocks the thread until a datagram arrives at a polled socket, or the timeout expires. Undefined if datagrams
+   * arrive on the event loop, which must run to deliver them.
    */
   readonly wait: ((timeoutNs: number) => void) | undefined;
   /**
@@ -425,7 +423,7 @@ export interface SocketBufferLimits {
   readonly maxSend: number;
 }
 
-/** A name look-up in progress. Poll its state. */
+/** A name lookup in progress. Poll its state. */
 export interface NameLookup {
   readonly state: 'pending' | 'resolved' | 'failed';
   readonly addresses: readonly { readonly family: 'IPv4' | 'IPv6'; readonly address: string }[];
@@ -433,7 +431,7 @@ export interface NameLookup {
 }
 
 /**
- * Resolves host names without blocking. Numeric addresses are resolved at once.
+ * Resolves host names without blocking. Numeric addresses are resolved immediately.
  *
  * @source aeron-driver/NameResolver
  */
@@ -441,7 +439,7 @@ export interface Dns {
   lookup(host: string): NameLookup;
 }
 
-/** A thread seen from the one that started it. */
+/** A handle for a thread, held by the thread that started it. */
 export interface ThreadHandle {
   readonly name: string;
   readonly exited: Promise<number>;
@@ -453,7 +451,7 @@ export interface ThreadHandle {
   terminate(): Promise<void>;
 }
 
-/** The interface that a module gets inside a thread that `Threads.spawn` has started. */
+/** The interface that a module gets inside a thread that `Threads.spawn` started. */
 export interface ThreadContext {
   /** A copy of the data given to `spawn`. */
   readonly data: unknown;
@@ -461,11 +459,11 @@ export interface ThreadContext {
   post(message: unknown): void;
   onMessage(listener: (message: unknown) => void): void;
   /**
-   * Calls back when the thread ends, also after an error, but not if the thread is terminated. The callback must finish
-   * its work before it returns.
+   * Calls back when the thread exits, also after an error, but not if the thread is terminated. The callback must
+   * finish its work before it returns.
    */
   onExit(callback: () => void): void;
-  /** Stops receiving messages, so that the thread ends once it has no other work. */
+  /** Stops receiving messages, so that the thread exits once it has no other work. */
   close(): void;
 }
 
@@ -487,7 +485,7 @@ export interface Threads {
   readonly newLag?: (() => Lag) | undefined;
 }
 
-/** Simulates an operating system that takes the core away from the thread of an agent. */
+/** Simulates an operating system that preempts an agent's thread. */
 export interface Lag {
   /**
    * While an agent has work, its schedule calls this method before each stage.
@@ -509,7 +507,7 @@ export interface Host {
   /** `linux`, `darwin`, `win32`, … */
   readonly operatingSystem: string;
   readonly hasSharedMemoryDirectory: boolean;
-  /** Whether `MappedFile.discard` can work here. A file system may still refuse it. */
+  /** Whether `MappedFile.discard` can work here. A file system may still reject it. */
   readonly canFreePages: boolean;
   /** Environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -547,18 +545,18 @@ export interface Host {
   onExit(callback: () => void): () => void;
   /**
    * Calls `callback` when the event loop of this thread has nothing left to do. If the callback starts more work, it is
-   * called again when that work is done. This method is absent on platforms where a program does not end by running out
-   * of work.
+   * called again when that work is done. This method is absent on platforms where a process does not exit when it runs
+   * out of work.
    *
    * @returns a function that removes the callback.
    */
   onBeforeExit?(callback: () => void): () => void;
-  /** Begins to measure the calling thread. Absent in a simulation. */
+  /** Starts to measure the calling thread. Absent in a simulation. */
   watchThread?(): ThreadWatch;
   /**
-   * Runs a function, and interrupts it after about this much processor time. That costs a thread for each call. An
-   * interrupted function runs no `finally` block, and on a busy machine it may be run again. So it must change nothing.
-   * A simulation uses real time here, because code takes no virtual time.
+   * Runs a function, and interrupts it after about this much CPU time. That costs a thread for each call. An
+   * interrupted function runs no `finally` block, and on a busy machine it may be run again. So it must have no side
+   * effects. A simulation uses real time here, because code takes no virtual time.
    *
    * @returns undefined if the function was interrupted.
    */
@@ -571,12 +569,9 @@ export interface Host {
   publishSharedMemory(name: string, memory: SharedArrayBuffer): void;
 }
 
-/** How a thread has spent its time since it began. */
+/** How a thread has spent its time since it started. */
 export interface ThreadTimes {
-  /**
-   * The time that the thread has run on a processor, and the time that it has waited for a processor. Only Linux
-   * reports these times.
-   */
+  /** The thread's CPU time, and the time that it has waited for a CPU. Only Linux reports these times. */
   readonly scheduler: { readonly runningNs: number; readonly runnableNs: number } | undefined;
   /** The time in syncs that block. */
   readonly syncingNs: number;
@@ -585,7 +580,7 @@ export interface ThreadTimes {
 export interface ThreadWatch {
   times(): ThreadTimes;
   /**
-   * Returns the time spent in garbage collections during a period that began `agoNs` ago and lasted `durationNs`. The
+   * Returns the time spent in garbage collections during a period that started `agoNs` ago and lasted `durationNs`. The
    * result includes a collection only once the event loop has run again after that collection.
    */
   gcNs(agoNs: number, durationNs: number): number;
@@ -606,7 +601,7 @@ export interface DiagnosticChannel {
 export interface Diagnostics {
   /** Returns the channel of this name. */
   channel(name: string): DiagnosticChannel;
-  /** @returns a function that ends the subscription. */
+  /** @returns a function that cancels the subscription. */
   subscribe(name: string, listener: (message: unknown) => void): () => void;
 }
 
@@ -619,28 +614,28 @@ export interface WakePipe {
   listen(listener: () => void): void;
   /** Sets whether listening keeps the process alive; default false. */
   setKeepAlive(isHeld: boolean): void;
-  /** Lets another thread claim the wake pipe. The end of the thread does the same. Idempotent. */
+  /** Lets another thread claim the wake pipe. This also happens when the thread exits. Idempotent. */
   close(): void;
 }
 
 /** The end of a wake pipe that any number of threads and processes can write to. */
 export interface WakePipeWriter {
-  /** Never blocks and never throws, whatever has become of the sleeper. */
+  /** Never blocks and never throws, regardless of the state of the sleeper. */
   wake(): void;
   /** Idempotent. */
   close(): void;
 }
 
-/**
- * Why a wait has ended. `woken`: by the wake pipe or a datagram. `event-loop`: the event loop has events to deliver.
- */
+/** Why a wait ended. `woken`: by the wake pipe or a datagram. `event-loop`: the event loop has events to deliver. */
 export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 
-/** Wakes sleeping threads, also those of other processes. A wake pipe has a path, and the permissions of a file. */
+/**
+ * Wakes sleeping threads, including those of other processes. A wake pipe has a path, and the permissions of a file.
+ */
 export interface WakePipes {
   /**
-   * The interval at which sleepers look for work without being woken. It finds work whose producer was killed before it
-   * could signal.
+   * The interval at which sleepers check for work without being woken. It finds work whose producer was killed before
+   * it could signal.
    */
   readonly fallbackIntervalMs: number;
   /** @returns false if the file system can't hold a wake pipe at this path. */
@@ -650,7 +645,7 @@ export interface WakePipes {
    * @returns undefined if another thread has claimed the pipe, if access is denied, or if the path is not a wake pipe.
    */
   claim(path: string): WakePipe | undefined;
-  /** @returns undefined if access is denied, or if the path is no wake pipe. */
+  /** @returns undefined if access is denied, or if the path is not a wake pipe. */
   open(path: string): WakePipeWriter | undefined;
   /** Gives this core to another thread that is waiting for it. */
   yieldCpu(): void;
@@ -682,7 +677,7 @@ export interface KeyPair {
   agree(publicKey: Uint8Array): Uint8Array | undefined;
 }
 
-/** Cryptographic primitives. Keys have 32 bytes. */
+/** Cryptographic primitives. Keys are 32 bytes. */
 export interface Cryptography {
   /** Whether `aead` can return a faster implementation than the portable one. */
   readonly hasFastAead: boolean;

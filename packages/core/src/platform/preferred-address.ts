@@ -4,8 +4,8 @@ import type { NameLookup } from './platform.ts';
 type Address = NameLookup['addresses'][number];
 
 /**
- * Chooses the address that a name stands for: its first IPv4 address, or else its first address. Whatever listens at a
- * name or sends to it uses this rule, so that both ends choose the same address.
+ * Chooses the address for a name: its first IPv4 address, or else its first address. Both listeners and senders use
+ * this rule, so that both ends choose the same address.
  */
 export function preferredAddress(addresses: readonly Address[]): Address | undefined {
   const found = addresses.find(({ family }) => family === 'IPv4') ?? addresses[0];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sends a run of datagrams on a transport that sends them one by one. @hot */
+/** Sends a batch of datagrams on a transport that sends them one by one. @hot */
 import type { DatagramSocket, SocketAddress } from './platform.ts';
 
 /** See `DatagramSocket.sendBatch`. */
@@ -23,8 +23,8 @@ export function sendEach(
 }
 
 /**
- * Sends one datagram of a run, and returns whether the socket took it. Only an error of the first datagram is thrown.
- * An error of a later datagram is left to the next call, as with a system call for several datagrams.
+ * Sends one datagram of a batch, and returns whether the socket accepted it. Only an error of the first datagram is
+ * thrown. An error of a later datagram is left to the next call, as with a system call for several datagrams.
  */
 function trySendOne(
   socket: Pick<DatagramSocket, 'send'>,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Replaces the unreadable blocks of a file with noise. A sector that the device can't read would make every start fail,
- * and would crash a process that maps it. Noise is ordinary damage, which the file's reader can repair.
+ * and would crash a process that maps it. Noise is ordinary corruption, which the file's reader can repair.
  */
 import { type MessageText, withFields } from '@aeron/base/internal';
 import { parentDirectory, writeReplacement } from './durable-files.ts';
@@ -19,7 +19,7 @@ const FILLER_BYTE = 0xff;
  * function only for a file that is verified and repaired when it is read. The old file stays as `<path>.unreadable`, so
  * that its bad sectors are not used again. A missing file is not an error.
  *
- * @returns a text for the operator if the file was replaced.
+ * @returns a message for the operator if the file was replaced.
  * @throws Error of the file system.
  */
 export function replaceIfUnreadable(files: Files, path: string): MessageText | undefined {

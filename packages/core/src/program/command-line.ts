@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The command line of a program, described as data. Everything that can be set is a row of a settings table, which
- * gives the option its help text, its default and its checks. The same setting can be given as an option, a property or
- * an environment variable:
+ * The command line of a tool or server, described as data. Everything that can be set is a row of a settings table,
+ * which gives the option its help text, its default and its checks. The same setting can be given as an option, a
+ * property or an environment variable:
  *
  *     backlog-stat --timeout 500
  *     backlog-stat -Daeron.example.timeout=500
@@ -34,8 +34,8 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
   /**
-   * The commands of the program. The help text groups them by task. `findCommand` checks the command that the user has
-   * chosen.
+   * The commands of the program. The help text groups them by task. `findCommand` checks the command that the user
+   * chose.
    */
   readonly commands?: Readonly<Record<string, CommandInfo>>;
   readonly settings?: T;
@@ -65,14 +65,14 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
 
 export interface CommandLine<T extends SettingsTable = SettingsTable> {
   readonly arguments: readonly string[];
-  /** Whether the user has given this option. */
+  /** Whether the user passed this option. */
   has(flag: string): boolean;
   /**
    * The environment variables and properties, with the `-D` options applied. Pass them as sources to `resolveSettings`,
    * or in the options of a server.
    */
   readonly sources: ProgramSettings;
-  /** Resolves the settings of the program. @throws ConfigurationError with everything that is wrong. */
+  /** Resolves the settings of the program. @throws ConfigurationError listing all problems. */
   resolve(): SettingsConfig<T>;
 }
 
@@ -236,7 +236,8 @@ function settingOption(
 }
 
 /**
- * Rejects a duration without a unit. `--max-age 7` would mean 7 ns, which nobody intends, and would delete everything.
+ * Rejects a duration without a unit. `--max-age 7` would mean 7 ns, which is never intended, and would delete
+ * everything.
  */
 function requireUnit(text: string): string {
   if (/^\s*0*[1-9]\d*\s*$/.test(text)) {
@@ -288,7 +289,7 @@ function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefin
   return name === undefined ? undefined : { name, row: commands[name] as CommandInfo };
 }
 
-/** Most programs take their command first. So users also try that with those that take a directory first. */
+/** Most tools take their command first, so users also try that order with tools that take a directory first. */
 function orderHint(definition: CommandLineDefinition, args: readonly string[]): string | undefined {
   const { name, arguments: rows = [], commands = {} } = definition;
   const [first = '', ...rest] = args;

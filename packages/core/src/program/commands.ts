@@ -15,13 +15,13 @@ export interface CommandInfo {
   readonly usage?: string;
   readonly doc: string;
   /**
-   * The keys of the settings that the command reads. The options of all other settings are refused. See
+   * The keys of the settings that the command reads. The options of all other settings are rejected. See
    * docs/internals/testing.md#repository-checks.
    */
   readonly options?: readonly string[];
   /** The options that the command's `--help` shows, if it has many. `--help-all` shows the rest. */
   readonly basicOptions?: readonly string[];
-  /** Whether the command prints only a log. If so, it refuses `--json`. */
+  /** Whether the command prints only a log. If so, it rejects `--json`. */
   readonly onlyLogs?: boolean;
 }
 
@@ -38,7 +38,7 @@ export function commandsText(commands: Readonly<Record<string, CommandInfo>>): s
     .join('\n\n');
 }
 
-/** @throws ConfigurationError if there is no such command, or if it takes another number of arguments. */
+/** @throws ConfigurationError if there is no such command, or if it takes a different number of arguments. */
 export function findCommand<Row extends CommandInfo>(
   commands: Readonly<Record<string, Row>>,
   name: string,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tables, sizes and durations for people who read the output of a tool. */
+/** Tables, sizes and durations for the human-readable output of tools. */
 
 import { printable } from '@aeron/base/internal';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What `--json` prints, in every program: one object on each line. */
+/** The `--json` output of every command: one object per line. */
 import { fieldsOf, type MessageText, plainText, printable, printableLines } from '@aeron/base/internal';
 
 /**
@@ -19,7 +19,7 @@ export function jsonText(info: unknown): string {
   return printable(text);
 }
 
-/** Creates the `Print` function of a command. A result with an empty text and an `info` is shown only with `--json`. */
+/** Creates the `Print` function of a command. A result with empty text and an `info` is shown only with `--json`. */
 export function printer(isJson: boolean, writeLine: (line: string) => void): Print {
   return (message, info) => {
     const text = plainText(message);

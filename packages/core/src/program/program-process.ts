@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Signals and output of the process of a program. */
+/** Signal handling and output for a command-line process. */
 
 import { once } from 'node:events';
 import * as os from 'node:os';
@@ -26,11 +26,11 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /**
- * Handles SIGINT and SIGTERM. The first signal aborts `stopping`, so that the program shuts down cleanly. A further
- * signal ends the process at once, unless it follows within a second. Windows has no graceful SIGTERM, so a parent
- * process with an IPC channel can send the message 'close' instead.
+ * Handles SIGINT and SIGTERM. The first signal aborts `stopping`, so that the process shuts down gracefully. A further
+ * signal exits immediately, unless it follows within a second. Windows has no graceful SIGTERM, so a parent process
+ * with an IPC channel can send the message 'close' instead.
  *
- * @param onSignal gets the exit status of a command that this signal has interrupted.
+ * @param onSignal gets the exit code for a command interrupted by this signal.
  */
 export function stopOnSignals(stopping: AbortController, onSignal: (status: number) => void): void {
   let forcesExitOnRepeat = false;
@@ -42,7 +42,7 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
   stopping.signal.addEventListener('abort', () =>
     realTime.setTimeout(() => realTime.setImmediate(enableForcedExit), SIGNAL_DEBOUNCE_MS).unref(),
   );
-  // The listeners are never removed, because the library log-update ends the process itself if a signal has no other
+  // The listeners are never removed, because the library log-update exits the process itself if a signal has no other
   // listener.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
@@ -60,8 +60,8 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
 }
 
 /**
- * If npx has started this process through a shell, aborts `stopping` when that shell ends. npx passes SIGTERM only to
- * the shell, so a server would otherwise keep running unnoticed.
+ * If npx started this process through a shell, aborts `stopping` when that shell exits. npx passes SIGTERM only to the
+ * shell, so a server would otherwise keep running unnoticed.
  */
 export function stopWithNpx(stopping: AbortController): void {
   if (process.env['npm_command'] !== 'exec') {
@@ -82,7 +82,7 @@ function stop(stopping: AbortController, cause: MessageText): void {
   stopping.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
 }
 
-/** Call it when a server has done its work. Text that a service has printed into a blocked pipe would keep it alive. */
+/** Call it when a server has done its work. A service's output to a blocked pipe would keep the process alive. */
 export function exitDespiteBlockedOutput(): void {
   const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
   realTime.setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
@@ -93,7 +93,7 @@ export function printDiagnostic(text: string, level: LogLevel = 'error'): void {
   console.error(withJournalPriority(printableLines(text), level, 2));
 }
 
-/** Prints no faster than standard output is read, so that a long text does not pile up in memory. */
+/** Prints no faster than standard output is read, so that long output does not pile up in memory. */
 export async function print(text: ProgramText): Promise<void> {
   for await (const chunk of text) {
     if (!process.stdout.write(chunk)) {
@@ -102,9 +102,7 @@ export async function print(text: ProgramText): Promise<void> {
   }
 }
 
-/**
- * Ends the program if its output can't be written. A reader that has closed the pipe, as `head` does, is no failure.
- */
+/** Exits if the output can't be written. A reader that closes the pipe, as `head` does, is not a failure. */
 export function onOutputError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') {
     process.exit(EXIT_SUCCESS);

@@ -35,7 +35,7 @@ export function setProperty(settings: ProgramSettings, name: string, value: stri
 /**
  * Sets all properties of a file.
  *
- * @param presets folder of the presets, if there are any.
+ * @param presets directory of the presets, if there are any.
  * @throws ConfigurationError if the file can't be read or has a malformed line.
  */
 export async function loadProperties(settings: ProgramSettings, source: string, presets?: URL): Promise<void> {

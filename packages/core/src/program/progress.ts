@@ -54,7 +54,7 @@ export class Progress {
   };
 }
 
-/** Shows a line of progress to a person, and keeps it out of what scripts read. */
+/** Shows a progress line on the terminal, and keeps it out of the output that scripts read. */
 export function printOnTerminal(line: string): void {
   if (process.stderr.isTTY) {
     process.stderr.write(`${printable(line)}\n`);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a command-line program: reads its command line and properties files, ends it in order on signals, prints what
- * has gone wrong and what to do about it, and sets the exit status.
+ * Runs a command-line program: reads its command line and properties files, shuts down gracefully on signals, prints
+ * errors with advice, and sets the exit code.
  */
 import { readdirSync } from 'node:fs';
 import { inspect } from 'node:util';
@@ -44,26 +44,26 @@ const JSON_FLAG = { '--json': 'prints the results as JSON, one object per line' 
 const STACK_TRACE_FLAG = { '--stack-trace': 'prints the stack trace of a fatal error' };
 
 export interface ProgramContext<T extends SettingsTable = SettingsTable> extends CommandLine<T> {
-  /** Aborted by SIGINT and SIGTERM: the program should end. */
+  /** Aborted by SIGINT and SIGTERM: the process should shut down. */
   readonly signal: AbortSignal;
   /** Prints a result to standard output: as text, or with `--json` as an object. */
   readonly print: Print;
   /** For the servers that the program launches. It follows `--log-level` and `--log-format`. */
   readonly logger: StandardLogger;
-  /** Makes the records of the program itself. */
+  /** Writes the command's own log messages. */
   readonly programLogger: ComponentLogger;
 }
 
 export interface Program<T extends SettingsTable = SettingsTable> extends CommandLineDefinition<T> {
   /**
-   * The folder of the preset properties files. If it is given, each argument names a properties file or a preset. If
-   * the program has `arguments` of its own, this applies only to arguments that end with `.properties`, and `run` does
-   * not get those.
+   * The directory of the preset properties files. If it is given, each argument names a properties file or a preset. If
+   * the program has its own `arguments`, this applies only to arguments that end with `.properties`, and `run` does not
+   * get those.
    */
   readonly presets?: URL;
   /**
-   * True for a server. A server keeps running even if nobody reads its output. A signal is the normal way to stop a
-   * server, so ending by a signal counts as success.
+   * True for a server. A server keeps running even if its output is not read. A signal is the normal way to stop a
+   * server, so exiting on a signal counts as success.
    */
   readonly isServer?: boolean;
   /**
@@ -78,13 +78,12 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
   /**
    * Does the work.
    *
-   * @returns text to print, or an exit status. Without a status the program has succeeded, unless a signal has
-   * interrupted it.
+   * @returns text to print, or an exit code. Without a code the command succeeded, unless a signal interrupted it.
    */
   run(call: ProgramContext<T>): ProgramText | Promise<number | undefined>;
 }
 
-/** Runs the program and sets the exit status of the process. Never rejects. */
+/** Runs the program and sets the exit code of the process. Never rejects. */
 export async function runProgram<T extends SettingsTable>(
   program: Program<T>,
   args: readonly string[] = process.argv.slice(2),
@@ -96,10 +95,10 @@ export async function runProgram<T extends SettingsTable>(
   const report = (thrown: unknown): number =>
     reportFatalError(program, toError(thrown), call, { hasStarted, wantsStack: args.includes('--stack-trace') });
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
-  process.stderr.on('error', () => undefined); // there is no place left to report it
+  process.stderr.on('error', () => undefined); // there is nowhere left to report it
   if (!isServer) {
     // The handler prints the stack only with --stack-trace. A server therefore gets no handler: its log must keep the
-    // stack of a crash, because the crash may be impossible to repeat with that option.
+    // stack of a crash, because the crash may be impossible to reproduce with that option.
     process.on('uncaughtException', (thrown) => process.exit(report(thrown)));
   }
   let interruptedExitCode: number | undefined;
@@ -127,7 +126,7 @@ export async function runProgram<T extends SettingsTable>(
       status = EXIT_FAILURE;
     }
   }
-  // A command that has finished its work despite a signal exits with success, so that a script does not repeat it.
+  // A command that finished its work despite a signal exits with success, so that a script does not retry it.
   process.exitCode = status === EXIT_SUCCESS ? status : (interruptedExitCode ?? status ?? EXIT_SUCCESS);
   if (isServer) {
     exitDespiteBlockedOutput();
@@ -135,10 +134,9 @@ export async function runProgram<T extends SettingsTable>(
 }
 
 /**
- * Reports the error that ends the program: as a record if a server has started, and otherwise as an answer to the
- * command line.
+ * Reports a fatal error: as a log message if a server has started, and otherwise as a command-line error.
  *
- * @returns the exit status.
+ * @returns the exit code.
  */
 function reportFatalError(
   { name, advise }: Pick<Program, 'name' | 'advise'>,
@@ -237,7 +235,7 @@ async function prepare<T extends SettingsTable>(
 
 /**
  * Loads @aeron/agent if the settings select events, because Aeron's programs need no more than such a setting. If that
- * package is not installed, each component says so at its start.
+ * package is not installed, each component reports that at startup.
  */
 async function startEventLog(settings: ProgramSettings): Promise<void> {
   const variables = Object.entries(settings.environment);

@@ -7,7 +7,7 @@
 const WARM_UP_CALLS = 10_000;
 const CALLS_PER_BATCH = 1000;
 const DEFAULT_CALLS = 1_000_000;
-/** After so many batches in a row without allocation, more calls would show nothing new. */
+/** After this many batches in a row without allocation, more calls would show nothing new. */
 const ALLOCATION_FREE_BATCHES = 10;
 const NOTHING = 0.5;
 /** With this option V8 compiles and collects on the calling thread. Runs then differ by less than a byte per call. */

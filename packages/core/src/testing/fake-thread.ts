@@ -11,9 +11,9 @@ export class FakeThread implements ThreadHandle {
   readonly posted: unknown[] = [];
   keepsProcessAlive = true;
   isTerminated = false;
-  /** Lets the thread send a message. */
+  /** Makes the thread send a message. */
   emit: (message: FromThread) => void = () => undefined;
-  /** Lets the thread throw an uncaught error. */
+  /** Makes the thread throw an uncaught error. */
   throwError: (error: Error) => void = () => undefined;
   exit: (exitCode: number) => void = () => undefined;
 

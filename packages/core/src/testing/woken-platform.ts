@@ -6,7 +6,7 @@ import { threadPlatform } from '../threads/run-agent.ts';
 const POLLING_SEED_INTERVAL = 4;
 
 /**
- * Returns a platform for agents that a simulation invokes. On it, a pass visits only the jobs that were woken, as under
+ * Returns a platform for agents that a simulation invokes. On it, a pass runs only the jobs that were woken, as under
  * the idle strategy `wake`. The sweep is off, so work with a missing wake-up is never done, and the test fails.
  *
  * @param seed the seed of a random run. With every fourth seed the agents poll instead, as under the other idle

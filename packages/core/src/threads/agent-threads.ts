@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Worker threads that run agents, seen from the thread that started them. A thread that ends without being closed has
+ * Worker threads that run agents, seen from the thread that started them. A thread that exits without being closed has
  * crashed: then `failed` resolves, and the owner closes the other threads and itself.
  */
 
@@ -32,7 +32,7 @@ export class AgentThreads {
         if (thread.isClosing) {
           return; // `close` rejects with this failure
         }
-        // TERMINATED is not reported again. It means that the agent has ended itself, and has already passed its error
+        // TERMINATED is not reported again. It means that the agent terminated itself, and has already passed its error
         // to the handler.
         if (!isAeronError(failure, 'TERMINATED')) {
           onError(failure);
@@ -47,9 +47,9 @@ export class AgentThreads {
   /**
    * Starts the threads, and resolves when all agents run.
    *
-   * @param plans one plan for each thread, in the order in which the threads are to be closed.
+   * @param plans one spec for each thread, in the order in which the threads are to be closed.
    * @param onError receives the errors of the agents.
-   * @param logger receives the log records of the agents.
+   * @param logger receives the log messages of the agents.
    * @throws Error of the first agent that failed to start. In that case the threads are closed.
    */
   static async start(
@@ -69,7 +69,7 @@ export class AgentThreads {
     return threads;
   }
 
-  /** Closes the threads one after the other. @throws Error of the first that failed or did not end in time. */
+  /** Closes the threads one after the other. @throws Error of the first that failed or did not exit in time. */
   async close(): Promise<void> {
     let problem: unknown;
     for (const thread of this.#threads) {

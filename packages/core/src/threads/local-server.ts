@@ -37,7 +37,7 @@ export class LocalServer implements RunningServer {
   #isClosing = false;
   #isReleased = false;
 
-  /** @param termination returns the error with which the agent has ended itself, if any. */
+  /** @param termination returns the error with which the agent terminated itself, if any. */
   constructor(server: Server, agent: RunningAgent, termination: () => Error | undefined) {
     this.#server = server;
     this.#agent = agent;
@@ -64,7 +64,7 @@ export class LocalServer implements RunningServer {
   }
 
   /**
-   * Closes the agent of this thread synchronously, because the thread is about to end. If the server has further
+   * Closes the agent of this thread synchronously, because the thread is about to exit. If the server has further
    * threads, the thread that spawned them closes them and then releases the files; see `startServerThread`.
    */
   closeNow(): void {
@@ -109,7 +109,7 @@ export class LocalServer implements RunningServer {
   }
 
   /**
-   * Releases the server's files. A second call does nothing. Such a call happens if the thread ends right after its
+   * Releases the server's files. A second call does nothing. Such a call happens if the thread exits right after its
    * server has closed.
    */
   #release(): void {

@@ -12,9 +12,9 @@ import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 import { WakeIdleStrategy } from './wake-idle.ts';
 
 /**
- * How an agent shares its thread. A `cooperative` never blocks the event loop. An `owner` blocks it for up to 20 ms at
- * a time, which allows shorter idle times and uses less CPU. Use `owner` in worker threads, and in processes that do
- * nothing else.
+ * How an agent shares its thread. A `cooperative` agent never blocks the event loop. An `owner` blocks it for up to 20
+ * ms at a time, which allows shorter idle times and uses less CPU. Use `owner` in worker threads, and in processes that
+ * do nothing else.
  */
 export type ThreadSharing = 'cooperative' | 'owner';
 
@@ -111,8 +111,8 @@ function start(
     (observesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) ||
     agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
-  // Only an agent that owns its thread may spin. A guest's spinning would delay the application in the same thread, and
-  // the guest may be waiting for that application.
+  // Only an agent that owns its thread may spin. A cooperative agent's spinning would delay the application in the same
+  // thread, and the agent may be waiting for that application.
   const maySpin = use === 'owner';
   const wake = { agent, watches, backoff, hasUnwatchedSockets, maySpin, countsBytes };
   const idling = isWoken
@@ -131,9 +131,9 @@ function start(
   return runner;
 }
 
-// Tracks what the agents of a thread wait for on its event loop: datagrams (with the dgram transport), name look-ups
-// and background syncs of files. While they wait for none of these, the thread may block instead of returning to the
-// event loop. Blocking costs half as much, and allows shorter idle times than timers do.
+// Tracks what the agents of a thread wait for on its event loop: datagrams (with the dgram transport), name lookups and
+// background syncs of files. While they wait for none of these, the thread may block instead of returning to the event
+// loop. Blocking costs half as much, and allows shorter idle times than timers do.
 
 type AgentPlatform = Pick<Platform, 'datagrams' | 'dns' | 'files'>;
 
@@ -176,7 +176,7 @@ export class EventLoopUsage {
     };
   }
 
-  /** Whether the event loop must turn for the agents. */
+  /** Whether the event loop must run for the agents. */
   get isNeeded(): boolean {
     return this.isNeededForNetwork || this.#platform.files.pendingSyncCount > 0;
   }
@@ -192,7 +192,7 @@ export class EventLoopUsage {
   }
 
   /**
-   * Blocks until a datagram arrives or the time is over. Undefined if no socket is open, or if the transport has no
+   * Blocks until a datagram arrives or the timeout expires. Undefined if no socket is open, or if the transport has no
    * such call.
    */
   get wait(): Datagrams['wait'] {

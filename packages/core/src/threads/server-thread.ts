@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The inside of a thread that `startServerThread` or `AgentThreads` has started. `thread-messages.ts` describes the
+ * The worker side of a thread that `startServerThread` or `AgentThreads` started. `thread-messages.ts` describes the
  * protocol.
  */
 
@@ -14,13 +14,13 @@ import { ThreadLog } from './thread-log.ts';
 import type { FromThread, ToThread } from './thread-messages.ts';
 import { RelayedThreads } from './thread-relay.ts';
 
-/** What the module of a server's thread gets to start its server. */
+/** The context that a server thread's module gets to start its server. */
 export interface ServerThread<Data, Message> {
   /** A copy of the data given to `startServerThread`. */
   readonly data: Data;
   /** Passes an error to the owner's error handler. */
   readonly onError: ErrorHandler;
-  /** Passes records to the owner's logger. */
+  /** Passes log messages to the owner's logger. */
   readonly log: ThreadLog;
   /** Sends a message to the owner. */
   post(message: Message): void;
@@ -33,7 +33,7 @@ export interface ServerThread<Data, Message> {
 export interface StartedServer {
   readonly server: Pick<LocalServer, 'closed' | 'close' | 'closeNow'> & Partial<Pick<LocalServer, 'fail'>>;
   /**
-   * Lets the server pass its work on to other servers before it closes. It is called when the server's owner asks for
+   * Lets the server hand off its work to other servers before it closes. It is called when the server's owner requests
    * that, and must not reject.
    */
   readonly prepareClose?: () => Promise<void>;
@@ -44,7 +44,7 @@ export interface StartedServer {
 /**
  * Runs a server until its owner closes it. Call it once from the thread's module.
  *
- * @param start starts the server with `runServer`. If it fails, the owner gets the error and the thread ends.
+ * @param start starts the server with `runServer`. If it fails, the owner gets the error and the thread exits.
  */
 export async function serveServerThread<Data, Message>(
   context: ThreadContext,
@@ -115,11 +115,11 @@ export async function serveServerThread<Data, Message>(
 }
 
 /**
- * Runs some agents of a server until the owner of the thread closes them. If they end before that, the thread has
+ * Runs some agents of a server until the owner of the thread closes them. If they stop before that, the thread has
  * failed. Call it once from the thread's module.
  *
- * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and the means to pass errors
- * and log records to the owner. If it fails, the owner gets the error and the thread ends.
+ * @param start starts the agents with `runAgent`. It gets the data of the thread's spec, and the means to pass errors
+ * and log messages to the owner. If it fails, the owner gets the error and the thread exits.
  */
 export function serveAgentThread<Data>(
   context: ThreadContext,

@@ -14,7 +14,7 @@ import type { AgentThreads } from './agent-threads.ts';
 
 /** An assembled server, open to its clients, whose agent does not run yet. */
 export interface Server {
-  /** What runs in this thread: the conductor, or a CompositeAgent of all agents. */
+  /** The agent that runs in this thread: the conductor, or a CompositeAgent of all agents. */
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
   /**
@@ -24,7 +24,7 @@ export interface Server {
   readonly countsBytes?: boolean | undefined;
   /** The threads that run the other agents. They have already started, and are closed before `agent`. */
   readonly threads?: AgentThreads | undefined;
-  /** Takes the errors of the agents. Must not throw. */
+  /** Receives the errors of the agents. Must not throw. */
   readonly onError: ErrorHandler;
   /** Releases the files. Called once, after all agents have closed. */
   close(): void;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sends the log records of a worker thread to its owner, in whose thread the logger runs. */
+/** Sends the log messages of a worker thread to its owner, in whose thread the logger runs. */
 import {
   AeronError,
   dispatchLogMessage,
@@ -10,14 +10,14 @@ import {
 } from '@aeron/base/internal';
 import type { FromThread } from './thread-messages.ts';
 
-/** Bounds the memory of the records that a blocked owner has not taken. */
+/** Bounds the memory of the log messages that a blocked owner has not consumed. */
 const MAX_WAITING_COUNT = 1000;
 const OVERDUE_MS = 1000;
 
 export class ThreadLog {
-  /** It throws when too many records wait, so that the `ComponentLogger` before it counts the loss. */
+  /** It throws when too many messages are queued, so that the `ComponentLogger` before it counts the loss. */
   readonly logger: Logger = loggerFromSink((record) => this.#send(record));
-  /** If set, it also gets each warning and error that the owner has not taken in time. */
+  /** If set, it also gets each warning and error that the owner has not consumed in time. */
   fallback: Logger | undefined;
   readonly #post: (message: FromThread) => void;
   readonly #takenCount = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));

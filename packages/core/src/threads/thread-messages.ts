@@ -2,10 +2,10 @@
 /**
  * The protocol between a worker thread and its owner, for the thread of a server and for those of its agents. The
  * messages are plain data, because they are copied. `threaded-server.ts` is the owner's side, and `server-thread.ts`
- * the inside.
+ * the worker's side.
  *
  *     start ─┬─ `failed` ─▶ exit
- *            └─ `ready` ─▶ runs until `close`, `fail` or its own end ─▶ `closed` ─▶ exit
+ *            └─ `ready` ─▶ runs until `close`, `fail` or it terminates ─▶ `closed` ─▶ exit
  *
  * Any other exit is a crash.
  */
@@ -13,18 +13,18 @@
 import type { LogMessage } from '@aeron/base/internal';
 import type { ErrorData } from '../base/error-data.ts';
 
-/** A message from the worker thread to its owner. The thread ends after it has sent `failed` or `closed`. */
+/** A message from the worker thread to its owner. The thread exits after it has sent `failed` or `closed`. */
 export type FromThread =
   | { readonly kind: 'ready'; readonly info?: unknown }
   /** The agents could not be started. */
   | { readonly kind: 'failed'; readonly error: ErrorData }
-  /** An error for the error handler; the agents go on. */
+  /** An error for the error handler; the agents continue. */
   | { readonly kind: 'error'; readonly error: ErrorData }
-  /** A record for the owner's logger. The owner increments `takenCount`, which is shared memory. */
+  /** A log message for the owner's logger. The owner increments `takenCount`, which is shared memory. */
   | { readonly kind: 'log'; readonly record: LogMessage; readonly takenCount: BigInt64Array }
-  /** Anything else that a thread tells its owner. */
+  /** Any other message from a thread to its owner. */
   | { readonly kind: 'message'; readonly message: unknown }
-  /** Asks the owner to run its `onCall` handler. The server waits for the answer `done`. */
+  /** Asks the owner to run its `onCall` handler. The server waits for the response `done`. */
   | { readonly kind: 'call' }
   | { readonly kind: 'prepared' }
   | { readonly kind: 'thread-request'; readonly request: ThreadRequest }
@@ -34,11 +34,11 @@ export type FromThread =
 export type ToThread =
   | { readonly kind: 'close' }
   /**
-   * Sent before `close`. It asks the server to pass its work on to other servers, but to keep running. The server
-   * answers with `prepared`.
+   * Sent before `close`. It asks the server to hand off its work to other servers, but to keep running. The server
+   * responds with `prepared`.
    */
   | { readonly kind: 'prepare-close' }
-  /** Closes the server because of an error outside of it. */
+  /** Closes the server because of an external error. */
   | { readonly kind: 'fail'; readonly error: ErrorData }
   | { readonly kind: 'done' }
   | { readonly kind: 'thread-event'; readonly event: ThreadEvent };
@@ -47,7 +47,7 @@ export const CLOSE: ToThread = { kind: 'close' };
 
 export type ThreadRole = 'agent' | 'server';
 /**
- * A thread that has not ended this long after `close` is terminated. A server gets more time, because it first closes
+ * A thread that has not exited this long after `close` is terminated. A server gets more time, because it first closes
  * its other threads.
  */
 export const CLOSE_TIMEOUT_MS: Readonly<Record<ThreadRole, number>> = { agent: 5000, server: 10_000 };

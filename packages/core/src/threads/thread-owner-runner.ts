@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs an agent in a thread that has nothing else to do. The thread parks as the idle strategy says, and returns to the
- * event loop every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there. While
- * the agent waits for something on the event loop (see EventLoopUsage), the runner returns to it whenever the agent
- * idles, and often while it works.
+ * Runs an agent in a thread that has nothing else to do. The thread parks as the idle strategy decides, and returns to
+ * the event loop every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there.
+ * While the agent waits for something on the event loop (see EventLoopUsage), the runner returns to it whenever the
+ * agent idles, and often while it works.
  */
 
 import { toError } from '@aeron/base/internal';
@@ -14,23 +14,23 @@ import type { Datagrams, Platform, WaitResult } from '../platform/platform.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 
 /**
- * The interval at which the event loop gets a turn, if the agent is not waiting for the event loop. One duty cycle and
- * one park may extend the interval.
+ * The interval between yields to the event loop, if the agent is not waiting for it. One duty cycle and one park may
+ * extend the interval.
  */
 const SLICE_NS = 20_000_000;
-/** The interval at which the event loop gets a turn while the agent is waiting for the event loop. */
+/** The interval between yields to the event loop while the agent is waiting for it. */
 const EVENT_LOOP_SLICE_NS = 200_000;
 /**
- * The shortest timer of an event loop. For an idle time below this, the runner parks the thread instead of setting a
- * timer.
+ * The minimum timer delay of an event loop. For an idle time below this, the runner parks the thread instead of setting
+ * a timer.
  */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
- * Linux may sleep this much longer than requested. For an idle time below this slack, the runner gives the event loop a
- * turn instead of parking.
+ * Linux may sleep this much longer than requested. For an idle time below this slack, the runner yields to the event
+ * loop instead of parking.
  */
 const TIMER_SLACK_NS = 50_000;
-/** The longest time for which the runner repeats long parks without a duty cycle in between. */
+/** The maximum time for which the runner repeats long parks without a duty cycle in between. */
 const MAX_IDLE_NS = 100_000_000;
 
 type AgentPlatform = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'wakePipes' | 'files'>>;
@@ -49,7 +49,7 @@ export interface ThreadOwnerOptions extends AgentInvokerOptions {
 }
 
 export class ThreadOwnerRunner {
-  /** Settles when the agent has ended; rejects if the error handler threw. */
+  /** Settles when the agent has stopped; rejects if the error handler threw. */
   readonly closed: Promise<void>;
   readonly #invoker: AgentInvoker;
   readonly #idleStrategy: IdleStrategy;
@@ -69,8 +69,8 @@ export class ThreadOwnerRunner {
   #isParked = false;
   #isParkLong = false;
   /**
-   * Whether the last long park ran to its timeout. If so, the event loop has no events and only timers to run, so it
-   * can get its turn less often.
+   * Whether the last long park ran to its timeout. If so, the event loop has no events and only timers to run, so the
+   * runner can yield to it less often.
    */
   #isFullyIdle = false;
 
@@ -110,7 +110,7 @@ export class ThreadOwnerRunner {
     return this.closed;
   }
 
-  /** Closes the agent synchronously. Use it in a thread that is about to end. Idempotent. */
+  /** Closes the agent synchronously. Use it in a thread that is about to exit. Idempotent. */
   closeNow(): void {
     this.#isStopping = true;
     this.#invoker.close();
@@ -148,7 +148,7 @@ export class ThreadOwnerRunner {
     return this.#invoker.isRunning && !this.#isStopping;
   }
 
-  /** @returns the answer of the idle strategy, or IDLE_YIELD if the slice is over. */
+  /** @returns the decision of the idle strategy, or IDLE_YIELD if the slice is over. */
   #runUntilIdle(): number {
     const { clock } = this.#platform;
     const endNs = clock.nanoTime() + EVENT_LOOP_SLICE_NS;
@@ -177,8 +177,8 @@ export class ThreadOwnerRunner {
       }
       const nowNs = clock.nanoTime();
       if (response > 0 && this.#sleeper !== undefined) {
-        // The event loop gets its turn before a sleep, because a turn after the sleep would delay the work that has
-        // woken the thread.
+        // Yield to the event loop before a sleep, because yielding afterwards would delay the work that woke the
+        // thread.
         if (nowNs - startNs >= (this.#isFullyIdle ? MAX_IDLE_NS : SLICE_NS) || !this.#sleep(response, wait)) {
           return IDLE_YIELD;
         }
@@ -204,7 +204,7 @@ export class ThreadOwnerRunner {
     }
   }
 
-  /** Blocks until there is work, or the time is over. @returns false if the event loop has events to deliver. */
+  /** Blocks until there is work, or the timeout expires. @returns false if the event loop has events to deliver. */
   #sleep(durationNs: number, wait: Datagrams['wait']): boolean {
     const sleeper = this.#sleeper as Sleeper;
     const waitForAll = this.#platform.wakePipes?.wait;
@@ -213,7 +213,7 @@ export class ThreadOwnerRunner {
     if (waitForAll === undefined) {
       this.#park(durationNs, wait);
     } else if (sleeper.prepareSleep()) {
-      // After a timeout, the thread asks the schedule whether it may go on sleeping. That costs much less than a pass
+      // After a timeout, the thread asks the schedule whether it may keep sleeping. That costs much less than a pass
       // with cold caches.
       for (let parkNs = durationNs, leftNs = MAX_IDLE_NS; parkNs > 0; ) {
         result = waitForAll(sleeper.wakePipe, parkNs);

@@ -45,8 +45,8 @@ export class RelayedThreads implements Threads {
 }
 
 /**
- * A handle for a thread that the owner has started for the server. Its events arrive in later turns of the event loop,
- * so the caller of `spawn` has time to add listeners.
+ * A handle for a thread that the owner started for the server. Its events arrive in later event loop iterations, so the
+ * caller of `spawn` has time to add listeners.
  */
 class RelayedThread implements ThreadHandle {
   readonly name: string;
@@ -130,7 +130,7 @@ export class ThreadRelay {
     }
   }
 
-  /** Sets whether the threads keep the process alive, also those that start later; default true. */
+  /** Sets whether the threads keep the process alive, including those that start later; default true. */
   setKeepAlive(isHeld: boolean): void {
     this.#isHeld = isHeld;
     for (const thread of this.#running.values()) {
@@ -138,7 +138,7 @@ export class ThreadRelay {
     }
   }
 
-  /** Closes the threads that still run after the server's thread has ended, one after the other. */
+  /** Closes the threads that still run after the server's thread has exited, one after the other. */
   async close(): Promise<void> {
     this.#isClosing = true;
     for (const thread of this.#running.values()) {

@@ -21,16 +21,16 @@ export interface ThreadSpec {
   readonly module: string;
   /** Everything that the thread needs: plain data and SharedArrayBuffers. */
   readonly data: unknown;
-  /** The limit of the thread's heap. A thread that exceeds it fails, and the process goes on. */
+  /** The limit of the thread's heap. A thread that exceeds it fails, and the process continues. */
   readonly heapMiB?: number;
 }
 
 export interface ThreadHandlers {
-  /** Takes the errors that the server passes on. */
+  /** Receives the errors that the server forwards. */
   readonly onError: ErrorHandler;
-  /** Takes the records that the server logs. */
+  /** Receives the server's log messages. */
   readonly logger?: ComponentLogger | undefined;
-  /** Takes what the server sends with `post`. */
+  /** Receives the messages that the server sends with `post`. */
   readonly onMessage?: (message: unknown) => void;
   /** Runs when the server calls `callOwner`, which waits for the result. It must not reject. */
   readonly onCall?: () => Promise<void>;
@@ -59,7 +59,7 @@ export function startServerThread(
 
 /** A handle for a server in a worker thread. It has the same methods as a `RunningServer`. */
 export class ThreadedServer {
-  /** The `info` that the thread's start function has returned to `serveServerThread`. */
+  /** The `info` that the thread's start function returned to `serveServerThread`. */
   info: unknown;
   readonly closed: Promise<void>;
   /** Resolves when the thread is ready. Rejects if it has failed to start. */
@@ -105,7 +105,7 @@ export class ThreadedServer {
     return this.#closeTimer !== undefined;
   }
 
-  /** Waits for `prepareClose` of the server, unless its thread ends or hangs. One call at a time. It never rejects. */
+  /** Waits for `prepareClose` of the server, unless its thread exits or hangs. One call at a time. It never rejects. */
   async prepareClose(): Promise<void> {
     if (this.isClosing || this.#hasExited) {
       return;
@@ -134,7 +134,7 @@ export class ThreadedServer {
     return this.close();
   }
 
-  /** Stops the thread at once, without closing its server. */
+  /** Stops the thread immediately, without closing its server. */
   terminate(): void {
     void this.#thread.terminate();
   }

@@ -2,7 +2,7 @@
 /**
  * The idle strategy `wake` for the thread of an agent. Signals and datagrams end each of its parks.
  *
- *     no job is due ─▶ spin, if that pays ─┬─ a producer wakes nobody ─▶ as `backoff`
+ *     no job is due ─▶ spin, if it pays off ┬─ a producer is unsignalled ▶ as `backoff`
  *                                           ├─ a job polls ────────────▶ parks of up to 1 ms
  *                                           └─ else ────────────────────▶ one park until the next deadline
  *
@@ -20,7 +20,7 @@ import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
-/** The longest park that blocks the thread. It needs a limit, because timers of the event loop do not end it. */
+/** The maximum park that blocks the thread. It needs a limit, because timers of the event loop do not end it. */
 const MAX_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Detects that a thread moves so many bytes that it should poll instead of being woken
- * (docs/internals/transport.md#who-polls). If cores are scarce, a woken thread takes the core away from its producer.
- * The producer then sends only a few messages between two wake-ups.
+ * (docs/internals/transport.md#who-polls). If cores are scarce, a woken thread preempts its producer. The producer then
+ * sends only a few messages between two wake-ups.
  */
 import type { Clock } from '../platform/platform.ts';
 
@@ -11,7 +11,7 @@ const SAMPLE_LENGTH = 32 * 1024;
 const SAMPLE_NS = 4_000_000;
 
 export class HeavyLoad {
-  /** Whether the load is heavy. The code that uses this object resets the flag when no work has come for a while. */
+  /** Whether the load is heavy. The code that uses this object resets the flag when no work has arrived for a while. */
   isHeavy = false;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   #length = 0;

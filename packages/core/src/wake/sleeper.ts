@@ -93,7 +93,7 @@ export class Sleeper {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
-  /** Fires all watches. The owner of this sleeper calls it when giving up the wake pipe. */
+  /** Fires all watches. The owner of this sleeper calls it when releasing the wake pipe. */
   fireAll(): void {
     for (const key of this.#listeners.keys()) {
       this.#fire(key);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides whether a thread keeps polling when its work has run out. Such a spin pays off if new work arrives sooner
- * than a wake-up would. After each spin that finds no work, the next spins are skipped, twice as many as the last time.
- * The thread yields its core before each poll.
+ * than a wake-up would. After each spin that finds no work, it backs off exponentially by skipping spins. The thread
+ * yields its core before each poll.
  */
 import type { Clock, WakePipes } from '../platform/platform.ts';
 
@@ -11,23 +11,23 @@ import type { Clock, WakePipes } from '../platform/platform.ts';
  * producing the awaited work (docs/internals/transport.md#wake-ups).
  */
 const SPIN_NS = 50_000;
-/** The longest duration of a spin, including its yields. */
+/** The maximum duration of a spin, including its yields. */
 const MAX_SPIN_NS = 300_000;
 const MAX_SKIP_COUNT = 63;
 /**
- * If a yield takes longer than this, the core was lost to a thread that never sleeps. Spinning is then worse than
- * sleeping, because a sleeping thread gets the core back as soon as it is woken.
+ * If a yield takes longer than this, this thread was preempted by a thread that never sleeps. Spinning is then worse
+ * than sleeping, because a sleeping thread gets the core back as soon as it is woken.
  */
 const PREEMPTION_THRESHOLD_NS = 1_500_000;
 /**
- * After losing the core, the thread pauses its spinning for this multiple of the lost time. That limits such losses to
- * 2 % of the time.
+ * After a preemption, the thread stops spinning for this multiple of the lost time. That limits such losses to 2 % of
+ * the time.
  */
 const PREEMPTION_BACKOFF_FACTOR = 50;
 /**
- * The amount of pause time that is forgiven. Each time that the thread loses its core, it owes a longer pause from
- * spinning. The thread stops spinning only while it owes more than this amount. So one short loss, such as to the
- * compiler or the garbage collector, causes no pause.
+ * The tolerated amount of backoff. Each preemption adds to the thread's pending backoff, and the thread stops spinning
+ * only while that exceeds this amount. So one short preemption, such as by the compiler or the garbage collector,
+ * causes no backoff.
  */
 const BACKOFF_TOLERANCE_NS = 400_000_000;
 const MAX_BACKOFF_NS = 10_000_000_000;
@@ -39,8 +39,8 @@ export class Spin {
   #endNs = 0;
   #latestEndNs = 0;
   /**
-   * Each time the thread loses its core during a spin, it owes a pause from spinning. This is the time at which all
-   * those pauses would be over.
+   * Each preemption during a spin adds to the thread's backoff from spinning. This is the time at which the accumulated
+   * backoff would end.
    */
   #backoffEndNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
@@ -51,7 +51,7 @@ export class Spin {
     this.#wakePipes = wakePipes;
   }
 
-  /** Whether the next spin is left out. */
+  /** Whether the next spin is skipped. */
   get isSkipping(): boolean {
     return this.#skipsLeft > 0;
   }

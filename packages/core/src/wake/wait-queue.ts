@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Something in shared memory that threads can wait for, such as new data in a log
+ * A condition in shared memory that threads can wait for, such as new data in a log
  * (docs/internals/transport.md#wake-ups).
  *
  *     sleeper:   arm      ─▶ poll once more ─▶ sleep
@@ -9,9 +9,9 @@
  * Arming and disarming are atomic read-modify-writes of the same word, so one of them comes first, and acts as a fence
  * for the other. Either the producer finds the word armed, or the sleeper sees all that the producer has published.
  *
- * Such a fence costs as much as a short message, so a producer leaves it out while nobody sleeps. When the producer
- * stops using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a message
- * that was published without a fence, so it polls again a millisecond later.
+ * Such a fence costs as much as a short message, so a producer omits it while no thread sleeps. When the producer stops
+ * using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a message that
+ * was published without a fence, so it polls again a millisecond later.
  *
  * Other processes can write anything here. That causes needless or late wake-ups, and nothing else.
  *
@@ -56,7 +56,7 @@ export const KEY_COUNT = 2048;
 
 /**
  * The indexes of a wait queue's words. STATE holds the flags and the epoch. TOKEN holds the wait queue's token while
- * its producers signal. From SLEEPERS on, there is one bit for each sleeper.
+ * its producers signal. Starting at SLEEPERS, there is one bit for each sleeper.
  */
 const STATE = 0;
 const TOKEN = 1;
@@ -73,7 +73,7 @@ const SIGNALS_UNTIL_UNFENCED = 256;
 const NO_WORDS = new Int32Array(WAIT_QUEUE_LENGTH >> 2);
 
 export class WaitQueue {
-  /** The wake file through which sleepers are woken. Undefined if nobody can be woken. */
+  /** The wake file through which sleepers are woken. Undefined if no sleeper can be woken. */
   readonly file: WaitQueueFile | undefined;
   readonly key: number = 0;
   readonly #words: Int32Array = NO_WORDS;
@@ -102,7 +102,7 @@ export class WaitQueue {
 
   /**
    * Wakes the sleepers that have armed this wait queue. Call it after the work is in shared memory. It costs one load
-   * while nobody sleeps.
+   * while no thread sleeps.
    */
   signal(): void {
     if (((this.#words[STATE] as number) & WAIT_QUEUE_FLAGS) !== 0) {
@@ -111,7 +111,7 @@ export class WaitQueue {
   }
 
   /**
-   * Asks for one wake-up. The caller must poll once more afterwards, because work may have arrived before this call.
+   * Requests one wake-up. The caller must poll once more afterwards, because work may have arrived before this call.
    *
    * @returns the epoch, which is not negative; -1 if a producer does not signal.
    */
@@ -122,7 +122,7 @@ export class WaitQueue {
     }
     Atomics.or(words, SLEEPERS + (slot >> 5), 1 << slot);
     const epoch = Atomics.or(words, STATE, WAIT_QUEUE_FLAGS) >>> 2;
-    // Checks the token again, because a producer that does not signal may have joined meanwhile.
+    // Checks the token again, because a producer that does not signal may have joined in the meantime.
     return words[TOKEN] === this.#token ? epoch : -1;
   }
 
@@ -148,7 +148,7 @@ export class WaitQueue {
 }
 
 /**
- * The placeholder for every wait queue of a driver that sends no wake-ups. It is never announced, so its consumers
- * poll.
+ * The placeholder for every wait queue of a driver that sends no wake-ups. It is never marked as always signalled, so
+ * its consumers poll.
  */
 export const NO_WAIT_QUEUE: WaitQueue = new WaitQueue(undefined, NO_WORDS, 0);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The folder `wake` in the directory of a driver, which Java Aeron ignores. It has one wake pipe for each sleeper,
- * and a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
+ * The `wake` subdirectory of a driver's directory, which Java Aeron ignores. It has one wake pipe for each sleeper, and
+ * a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
  *
  *     version │ named wait queues │ wait queues of counters │ ids of clients that signal │
  *     per sleeper: state, signalled keys
@@ -37,8 +37,8 @@ const COUNTER_WAIT_QUEUE_COUNT = 512;
 const CLIENT_COUNT = 1024;
 const KEY_WORDS = KEY_COUNT >> 5;
 /**
- * The keys of a sleeper are divided into 16 groups of this many words. Bit `1 + group` of its state says that a key of
- * this group was signalled, so that the sleeper need not search all keys.
+ * The keys of a sleeper are divided into 16 groups of this many words. Bit `1 + group` of its state indicates that a
+ * key of this group was signalled, so that the sleeper need not search all keys.
  */
 const GROUP_WORDS = KEY_WORDS >> 4;
 const GROUP_BITS = 0xffff;
@@ -52,7 +52,7 @@ const FILE_WORDS = SLEEPERS + SLEEPER_COUNT * SLEEPER_WORDS;
 type WakeFilePlatform = Pick<Platform, 'files' | 'mapper' | 'wakePipes'>;
 
 export class WakeFile implements WaitQueueFile {
-  /** Canonical path of the folder. */
+  /** Canonical path of the directory. */
   readonly directory: string;
   readonly #platform: WakeFilePlatform;
   readonly #mapped: MappedFile;
@@ -189,7 +189,8 @@ export class WakeFile implements WaitQueueFile {
   }
 
   /**
-   * Ends one use of this object. The last call closes the wake pipes that were opened for writing, and unmaps the file.
+   * Releases one reference to this object. The last call closes the wake pipes that were opened for writing, and unmaps
+   * the file.
    */
   close(): void {
     if (--this.#userCount === 0) {
@@ -206,8 +207,8 @@ export function namedWaitQueue(file: WakeFile | undefined, name: WaitQueueName):
 }
 
 /**
- * Returns the wait queue that signals the changes of a counter. The counter's writer announces the wait queue. If two
- * counters share a wait queue, the readers of the older counter poll.
+ * Returns the wait queue that signals the changes of a counter. The counter's writer marks the wait queue as always
+ * signalled. If two counters share a wait queue, the readers of the older counter poll.
  */
 export function counterWaitQueue(file: WakeFile | undefined, counters: CountersReader, counterId: number): WaitQueue {
   const index = WAIT_QUEUE_NAMES.length + (counterId & (COUNTER_WAIT_QUEUE_COUNT - 1));
@@ -215,8 +216,8 @@ export function counterWaitQueue(file: WakeFile | undefined, counters: CountersR
 }
 
 /**
- * Returns the wait queue of a counter, and marks it as announced, which tells consumers that they may sleep on it. The
- * counter's writer calls this function, and must then signal each change.
+ * Returns the wait queue of a counter, and marks it as always signalled, which tells consumers that they may sleep on
+ * it. The counter's writer calls this function, and must then signal each change.
  */
 export function signallingCounterWaitQueue(
   file: WakeFile | undefined,

@@ -9,14 +9,14 @@ import type { Sleeper } from './sleeper.ts';
 export const STORE_DELAY_NS = 200_000;
 
 /**
- * The kinds of watches. A `persistent` watch is armed before each visit, and its job polls while the wait queue is not
- * announced. An `optional` watch is armed in the same way, but never makes its job poll. An `on-demand` watch acts like
- * a `persistent` watch, but only from a call of `requestArm` until the next signal.
+ * The kinds of watches. A `persistent` watch is armed before each run, and its job polls while the wait queue is not
+ * marked as always signalled. An `optional` watch is armed in the same way, but never makes its job poll. An
+ * `on-demand` watch acts like a `persistent` watch, but only from a call of `requestArm` until the next signal.
  */
 export type WatchKind = 'persistent' | 'optional' | 'on-demand';
 
 export interface Watch {
-  /** Asks the schedule to arm this watch before the next visit of its job. */
+  /** Asks the schedule to arm this watch before the next run of its job. */
   requestArm(): void;
   /** Call it before the memory of the wait queue is unmapped. Idempotent. */
   close(): void;
@@ -41,7 +41,9 @@ export class WatchSet {
    * timer fire late by the slack given to `wakeAt`.
    */
   isWoken = false;
-  /** This is added to `nanoTime` before a timer is rounded to its slack, so that processes can agree on the moments. */
+  /**
+   * This is added to `nanoTime` before a timer is rounded to its slack, so that processes can agree on wake-up times.
+   */
   timerPhaseNs = 0;
   /** Whether jobs arm their wait queues. If false, a job starts polling after its next signal. */
   isArming = false;

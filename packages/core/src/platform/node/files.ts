@@ -19,11 +19,11 @@ import { blockingSync } from './thread-watch.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
 
-/** The type of a file system that lies in memory, on Linux. */
+/** The type of an in-memory file system, on Linux. */
 const TMPFS_TYPE = 0x01021994;
 
 const OPEN_FLAGS = {
-  // Without O_NONBLOCK, a FIFO in the place of a file would block the thread for ever. Regular files ignore the flag.
+  // Without O_NONBLOCK, a FIFO in place of a file would block the thread indefinitely. Regular files ignore the flag.
   read: O_RDONLY | O_NONBLOCK,
   'read-write': O_RDWR,
   create: O_RDWR | O_CREAT | O_EXCL,
@@ -203,8 +203,8 @@ function openDirectory(name: string): number {
 
 /**
  * Node 20 keeps the result of the last `stat` without `bigint`. While that describes a pipe or a socket, imports do not
- * follow symbolic links, which breaks a project of pnpm. So our own calls all have `bigint`. This function follows
- * those of Node's functions that call `stat` themselves, and replaces their result with that of a directory.
+ * follow symbolic links, which breaks pnpm projects. So all calls here use `bigint`. Call this after Node functions
+ * that call `stat` themselves. It replaces their result with that of a directory.
  */
 function clearLastStat(): void {
   try {

@@ -4,12 +4,12 @@ import { ConfigurationError, isLoopback, withFields } from '@aeron/base/internal
 import { preferredAddress } from '../preferred-address.ts';
 
 /**
- * Resolves a host as the media driver does, for code that opens a socket of Node. Node itself would take the first
- * address of a name, which for `localhost` is often `::1`.
+ * Resolves a host as the media driver does, for code that opens a Node socket. Node itself would take the first address
+ * of a name, which for `localhost` is often `::1`.
  *
  * @param host a name or an address. An IPv6 address may have brackets.
- * @throws the error of the look-up; ConfigurationError if `localhost` is not loopback, because listeners there may ask
- * for no credentials.
+ * @throws the error of the lookup; ConfigurationError if `localhost` is not loopback, because listeners there may
+ * require no credentials.
  */
 export function resolveHost(host: string): Promise<string> {
   return new Promise((resolve, reject) => {

@@ -137,13 +137,13 @@ export class NodeHost implements Host {
 const DEBUGGED_KEY = 'aeron.debugged';
 const EXPECTS_DEBUGGER_KEY = 'aeron.expects.debugger';
 
-/** Makes `isDebugged` true. The main thread calls it before it starts a thread with an inspector of its own. */
+/** Makes `isDebugged` true. The main thread calls it before it starts a thread with its own inspector. */
 export function expectDebugger(): void {
   setEnvironmentData(EXPECTS_DEBUGGER_KEY, true);
 }
 
 /**
- * Whether the process accepts a debugger. Only the main thread can find that out, and it passes the answer to the
+ * Whether the process accepts a debugger. Only the main thread can determine that, and it passes the result to the
  * threads that it starts afterwards.
  */
 export function isDebugged(): boolean {
@@ -162,7 +162,7 @@ function runExitCallbacks(): void {
     try {
       callback();
     } catch (error) {
-      // Nobody else can handle it now, and the other callbacks must still run.
+      // No other code can handle it now, and the other callbacks must still run.
       dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'process', realTime.epochMs()));
     }
   }
@@ -183,8 +183,8 @@ function linkedNumber(path: string, pattern: RegExp): number {
 }
 
 /**
- * Returns the file name of the entry script. Many applications begin in `index.js`, so such a name gets the directory
- * of its project, as in `billing/index.js`.
+ * Returns the file name of the entry script. Many applications start in `index.js`, so such a name gets its project
+ * directory as a prefix, as in `billing/index.js`.
  */
 export function entryScriptName([, path = '']: readonly string[]): string | undefined {
   // Node makes the path of a script absolute. With `--eval`, this argument is the user's own, and may be a secret.

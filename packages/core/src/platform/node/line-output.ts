@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes lines to standard output or standard error from any thread, and neither blocks nor throws. Node's own streams
- * queue without limit, block on files and terminals, end the process after an error, and need the main thread.
+ * queue without limit, block on files and terminals, crash the process after an error, and need the main thread.
  */
 
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
@@ -16,7 +16,7 @@ const NEWLINE = 0x0a;
 
 interface QueuedText {
   bytes: Uint8Array;
-  /** The number of lines that are lost with this text. The report of a loss stands for all lines that it counts. */
+  /** The number of lines that are lost with this entry. A loss report represents all lines that it counts. */
   readonly lineCount: number;
 }
 
@@ -31,13 +31,13 @@ class NonBlockingOutput {
   /** Whether the output ends in the middle of a line, as it can when the disk fills up. */
   #isMidLine = false;
 
-  /** @param mayBlock if true, a thread of its own does the writing. */
+  /** @param mayBlock if true, a dedicated thread does the writing. */
   constructor(descriptor: number, mayBlock: boolean) {
     this.#descriptor = descriptor;
     this.#writer = mayBlock ? this.#startWriter() : undefined;
   }
 
-  /** @param describeLoss gives the line that goes first if earlier ones were dropped. */
+  /** @param describeLoss returns the line to write first if earlier lines were dropped. */
   write(line: string, describeLoss: (count: number) => string): void {
     if (this.#queuedBytes >= MAX_QUEUED_BYTES) {
       this.#droppedCount++;
@@ -54,7 +54,7 @@ class NonBlockingOutput {
     }
   }
 
-  /** Writes what is left without the event loop. */
+  /** Writes the remaining output without the event loop. */
   flushAtExit(): void {
     if (this.#state === 'WRITING' && !this.#writer?.reclaimWrite(EXIT_WAIT_MS)) {
       this.#queue.shift();
@@ -152,10 +152,10 @@ export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
 }
 
 function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingOutput {
-  // Linux opens a pipe or a terminal anew, so that no process that shares it can make it blocking again.
+  // Linux reopens a pipe or a terminal, so that no process that shares it can make it blocking again.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   const own = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
-  // Otherwise we rely on Node, which makes a pipe or a socket non-blocking when it creates the stream for it.
+  // Otherwise this relies on Node, which makes a pipe or a socket non-blocking when it creates the stream for it.
   const isNonBlocking = (): boolean =>
     isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
   const output =

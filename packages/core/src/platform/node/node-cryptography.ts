@@ -44,7 +44,7 @@ export class NodeCryptography implements Cryptography {
           const publicKey = crypto.createPublicKey({ format: 'jwk', key: { ...X25519, x: base64Url(other) } });
           return crypto.diffieHellman({ privateKey: own, publicKey });
         } catch {
-          return undefined; // OpenSSL refuses points of low order
+          return undefined; // OpenSSL rejects points of low order
         }
       },
     };
@@ -58,8 +58,8 @@ export class NodeCryptography implements Cryptography {
 
 function importPrivateKey(key: Uint8Array): crypto.KeyObject {
   try {
-    // Importing a JWK is several times faster than importing PKCS #8. If this version of Node demands the public key in
-    // the JWK, the code falls back to PKCS #8.
+    // Importing a JWK is several times faster than importing PKCS #8. If this version of Node requires the public key
+    // in the JWK, the code falls back to PKCS #8.
     return crypto.createPrivateKey({ format: 'jwk', key: { ...X25519, d: base64Url(key), x: '' } });
   } catch {
     const encoded = Buffer.concat([Buffer.from(PKCS8_PREFIX, 'hex'), key]);

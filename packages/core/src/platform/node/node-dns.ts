@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Name look-up by the operating system, in Node's thread pool. */
+/** Name lookup by the operating system, in Node's thread pool. */
 import { type LookupAddress, lookup } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { Dns, NameLookup } from '../platform.ts';
 
-/** Node gives look-ups half of its thread pool, which has four threads by default. Further ones wait in a queue. */
+/** Node gives lookups half of its thread pool, which has four threads by default. Further ones wait in a queue. */
 const PARALLEL_LOOKUPS = 2;
 const HOSTS_FILE = '/etc/hosts';
 
@@ -32,8 +32,8 @@ class NodeNameLookup implements NameLookup {
  */
 export class NodeDns implements Dns {
   /**
-   * The look-ups in progress, by name. Requests for the same name share one look-up, so that retries do not fill Node's
-   * queue while a name server does not answer.
+   * The lookups in progress, by name. Requests for the same name share one lookup, so that retries do not fill Node's
+   * queue while a name server does not respond.
    */
   readonly #pending = new Map<string, NodeNameLookup>();
 
@@ -61,8 +61,8 @@ export class NodeDns implements Dns {
   }
 
   /**
-   * Resolves a numeric address at once. If all look-up threads are busy, it also reads the hosts file, so that a name
-   * such as `localhost` does not wait behind look-ups that need a name server.
+   * Resolves a numeric address immediately. If all lookup threads are busy, it also reads the hosts file, so that a
+   * name such as `localhost` does not wait behind lookups that need a name server.
    */
   #knownAddresses(host: string): readonly LookupAddress[] {
     const family = isIP(host);

@@ -22,7 +22,7 @@ export interface NodePlatformOptions {
   readonly mapping?: ChooseMapperOptions;
   /** Transport of datagrams; default `dgram`, which works in every thread that returns to its event loop. */
   readonly datagrams?: ChooseTransportOptions;
-  /** Who may use new files. By default, only this user may, except in a directory that was made for a group. */
+  /** Who may use new files. By default, only this user may, except in a directory that was created for a group. */
   readonly fileAccess?: FileAccess;
 }
 
@@ -82,7 +82,7 @@ export class NodeScheduler implements Scheduler {
   }
 
   after(delayMs: number, callback: () => void, keepAlive: boolean): unknown {
-    // Node runs a timer with a longer delay at once. The longest is almost 25 days.
+    // Node runs a timer with a longer delay immediately. The maximum is almost 25 days.
     const timeout = realTime.setTimeout(callback, Math.min(Math.max(1, Math.ceil(delayMs)), INT32_MAX));
     if (!keepAlive) {
       timeout.unref();

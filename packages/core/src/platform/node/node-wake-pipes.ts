@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Wake pipes as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
+/** Wake pipes as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper exits. */
 import { chmodSync, closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { WaitResult, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
@@ -89,7 +89,7 @@ class NodeWakePipes implements WakePipes {
       this.#sockets.isIdle = count >= 0 && polled[SOCKETS + 1] === POLLIN;
     }
     if (count <= 0) {
-      return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that has interrupted the call
+      return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that interrupted the call
     }
     if (polled[PIPE + 1] !== POLLIN) {
       fifo?.drain();
@@ -149,7 +149,7 @@ class Fifo implements WakePipe, WakePipeWriter {
 
   listen(listener: () => void): void {
     // The socket gets a duplicate of the descriptor. A worker thread closes both its sockets and its files when it
-    // ends, so a shared descriptor would be closed twice.
+    // exits, so a shared descriptor would be closed twice.
     const fd = this.#native.fcntl(this.descriptor, F_DUPFD_CLOEXEC, 0);
     const callback = (): boolean => {
       listener();

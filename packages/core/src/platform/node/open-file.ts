@@ -89,7 +89,7 @@ export class NodeOpenFile implements OpenFile {
   }
 
   tryLock(): 'locked' | 'busy' | 'unsupported' {
-    const result = this.#isLocked ? 'locked' : tryLock(this.#descriptor); // Windows refuses a lock even to its holder
+    const result = this.#isLocked ? 'locked' : tryLock(this.#descriptor); // Windows denies a lock even to its holder
     this.#isLocked = result === 'locked';
     return result;
   }
@@ -114,7 +114,7 @@ export class NodeOpenFile implements OpenFile {
 // Writes to a file with the C library. For one short frame, that takes a fifth less time than `fs.writeSync`.
 
 /**
- * @returns the number of bytes written, or 0 after a failure. The caller can then repeat the write with `fs` to get the
+ * @returns the number of bytes written, or 0 after a failure. The caller can then retry the write with `fs` to get the
  * error.
  */
 type DirectWrite = (descriptor: number, source: Uint8Array, offset: number, length: number, position: number) => number;
@@ -189,7 +189,7 @@ const boundAdvise = boundOnce(() =>
 );
 
 /**
- * Finds the next data or the next hole in a file, from `position` on. See `OpenFile.nextHole`.
+ * Finds the next data or the next hole in a file, starting at `position`. See `OpenFile.nextHole`.
  *
  * @returns undefined if the platform or the file system does not report holes.
  */

@@ -4,21 +4,21 @@ import { readFileSync } from 'node:fs';
 import { type Context, createContext, Script } from 'node:vm';
 import { NS_PER_MS } from '../time-units.ts';
 
-/** A run that has had this part of its limit on a processor is too slow. With less, the machine may be to blame. */
+/** A run that used this fraction of its timeout as CPU time is too slow. With less, the machine may be overloaded. */
 const MIN_CPU_FRACTION = 1 / 2;
-/** Code that blocks uses no processor time, so the timeout stops growing at this multiple of the limit. */
+/** Code that blocks uses no CPU time, so the timeout stops growing at this multiple of the limit. */
 const MAX_TIMEOUT_FACTOR = 8;
 const US_PER_MS = 1000;
 
-/** It is made at the first use, because a context takes memory and most threads never need it. */
+/** Created on first use, because a context takes memory and most threads never need it. */
 let runner: { readonly script: Script; readonly context: Context } | undefined;
 
 /** Implements `Host.runWithTimeout`. */
 export function runWithTimeout<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined {
   runner ??= { script: new Script('run()'), context: createContext({ run: undefined }) };
   const { script, context } = runner;
-  // The timeout of `node:vm` counts the time in which the thread waits for a processor. So a run that was kept waiting
-  // is repeated with a longer timeout.
+  // The timeout of `node:vm` counts the time in which the thread waits for a CPU. So a run that was kept waiting is
+  // retried with a longer timeout.
   for (let timeout = Math.ceil(limitMs); ; timeout *= 2) {
     const startMs = cpuTimeMs();
     context['run'] = run;
@@ -37,7 +37,7 @@ export function runWithTimeout<Result>(limitMs: number, run: () => Result): { re
   }
 }
 
-/** The processor time of this thread. Where the system does not tell it, that of the whole process. */
+/** The CPU time of this thread, or of the whole process if the system does not report it per thread. */
 function cpuTimeMs(): number {
   try {
     const runningNs = Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'latin1'), 10);

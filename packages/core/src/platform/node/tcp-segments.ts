@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks Linux how many segments a TCP socket has received. Node does not show those without data. */
+/** Queries Linux for a TCP socket's received segment count. Node does not show segments without data. */
 import { NativeBlock } from './datagram/native-block.ts';
 import { nativeSockets } from './native/native-sockets.ts';
 
@@ -13,7 +13,7 @@ let scratch: NativeBlock | undefined;
 
 /**
  * @param socket a TCP or TLS socket of Node.
- * @returns a count that wraps around, or undefined if this system does not tell it.
+ * @returns a count that wraps around, or undefined if this system does not report it.
  */
 export function receivedSegmentCount(socket: object): number | undefined {
   const native = nativeSockets();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Thread ids for systems without `/proc`, where Node can't name the operating system's threads. A driver needs them to
- * tell a busy thread of its own process from one that was terminated.
+ * Thread ids for systems without `/proc`, where Node can't identify the operating system's threads. A driver needs them
+ * to distinguish a busy thread of its own process from one that was terminated.
  *
  * The threads of a process share a table of the running workers that `NodeThreads` has spawned. The parent updates it,
  * because a terminated thread can't. Other processes know nothing of these ids, and rely on heartbeats.
@@ -59,7 +59,7 @@ export function trackWorker(worker: Worker): void {
 export function isRunningThread(id: number): boolean {
   for (let index = 1; isWorkerId(id) && index < table.length; index += 2) {
     if (Atomics.load(table, index) === id) {
-      // A terminated parent takes its children with it, and can't remove them from the table.
+      // A terminated parent also terminates its children, and can't remove them from the table.
       return isRunningThread(Atomics.load(table, index + 1));
     }
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells how the calling thread has spent its time, so that the cause of a pause can be named. */
+/** Measures how the calling thread spends its time, so that the cause of a pause can be identified. */
 
 import * as fs from 'node:fs';
 import { PerformanceObserver } from 'node:perf_hooks';
@@ -14,7 +14,7 @@ const MAX_GC_ENTRIES = 64;
 /** The total time that this thread has spent in blocking syncs. Each thread has its own instance of this module. */
 let syncingMs = 0;
 
-/** Runs a sync that blocks this thread, and notes its duration. */
+/** Runs a sync that blocks this thread, and records its duration. */
 export function blockingSync(sync: (descriptor: number) => void, descriptor: number): void {
   const startMs = realTime.nowMs();
   try {

@@ -35,7 +35,7 @@ class NodeThread implements ThreadHandle {
     this.exited = new Promise((resolve) => {
       this.#worker.once('exit', resolve);
     });
-    // Without a listener, an error in the worker would also end the thread that started it.
+    // Without a listener, an error in the worker would also crash the thread that started it.
     this.#worker.on('error', (error: unknown) => this.#deliver(isError(error) ? error : new Error(String(error))));
   }
 
@@ -79,12 +79,12 @@ class NodeThread implements ThreadHandle {
   }
 }
 
-/** Under `node --watch`, Node reports the imports of a thread through the same port as our own messages. */
+/** Under `node --watch`, Node reports the imports of a thread through the same port as this module's messages. */
 function isWatchReport(message: unknown): boolean {
   return typeof message === 'object' && message !== null && ('watch:import' in message || 'watch:require' in message);
 }
 
-/** One item for each starting thread that has a heap size of its own. */
+/** One item for each starting thread that has a custom heap size. */
 const suspensions = new Set<object>();
 
 /**
@@ -108,7 +108,7 @@ function suspendHeapOption(): () => void {
 }
 
 /**
- * Returns the URL with which a thread starts. With `--input-type`, Node refuses a file as the first module, so the
+ * Returns the URL with which a thread starts. With `--input-type`, Node rejects a file as the first module, so the
  * thread then starts with a `data:` module that imports the file.
  *
  * The thread can't simply be started without that option. Node rejects process-wide options in an explicit list of
@@ -141,7 +141,7 @@ export function nodeThreadContext(): ThreadContext {
     },
     onExit: (callback) => void process.once('exit', callback),
     close: () => {
-      // In Deno, the message port has no close(). A thread ends there when its message port has no listeners.
+      // In Deno, the message port has no close(). A thread exits there when its message port has no listeners.
       for (const listener of listeners) {
         port.off('message', listener);
       }
@@ -175,8 +175,8 @@ function isError(value: unknown): value is Error {
  * Returns the URL of the module that a thread runs. In a build this is always the ES module, even if the caller was
  * loaded with `require`, because a thread can run either format.
  *
- * @param name the name of the entry module, without extension. In a build, the module lies beside the caller.
- * @param sourceDirectory the module's folder in the sources, relative to the caller.
+ * @param name the name of the entry module, without extension. In a build, the module is next to the caller.
+ * @param sourceDirectory the module's directory in the sources, relative to the caller.
  * @param callerUrl `import.meta.url` of the caller. A CommonJS bundle has none.
  * @returns URL of the module.
  */

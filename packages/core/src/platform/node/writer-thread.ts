@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A thread for writes that may block, such as those to a log file. Node's thread pool can't take them: syncs to a
+ * A thread for writes that may block, such as those to a log file. Node's thread pool can't run them: syncs to a
  * stalled data disk occupy all its threads, and the log would be silent just when it is needed.
  */
 import { Worker } from 'node:worker_threads';
@@ -8,7 +8,7 @@ import { Worker } from 'node:worker_threads';
 /** The states of the current write. The owner and the thread each claim it with a compare-and-exchange. */
 const WRITE = { NONE: 0, POSTED: 1, RUNNING: 2 } as const;
 
-/** The program is a text, because a bundler could not find a file of its own. It imports nothing of ours. */
+/** The source is an inline string, because a bundler could not find a separate file. It imports no project code. */
 const WORKER_SOURCE = `
 const { parentPort, workerData: { descriptor, state } } = require('node:worker_threads');
 const { writeSync } = require('node:fs');
@@ -25,7 +25,7 @@ parentPort.on('message', (bytes) => {
   parentPort.postMessage(result);
 });`;
 
-/** The written length, or the error. */
+/** The number of bytes written, or the error. */
 export type WriteResult = number | { readonly code?: string | undefined };
 
 export class WriterThread {
@@ -53,7 +53,7 @@ export class WriterThread {
     });
   }
 
-  /** Begins a write, and keeps the process alive until it has ended. Only one write may run at a time. */
+  /** Starts a write, and keeps the process alive until it completes. Only one write may run at a time. */
   write(bytes: Uint8Array): void {
     Atomics.store(this.#state, 0, WRITE.POSTED);
     this.#worker.ref();
@@ -61,9 +61,9 @@ export class WriterThread {
   }
 
   /**
-   * Ends the current write without the event loop.
+   * Finishes the current write without the event loop.
    *
-   * @returns true if the thread has not begun it, so that it is left to the caller.
+   * @returns true if the thread has not started it, so that it is left to the caller.
    */
   reclaimWrite(timeoutMs: number): boolean {
     if (Atomics.compareExchange(this.#state, 0, WRITE.POSTED, WRITE.NONE) === WRITE.POSTED) {

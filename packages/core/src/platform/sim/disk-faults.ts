@@ -4,7 +4,7 @@ import type { SeededRandom } from './seeded-random.ts';
 import { systemError } from './system-error.ts';
 
 /**
- * Kinds of calls. `create` opens a file that does not exist or creates a directory; `stat` asks for the kind, length,
+ * Kinds of calls. `create` opens a file that does not exist or creates a directory; `stat` queries the kind, length,
  * time, link count or free space; `sync` covers files, directories and mapped memory.
  */
 export type DiskOperation =
@@ -92,12 +92,12 @@ export class DiskFaults {
     this.#permissions.set(path, permission);
   }
 
-  /** Lets the next matching calls fail with an error code of the operating system. */
+  /** Makes the next matching calls fail with an error code of the operating system. */
   failNext(target: FaultTarget, code: string): void {
     this.#add(target, code, 0);
   }
 
-  /** Lets the next write store only its first bytes, then fail with EIO. */
+  /** Makes the next write store only its first bytes, then fail with EIO. */
   tearNextWrite(keptLength: number, pathIncludes = ''): void {
     this.#add({ operation: 'write', pathIncludes }, 'EIO', keptLength);
   }

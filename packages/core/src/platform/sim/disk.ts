@@ -181,7 +181,7 @@ export class SimulatedDisk {
       .sort();
   }
 
-  /** Deletes a file at once and for good, as a repair of the file system does. No fault affects it. */
+  /** Deletes a file immediately and permanently, as a file system repair does. No fault affects it. */
   loseFile(path: string): void {
     this.file('delete', path).unlink();
     this.#nodes.delete(path);
@@ -189,7 +189,7 @@ export class SimulatedDisk {
   }
 
   /**
-   * Sets the content of a file at once and durably. The rest of the file up to `length` is a hole. No fault affects
+   * Sets the content of a file immediately and durably. The rest of the file up to `length` is a hole. No fault affects
    * this call.
    */
   putDurableFile(path: string, data: Uint8Array, length: number): void {
@@ -204,7 +204,7 @@ export class SimulatedDisk {
 
   /**
    * Copies paths of another disk to this empty one, with their unsynced changes. A test can then cut the power of the
-   * copy, while the original goes on.
+   * copy, while the original continues.
    *
    * @internal
    */
@@ -242,7 +242,7 @@ export class SimulatedDisk {
     }
   }
 
-  /** Applies a power failure to the disk. Call it after all processes of the host have ended. */
+  /** Applies a power failure to the disk. Call it after all processes of the host have exited. */
   losePower(outcome: UnsyncedOutcome): void {
     this.#undoNames(this.#journal.takeLost(outcome, this.#random, this.#epochMs()));
     for (const [path, node] of [...this.#nodes]) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The bytes of a simulated file, in consecutive extents. A mapped extent is pinned: it keeps its ArrayBuffer, so that
- * all mappings, reads and writes of the same bytes use the same memory. The zeros behind the last extent take no
- * memory: most of a segment file is never written.
+ * all mappings, reads and writes of the same bytes use the same memory. The zeros after the last extent take no memory:
+ * most of a segment file is never written.
  */
 import type { MemoryPool } from './memory.ts';
 
@@ -105,7 +105,7 @@ export class FileContent {
     };
   }
 
-  /** Merges adjacent extents into one without spare room. */
+  /** Merges adjacent extents into one without spare capacity. */
   #merge(parts: readonly Extent[]): Extent {
     const first = parts[0] as Extent;
     const last = parts[parts.length - 1] as Extent;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A simulated file without its name: the content, which part of it has reached the disk, and the disk space it takes.
- * In a power failure each sector that was not synced is kept or lost on its own.
+ * In a power failure each sector that was not synced is kept or lost independently.
  */
 
 import { FileContent, type PinnedRange } from './file-content.ts';
@@ -50,7 +50,7 @@ export class Inode {
   /** For each sector that differs from the disk: its content on the disk. */
   readonly #durableSectors = new Map<number, Sector>();
   /**
-   * The on-disk content of each sector whose new data a failed sync has dropped. A later sync stores such a sector only
+   * The on-disk content of each sector whose new data a failed sync dropped. A later sync stores such a sector only
    * after it was written again.
    */
   readonly #droppedSectors = new Map<number, Sector>();
@@ -143,7 +143,7 @@ export class Inode {
     return length;
   }
 
-  /** Makes the sector with this byte unreadable, until it is cut off or written as a whole. */
+  /** Makes the sector with this byte unreadable, until it is truncated or written as a whole. */
   markBadSector(position: number): void {
     this.#badSectors.add(Math.floor(position / SECTOR_LENGTH));
     this.#markWritten(position, 1);
@@ -232,7 +232,7 @@ export class Inode {
     this.allocated = length;
   }
 
-  /** Starts a sync of the present content. @returns a function that completes it. */
+  /** Starts a sync of the current content. @returns a function that completes it. */
   startSync(): () => void {
     const number = ++this.#startedSyncCount;
     const length = this.length;
@@ -301,7 +301,7 @@ export class Inode {
   }
 
   /**
-   * Moves the content of an unused file to new memory, where the former mappings of an ended process can't reach it.
+   * Moves the content of an unused file to new memory, where the former mappings of an exited process can't reach it.
    */
   detach(): void {
     if (this.#references === 0) {
@@ -332,7 +332,7 @@ export class Inode {
     return { ...pinned, release };
   }
 
-  /** Replaces the content by what is on the disk. Call it after all processes have ended. */
+  /** Replaces the content by what is on the disk. Call it after all processes have exited. */
   losePower(fate: UnsyncedOutcome, random: SeededRandom): void {
     const keeps = (): boolean => fate === 'kept' || (fate === 'random' && random.chance(0.5));
     const length = this.length === this.#durableLength || keeps() ? this.length : this.#durableLength;

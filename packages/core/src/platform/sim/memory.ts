@@ -8,7 +8,7 @@ const SLAB_LENGTH = 32 * 1024;
 /** V8 keeps typed arrays of up to this many bytes in its own heap, where they are cheap to allocate. */
 const MAX_HEAP_ARRAY_LENGTH = 64;
 /**
- * The longest array that is reused. Longer files stay mostly untouched, so clearing their memory would cost more than
+ * The largest array that is reused. Larger files stay mostly untouched, so clearing their memory would cost more than
  * getting new pages.
  */
 const MAX_POOLED_LENGTH = 16 * 1024 * 1024;
@@ -41,7 +41,7 @@ export class MemoryPool {
   readonly #taken: Uint8Array[] = [];
   #length = 0;
 
-  /** @returns zeros in an ArrayBuffer of their own. */
+  /** @returns a zeroed array with its own ArrayBuffer. */
   take(length: number): Uint8Array {
     let bytes = this.#free.get(length)?.pop()?.fill(0);
     if (bytes === undefined) {
@@ -55,10 +55,10 @@ export class MemoryPool {
     return bytes;
   }
 
-  /** Takes all memory back. No world that has used the pool may run again. */
+  /** Reclaims all memory. No world that has used the pool may run again. */
   reclaim(): void {
     if (this.#length + MAX_POOLED_LENGTH > MAX_POOL_LENGTH) {
-      // The pool is almost full, perhaps with arrays of lengths that nobody needs any more, so its free arrays are
+      // The pool is almost full, perhaps with arrays of lengths that are no longer needed, so its free arrays are
       // dropped.
       this.#free.clear();
       this.#length = this.#taken.reduce((sum, { length }) => sum + length, 0);

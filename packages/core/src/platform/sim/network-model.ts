@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a simulated network does to datagrams. Plain data, which can be changed at any time. */
+/** The behavior of a simulated network. Plain data, which can be changed at any time. */
 
 /** One direction between two addresses. */
 export interface LinkModel {
@@ -48,7 +48,7 @@ export interface DatagramInFlight {
   readonly targetHost: string;
 }
 
-/** Number of datagrams by what happened to them. */
+/** Number of datagrams by outcome. */
 export interface NetworkCounts {
   sent: number;
   delivered: number;

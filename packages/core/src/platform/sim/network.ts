@@ -111,8 +111,8 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Cuts both directions between each address of `a` and each of `b`. Datagrams that are already in the network still
-   * arrive.
+   * Partitions both directions between each address of `a` and each of `b`. Datagrams that are already in the network
+   * still arrive.
    */
   partition(a: string | readonly string[], b: string | readonly string[]): void {
     for (const from of [a].flat()) {
@@ -178,7 +178,7 @@ export class SimulatedNetwork {
     return content.length;
   }
 
-  /** Delivers a datagram that no socket has sent, as an attacker can. It arrives at once. */
+  /** Delivers a datagram that no socket sent, as an attacker can. It arrives immediately. */
   inject(datagram: Omit<DatagramInFlight, 'targetHost'>): void {
     const host = this.#hosts.get(datagram.targetAddress);
     const receivers = host && this.sockets.unicastReceiver(host, { ...datagram, targetHost: host.name });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Random numbers that a seed makes repeatable: xoshiro128** seeded by splitmix32. They are for simulations and tests,
+ * Random numbers that a seed makes reproducible: xoshiro128** seeded by splitmix32. They are for simulations and tests,
  * not for secrets. Give each independent user its own `fork`, or the results would depend on the order in which the
  * users draw numbers.
  */

@@ -12,9 +12,9 @@ class SimulatedLookup implements NameLookup {
 
 /** Shared by all hosts of a world. Knows `localhost` and the names of the hosts. */
 export class SimulatedDns {
-  /** Duration of a look-up. */
+  /** Duration of a lookup. */
   latencyNs = 1_000_000;
-  /** Look-up durations for individual names, which override `latencyNs`. */
+  /** Lookup durations for individual names, which override `latencyNs`. */
   readonly latenciesNs = new Map<string, number>();
   readonly #events: EventQueue;
   readonly #table = new Map<string, readonly string[]>([['localhost', ['127.0.0.1', '::1']]]);
@@ -33,12 +33,12 @@ export class SimulatedDns {
     this.#table.delete(name);
   }
 
-  /** Makes look-ups of the name fail with this code, e.g. EAI_AGAIN, until `set` is called for the name. */
+  /** Makes lookups of the name fail with this code, e.g. EAI_AGAIN, until `set` is called for the name. */
   fail(name: string, code: string): void {
     this.#failures.set(name, code);
   }
 
-  /** Starts a look-up. Its result is taken from the table when the latency has passed. */
+  /** Starts a lookup. Its result is taken from the table when the latency has passed. */
   lookup(host: string): NameLookup {
     const lookup = new SimulatedLookup();
     if (isNumeric(host)) {

@@ -13,7 +13,7 @@ import { systemError } from './system-error.ts';
 /** The interval at which a slow sync checks whether the disk has become faster. */
 const SYNC_CHECK_MS = 20;
 
-/** The files of one simulated process. Calls throw once the process has ended. */
+/** The files of one simulated process. Calls throw once the process has exited. */
 export class SimulatedFiles implements Files {
   /** Number of syncs that run in the background. */
   pendingSyncCount = 0;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A simulated machine with a disk, addresses and processes. The resources of a process are released when it ends. */
+/** A simulated machine with a disk, addresses and processes. The resources of a process are released when it exits. */
 import type { NetworkInterface } from '../platform.ts';
 import type { SimulatedDisk, UnsyncedOutcome } from './disk.ts';
 
 const FIRST_PID = 1000;
 
-/** What a host gets from its world. */
+/** The dependencies that a host gets from its world. */
 export interface SimulatedHostDependencies {
   readonly name: string;
   readonly disk: SimulatedDisk;
@@ -78,7 +78,7 @@ export class SimulatedHost {
     this.#clock.skewMs += offsetMs;
   }
 
-  /** Power failure: all processes end, volatile volumes are emptied, and unsynced data may be lost. */
+  /** Power failure: all processes are killed, volatile volumes are emptied, and unsynced data may be lost. */
   losePower(fate: UnsyncedOutcome = 'random'): void {
     for (const each of [...this.#processes.values()]) {
       each.end();
@@ -96,11 +96,11 @@ export class SimulatedProcess {
   readonly host: SimulatedHost;
   readonly pid: number;
   readonly startedNs: number;
-  /** Called in each blocking sync. Such a sync takes no virtual time, unless this function lets it. */
+  /** Called in each blocking sync. Such a sync takes no virtual time, unless this function advances the time. */
   onBlockingSync: (() => void) | undefined;
   /**
-   * The time of the world at which a blocking call ends. The call returns at once, so the clocks of the process show
-   * this time until the world has reached it.
+   * The world time at which a blocking call ends. The call returns immediately, so the clocks of the process show this
+   * time until the world has reached it.
    */
   blockedUntilNs = 0;
   #isAlive = true;
@@ -117,7 +117,7 @@ export class SimulatedProcess {
     return this.#isAlive;
   }
 
-  /** @throws Error if the process has ended, which means that a test still uses the platform of a dead process. */
+  /** @throws Error if the process has exited, which means that a test still uses the platform of a dead process. */
   assertAlive(): void {
     if (!this.#isAlive) {
       throw new Error(`simulated process exited: host=${this.host.name} pid=${this.pid}`);
@@ -125,7 +125,7 @@ export class SimulatedProcess {
   }
 
   /**
-   * Registers the release of a resource at the end of the process.
+   * Registers the release of a resource when the process exits.
    *
    * @returns a function that releases it now. Idempotent.
    */
@@ -146,7 +146,7 @@ export class SimulatedProcess {
     return () => void this.#exitCallbacks.delete(once);
   }
 
-  /** Like `process.exit`: runs the exit callbacks, then ends the process. */
+  /** Like `process.exit`: runs the exit callbacks, then terminates the process. */
   exit(): void {
     for (const callback of [...this.#exitCallbacks]) {
       callback();

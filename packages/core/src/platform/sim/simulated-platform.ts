@@ -33,7 +33,7 @@ import { type BufferBounds, SimulatedSocket } from './simulated-socket.ts';
 import { type SimulatedThreadFunction, SimulatedThreads } from './simulated-threads.ts';
 import { SimulatedWakePipes } from './simulated-wake-pipes.ts';
 
-/** What all processes of a world share. */
+/** The dependencies shared by all processes of a world. */
 export interface SharedDependencies {
   readonly events: EventQueue;
   readonly network: SimulatedNetwork;
@@ -43,7 +43,7 @@ export interface SharedDependencies {
   /** Creates the Lag of an agent. Undefined in a world whose agents run in a fixed order. */
   readonly newLag: (() => Lag) | undefined;
   readonly socketBuffers: BufferBounds;
-  /** Virtual duration of one turn of the event loop, and of opening a socket. */
+  /** Virtual duration of one event loop iteration, and of opening a socket. */
   readonly loopIterationNs: number;
 }
 
@@ -91,7 +91,7 @@ export class SimulatedPlatform implements Platform {
     this.datagrams = new SimulatedDatagrams(owner, shared);
     this.dns = { lookup: (host) => shared.names.lookup(host) };
     this.scheduler = this.#scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
-    // The disk has a scheduler of its own, because it goes on while the event loop is blocked.
+    // The disk has a separate scheduler, because it keeps working while the event loop is blocked.
     this.files = new SimulatedFiles(owner, new SimulatedScheduler(owner, shared, options.minTimerMs));
     this.wakePipes = new SimulatedWakePipes(owner, this.scheduler);
     this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions, shared.newLag);
@@ -124,17 +124,17 @@ export class SimulatedPlatform implements Platform {
     };
   }
 
-  /** Ends the process like `process.exit`: exit callbacks run first. */
+  /** Terminates the process like `process.exit`: exit callbacks run first. */
   exit(): void {
     this.process.exit();
   }
 
-  /** Ends the process like kill -9. The test must not call its agents any more. */
+  /** Terminates the process like kill -9. The test must not call its agents any more. */
   crash(): void {
     this.process.end();
   }
 
-  /** Stops the event loop, as a long computation does. @returns a function that lets it go on. */
+  /** Blocks the event loop, as a long computation does. @returns a function that unblocks it. */
   block(): () => void {
     return this.#scheduler.block();
   }

@@ -12,7 +12,7 @@ export interface RouterEndpoint {
   readonly port: number;
 }
 
-/** What a router does. */
+/** The behavior of a router. */
 export interface RouterModel {
   readonly inside: readonly SimulatedHost[];
   /**
@@ -20,9 +20,12 @@ export interface RouterModel {
    * translate addresses.
    */
   readonly address?: string | undefined;
-  /** The inside sockets that outside hosts may reach unasked, keyed by their port at the router's address. */
+  /**
+   * The inside sockets that outside hosts may reach with unsolicited traffic, keyed by their port at the router's
+   * address.
+   */
   readonly published?: ReadonlyMap<number, RouterEndpoint>;
-  /** A flow is forgotten when the inside has sent nothing on it for this time; default 30 s, as on Linux. */
+  /** A flow expires when the inside has sent nothing on it for this time; default 30 s, as on Linux. */
   readonly timeoutNs?: number;
 }
 
@@ -49,7 +52,7 @@ export class SimulatedRouter {
     this.#address = model.address;
   }
 
-  /** Forgets all flows, so that each gets another port. @param address a new outside address. */
+  /** Drops all flows, so that each gets another port. @param address a new outside address. */
   restart(address = this.#address): void {
     this.#address = address;
     this.#byInner.clear();

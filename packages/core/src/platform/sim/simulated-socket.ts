@@ -109,8 +109,8 @@ export class SimulatedSocket implements DatagramSocket {
 
   poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number {
     let bytesReceived = 0;
-    // The queue is checked anew in each iteration. It can grow during the poll, because a simulated attacker answers at
-    // once.
+    // The queue is checked again in each iteration. It can grow during the poll, because a simulated attacker responds
+    // immediately.
     for (let count = 0; count < limit && this.#waiting.length > 0 && this.state === 'open'; count++) {
       const batchLength =
         onBatch !== undefined && this.maxBatchSize > 1 && this.options.isBulkReceiver
@@ -190,10 +190,10 @@ export class SimulatedSocket implements DatagramSocket {
   }
 
   /**
-   * Joins waiting datagrams from one source, as the kernel does, and offers them to `onBatch`. This happens only if the
-   * network's `maxBatchSize` is above 1.
+   * Coalesces waiting datagrams from one source, as the kernel does, and offers them to `onBatch`. This happens only if
+   * the network's `maxBatchSize` is above 1.
    *
-   * @returns the bytes that the handler has taken.
+   * @returns the bytes that the handler consumed.
    */
   #offerBatch(onBatch: DatagramBatchHandler, context: number): number {
     const { content: first, sourceAddress, sourcePort } = this.#waiting[0] as Received;

@@ -14,17 +14,17 @@ import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
 /**
- * The probability that an agent begins to lag. It applies each time that the agent is about to run a stage with work.
+ * The probability that an agent starts to lag. It applies each time that the agent is about to run a stage with work.
  */
 const LAG_RATE = 0.08;
 /**
  * The probability that a lag is long. Most lags last one pass, which swaps the order of two agents. A long lag lets a
- * request and its answer overtake the agent.
+ * request and its response overtake the agent.
  */
 const LONG_LAG_RATE = 0.25;
 const MAX_LAG_PASSES = 8;
 /**
- * The longest lag in virtual time. Some simulations leave much time between passes, and there a lag of several passes
+ * The maximum lag in virtual time. Some simulations leave much time between passes, and there a lag of several passes
  * would cause timeouts.
  */
 const MAX_LAG_NS = 20 * NS_PER_MS;
@@ -32,9 +32,9 @@ const MAX_LAG_NS = 20 * NS_PER_MS;
 /** The argument of a thread's function. `onExit` callbacks also run if the thread is terminated. */
 export interface SimulatedThreadContext extends ThreadContext {
   readonly name: string;
-  /** Ends the thread with an exit code. */
+  /** Exits the thread with an exit code. */
   exit(code: number): void;
-  /** Ends the thread as an uncaught error would. */
+  /** Crashes the thread as an uncaught error would. */
   fail(error: Error): void;
 }
 
@@ -143,7 +143,7 @@ class SimulatedThread implements ThreadHandle {
 export class SimulatedLag implements Lag {
   readonly #random: SeededRandom;
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  /** The passes that the agent misses in the present lag, including the latest one. */
+  /** The passes that the agent misses in the current lag, including the latest one. */
   #passesLeft = 0;
   #endNs = 0;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The wake pipes of a simulated process. A wake-up takes one turn of the sleeper's event loop. */
+/** The wake pipes of a simulated process. A wake-up takes one iteration of the sleeper's event loop. */
 import type { Scheduler, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
@@ -10,7 +10,7 @@ export class SimulatedWakePipes implements WakePipes {
    * for the first time.
    */
   fallbackIntervalMs = 1000;
-  /** How often this process has written to a wake pipe. A real process would make a system call each time. */
+  /** How many times this process has written to a wake pipe. A real process would make a system call each time. */
   wakeCount = 0;
   /** Whether the wake-ups that this process sends get lost, as if the process were killed just before each. */
   dropsWakeUps = false;

@@ -2,7 +2,7 @@
 /**
  * A simulated world: hosts with disks and processes, a network and a name service between them, and virtual time.
  * Everything runs in one thread without real clocks, sockets or files. All random decisions follow from one seed, so a
- * failure can be repeated.
+ * failure can be reproduced.
  *
  * Time moves only in `step` and `runUntil`. Tests either call the `doWork` of agents between steps, or use runners on
  * the simulated schedulers. In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
@@ -32,7 +32,7 @@ export interface SimulatedWorldOptions {
   /** Wall clock at the start, epoch ms. */
   readonly epochMs?: number;
   readonly socketBuffers?: BufferBounds;
-  /** Virtual duration of one turn of an event loop. */
+  /** Virtual duration of one event loop iteration. */
   readonly loopIterationNs?: number;
   /** Provides the memory of mapped files. */
   readonly memory?: MemoryPool | undefined;
@@ -121,7 +121,7 @@ export class SimulatedWorld {
 
   /**
    * Gives a host new addresses, as happens when a container is created again. The host's name then resolves to the new
-   * addresses. End the host's processes first.
+   * addresses. Stop the host's processes first.
    */
   moveHost(hostName: string): void {
     const host = this.host(hostName);

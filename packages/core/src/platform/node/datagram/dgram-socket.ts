@@ -29,14 +29,14 @@ export interface DgramLimits {
   readonly sendCountMax: number;
 }
 
-// How often to retry binding a free port. Another process can take the port before this socket is bound to it.
+// How many times to retry binding a free port. Another process can take the port before this socket is bound to it.
 const MAX_BIND_ATTEMPTS = 4;
 const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
 /**
- * Whether sockets are really connected, which is not done on Windows. There, Node stops reading a socket for good after
- * most errors, and a connected socket gets an error whenever its peer is not listening yet. So on Windows the socket
- * names its target in each send, and drops datagrams from other senders itself.
+ * Whether sockets are really connected, which is not done on Windows. There, Node stops reading a socket permanently
+ * after most errors, and a connected socket gets an error whenever its peer is not listening yet. So on Windows the
+ * socket names its target in each send, and drops datagrams from other senders itself.
  */
 const CAN_CONNECT = process.platform !== 'win32';
 
@@ -57,7 +57,7 @@ export class DgramSocket implements DatagramSocket {
   sendBufferLength = 0;
   droppedCount = 0;
   readonly maxBatchSize = 1;
-  readonly burstLength = UNBOUNDED_BURST; // datagrams leave between duty cycles
+  readonly burstLength = UNBOUNDED_BURST; // datagrams are sent between duty cycles
   readonly #socket: Socket;
   readonly #options: DatagramOptions;
   readonly #ring: DatagramRing;
@@ -249,7 +249,7 @@ export class DgramSocket implements DatagramSocket {
     }
   }
 
-  /** Connects to the latest target. If the target changes meanwhile, connects again afterwards. */
+  /** Connects to the latest target. If the target changes in the meantime, connects again afterwards. */
   #connect(): void {
     const target = this.#target;
     if (target === undefined) {
@@ -398,7 +398,7 @@ const SLOT_LENGTH_MIN = 2048;
 export type Completion = (error: Error | null) => void;
 
 /**
- * Reusable slots for outgoing datagrams, at most `countMax` of them. Each slot grows to the length of the longest
+ * Reusable slots for outgoing datagrams, at most `countMax` of them. Each slot grows to the length of the largest
  * datagram that it has held.
  */
 class SendPool {

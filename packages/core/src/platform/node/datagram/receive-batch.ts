@@ -4,7 +4,7 @@
  * sockets of a thread share one instance, which keeps nothing between two calls.
  *
  *     headers    [ name* iovec* control* ][ … ]   the pointers are written once; the kernel writes the lengths
- *     content    [ 64 KiB ][ 64 KiB ] …           one datagram each, or several that the kernel has joined
+ *     content    [ 64 KiB ][ 64 KiB ] …           one datagram each, or several that the kernel coalesced
  *
  * @hot
  */
@@ -24,7 +24,7 @@ import { NativeBlock } from './native-block.ts';
 
 /** Maximum number of messages per call. */
 const RECEIVE_BATCH_MAX = 16;
-/** Maximum length of a message: one datagram, or several that the kernel has joined. */
+/** Maximum length of a message: one datagram, or several that the kernel coalesced. */
 const CONTENT_LENGTH = 65536;
 /** The offset at which the iovecs start, in the native block that holds the message headers. */
 const IOVECS = RECEIVE_BATCH_MAX * MessageHeader.LENGTH;
@@ -63,7 +63,7 @@ export class ReceiveBatch {
     }
   }
 
-  /** Receives messages for `deliver`. @returns how many; -1 if it failed, see `errno`. */
+  /** Receives messages for `deliver`. @returns the message count; -1 if it failed, see `errno`. */
   receive(descriptor: number, limit: number): number {
     const headers = this.#headers;
     const wanted = min(limit, RECEIVE_BATCH_MAX);
@@ -102,8 +102,8 @@ export class ReceiveBatch {
   }
 
   /**
-   * Returns the length of each datagram in a message that the kernel has joined, or 0 if the message is not joined. The
-   * last datagram can be shorter.
+   * Returns the length of each datagram in a message that the kernel coalesced, or 0 if the message is not coalesced.
+   * The last datagram can be shorter.
    */
   #segmentLengthAt(control: number): number {
     const controls = this.#controls;

@@ -10,7 +10,7 @@ export interface MulticastCalls {
 }
 
 /**
- * Selects the interface again, and tries to join the group. If the socket is still a member, the system refuses the
+ * Selects the interface again, and tries to join the group. If the socket is still a member, the system rejects the
  * join with EADDRINUSE, or with EADDRNOTAVAIL on Windows.
  *
  * @returns whether the socket had to join again.

@@ -4,7 +4,7 @@
  * datagrams of the same length are sent as one message, which the kernel splits. The last datagram of a message can be
  * shorter.
  *
- *     run        [1376][1376][1376][ 512 ][1376][1376]
+ *     batch      [1376][1376][1376][ 512 ][1376][1376]
  *     messages   └─── split by 1376 ─────┘└ by 1376 ─┘
  *
  * All sockets of a thread share one instance, which keeps nothing between two calls.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Converts socket addresses between text and the kernel's records, with functions of the C library. */
+/** Converts socket addresses between strings and sockaddr records, with functions of the C library. */
 import type { NetworkInterface, SocketAddress } from '../../platform.ts';
 import type { NativeSockets } from '../native/native-sockets.ts';
 import { AF_INET, AF_INET6, Sockaddr } from '../native/native-sockets.ts';
@@ -47,7 +47,7 @@ export class SockaddrCodec {
     }
   }
 
-  /** Reads the address from a record. @param scratch room for ADDRESS_TEXT_LENGTH bytes. */
+  /** Reads the address from a record. @param scratch space for ADDRESS_TEXT_LENGTH bytes. */
   decodeAddress(block: NativeBlock, offset: number, scratch: NativeBlock): string {
     const family = block.getUint16(offset + Sockaddr.FAMILY);
     const at = offset + (family === AF_INET6 ? Sockaddr.IPV6_ADDRESS : Sockaddr.IPV4_ADDRESS);
@@ -64,7 +64,7 @@ export class SockaddrCodec {
     };
   }
 
-  /** Returns the index of an interface by its name, or by its index as text. @throws Error ENODEV. */
+  /** Returns the index of an interface by its name, or by its index as a string. @throws Error ENODEV. */
   interfaceIndex(scope: string): number {
     const index = this.#listInterfaces().find(({ name }) => name === scope)?.index ?? Number(scope);
     if (!Number.isInteger(index)) {

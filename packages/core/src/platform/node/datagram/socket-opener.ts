@@ -29,7 +29,7 @@ export class SocketOpener {
   }
 
   /**
-   * @param isCoalescing whether the kernel joins received datagrams, if it can.
+   * @param isCoalescing whether the kernel coalesces received datagrams, if it can.
    * @returns the descriptor, bound and connected.
    * @throws Error with `code`. The socket is closed then.
    */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits until a datagram arrives at a socket of this thread, and tells which sockets have one. Only polled sockets are
- * watched, because a socket that nobody reads would end every wait at once.
+ * Waits until a datagram arrives at a socket of this thread, and reports which sockets have one. Only polled sockets
+ * are watched, because an unread socket would end every wait immediately.
  *
  * @hot
  */
@@ -24,7 +24,7 @@ const TIMEOUT_LENGTH = 16;
 /** `struct epoll_event` is packed on x64 only. */
 const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
 const EVENT_LENGTH = EVENT_DATA + 8;
-/** The maximum number of sockets that one scan reports. If more are ready, the kernel reports them in turns. */
+/** The maximum number of sockets that one scan reports. If more are ready, the kernel reports them round-robin. */
 const EVENTS_PER_SCAN = 1024;
 /** Up to this number of sockets, reading each of them costs no more than a scan. */
 const DIRECT_POLL_MAX_SOCKETS = 3;
@@ -46,7 +46,7 @@ export interface SocketWatch {
 }
 
 export class SocketSelector {
-  /** Set by a wait that has found no datagram, so that the next scan can be skipped. */
+  /** Set by a wait that found no datagram, so that the next scan can be skipped. */
   isIdle = false;
   readonly #native: NativeSockets;
   readonly #block: NativeBlock;
@@ -93,7 +93,7 @@ export class SocketSelector {
   /**
    * Whether reading the socket can be skipped. One system call scans all sockets, and each socket may use that result
    * once, so the result can be one duty cycle old. This is safe only in a thread that sleeps in `wait`, because a
-   * missed datagram ends that sleep at once.
+   * missed datagram ends that sleep immediately.
    */
   isEmpty(watch: SocketWatch): boolean {
     if (this.#isScanned || !this.#hasWaited || this.#watches.size <= DIRECT_POLL_MAX_SOCKETS) {
@@ -127,7 +127,9 @@ export class SocketSelector {
     return this.#epoll;
   }
 
-  /** Returns when a datagram arrives, the time is over, or a signal arrives. With 0, it only lets other threads run. */
+  /**
+   * Returns when a datagram arrives, the timeout expires, or a signal arrives. With 0, it only lets other threads run.
+   */
   wait(timeoutNs: number): void {
     this.prepareWait();
     if (timeoutNs === 0) {
@@ -149,9 +151,9 @@ export class SocketSelector {
   }
 
   /**
-   * Yields the processor. On a machine with too few cores, the thread that will send the next datagram may be waiting
-   * for this core. But the core may go to a spinning thread instead, which keeps it for a whole time slice. So after a
-   * slow yield, this method does not yield again for a while.
+   * Yields the CPU. On a machine with too few cores, the thread that will send the next datagram may be waiting for
+   * this core. But the core may go to a spinning thread instead, which keeps it for a whole time slice. So after a slow
+   * yield, this method does not yield again for a while.
    */
   #yield(): void {
     const startMs = realTime.nowMs();

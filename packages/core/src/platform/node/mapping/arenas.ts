@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets many long mappings share one ArrayBuffer, which is called an arena. V8 counts each new ArrayBuffer as allocated
+ * Lets many large mappings share one ArrayBuffer, which is called an arena. V8 counts each new ArrayBuffer as allocated
  * memory, and runs a full garbage collection for every 64 MiB. With one ArrayBuffer per log, 1,000 streams would cause
  * 1,000 collections of a growing heap. See docs/internals/transport.md#memory-of-logs.
  */
@@ -15,7 +15,7 @@ import { unmapAtThreadExit } from '../native/thread-exit.ts';
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
 /**
  * After this many arenas, or for a mapping that fits none, a thread uses wide arenas. Otherwise a peer that opens many
- * streams, or streams with long terms, could cause a burst of collections. Node 20 can't create such long buffers.
+ * streams, or streams with large terms, could cause a burst of collections. Node 20 can't create such large buffers.
  */
 const NARROW_COUNT = 4;
 const WIDE_ARENA_LENGTH = 2 ** 36;
@@ -25,11 +25,11 @@ const MAX_WIDE_COUNT = 64;
 const MIN_WIDE_ADDRESS = 2n ** 46n;
 const MIN_LENGTH = 8 * 1024 * 1024;
 /**
- * The number of long mappings in a thread that get an ArrayBuffer of their own before arenas are used. Most programs
+ * The number of large mappings in a thread that get a separate ArrayBuffer before arenas are used. Most applications
  * therefore never reserve an arena.
  */
 const MAX_STANDALONE_MAPPINGS = 16;
-/** A mapping counts once for each this many bytes, after which V8 collects. */
+/** A mapping counts once for each multiple of this size, which is V8's threshold for a full collection. */
 const COUNTED_LENGTH = 64 * 1024 * 1024;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
@@ -52,7 +52,7 @@ let canBeWide: boolean | undefined;
 /** The unused rest of the newest arena. A slot is never reused, because old views of it may still exist. */
 let free: Slot | undefined;
 
-/** Unmaps the addresses when `memory` was collected or the thread ends. @returns a function that does so now. */
+/** Unmaps the addresses when `memory` was collected or the thread exits. @returns a function that does so now. */
 export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bigint, length: number): () => void {
   const unmap = unmapperOf(native, address, length);
   finalizers.register(memory, unmap, unmap);
@@ -73,8 +73,8 @@ function cancellableUnmap(unmap: () => void): () => void {
 }
 
 /**
- * Puts all further long mappings of this thread into arenas. Creating an arena causes a full garbage collection. After
- * this call, that collection happens at the first long mapping, and not later when an election maps new logs. See
+ * Puts all further large mappings of this thread into arenas. Creating an arena causes a full garbage collection. After
+ * this call, that collection happens at the first large mapping, and not later when an election maps new logs. See
  * docs/internals/consensus.md#leadership-transfer.
  */
 export function preferArenas(): void {
@@ -102,7 +102,7 @@ export function needsArena(length: number): boolean {
   return length >= MIN_LENGTH && standaloneCount >= MAX_STANDALONE_MAPPINGS && (fitsNarrow(length) || fitsWide(length));
 }
 
-/** Notes a mapping that has got its own ArrayBuffer. */
+/** Records a mapping that has its own ArrayBuffer. */
 export function countStandalone(length: number): void {
   standaloneCount += length >= MIN_LENGTH ? Math.max(Math.floor(length / COUNTED_LENGTH), 1) : 0;
 }

@@ -3,7 +3,7 @@
  * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all
  * threads, and needs no compiler. Each thread maps files itself.
  *
- * `unmap` releases the file at once: empty pages replace the file's pages until the garbage collector finds that no
+ * `unmap` releases the file immediately: empty pages replace the file's pages until the garbage collector finds that no
  * view is left. Where pages can't be replaced, as on Windows, the views are detached if the runtime can do that.
  */
 

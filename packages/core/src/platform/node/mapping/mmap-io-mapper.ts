@@ -157,8 +157,8 @@ class MmapIoMappedFile implements MappedFile {
   }
 
   /**
-   * Releases the file at once through koffi. mmap-io itself unmaps a Buffer only in a turn of the event loop after the
-   * Buffer was detached or collected.
+   * Releases the file immediately through koffi. mmap-io itself unmaps a Buffer only in an event loop iteration after
+   * the Buffer was detached or collected.
    */
   unmap(): void {
     const buffer = this.#buffer;

@@ -23,9 +23,8 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
 
 /**
  * Loads `koffi`. If that fails, it loads the package with koffi's binary for this platform, which has the same
- * functions. The fallback serves deployments that a file tracer has built. Such deployments leave out the package
- * `koffi`, because its code makes @vercel/nft fail in a pnpm project. That package does nothing but choose the binary
- * (ADR 247).
+ * functions. The fallback serves deployments that a file tracer built. Such deployments leave out the package `koffi`,
+ * because its code makes @vercel/nft fail in a pnpm project. That package does nothing but choose the binary (ADR 247).
  */
 function loadKoffi(): OptionalModule {
   const koffi = loadOptionalModule('koffi');
@@ -54,7 +53,8 @@ export function boundOnce<Bound extends object>(load: () => Bound): () => Bound 
 
 /**
  * Binds all native functions now. A worker thread calls this before it reports that it is ready. After that report, the
- * process may exit and end the thread at any point. koffi aborts the process if that happens while it binds a function.
+ * process may exit and terminate the thread at any point. koffi aborts the process if that happens while it binds a
+ * function.
  */
 export function bindAllNow(): void {
   for (const get of bindings) {

@@ -19,7 +19,7 @@ interface Modes {
 
 const MODES: Readonly<Record<FileAccess, Modes>> = {
   owner: { file: 0o600, directory: 0o700, ignoresUmask: false },
-  // With the set-group-id bit, all files get the group of the directory, whoever creates them.
+  // With the set-group-id bit, all files get the group of the directory, regardless of who creates them.
   group: { file: 0o660, directory: 0o2770, ignoresUmask: true },
   umask: { file: 0o666, directory: 0o777, ignoresUmask: false },
 };
@@ -27,13 +27,13 @@ const MODES: Readonly<Record<FileAccess, Modes>> = {
 const SHARED_DIRECTORY_BITS = 0o2070;
 const GROUP_WRITES = 0o020;
 const ALL_WRITE = 0o002;
-/** The maximum number of symbolic links in a path, as in Linux. The operating system refuses a path with more. */
+/** The maximum number of symbolic links in a path, as in Linux. The operating system rejects a path with more. */
 const LINKS_MAX = 40;
 const { O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = fs.constants;
 
 /**
  * Returns the modes for a new file or directory. `access` is undefined in tools, which have no such setting. Their
- * files are private, except in a directory that was made for a group.
+ * files are private, except in a directory that was created for a group.
  */
 export function modesFor(name: string, access: FileAccess | undefined): Modes {
   if (access !== undefined) {
@@ -44,7 +44,7 @@ export function modesFor(name: string, access: FileAccess | undefined): Modes {
 }
 
 /**
- * Opens a file for writing, and creates it if the flags say so. An existing file keeps its mode.
+ * Opens a file for writing, and creates it if the flags require it. An existing file keeps its mode.
  *
  * @returns the descriptor.
  * @throws AeronError FILE_ACCESS for a link that is not trusted.
@@ -93,9 +93,9 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
 }
 
 /**
- * Refuses a path that leads through a symbolic link that an attacker may have placed. Below a directory such as
- * /dev/shm, any user can put a link at a path that we are going to use. Linux refuses such links too, but only if it is
- * configured to, and not in `realpath`.
+ * Rejects a path that leads through a symbolic link that an attacker may have placed. Below a directory such as
+ * /dev/shm, any user can put a link at a path that this process will use. Linux rejects such links too, but only if it
+ * is configured to, and not in `realpath`.
  *
  * @throws AeronError FILE_ACCESS if the path leads through a link of another user, below a directory in which all users
  * can write.

@@ -11,7 +11,7 @@ const INSTALLED = '/node_modules/';
 
 /**
  * @param moduleUrl `import.meta.url` of a module. The CommonJS bundles of esbuild have none.
- * @returns the URL of the module's file, or that of the bundle if the bundler has kept no trace of the file.
+ * @returns the URL of the module's file, or that of the bundle if the bundler kept no trace of the file.
  */
 export function installedUrl(moduleUrl: string | undefined): string {
   if (moduleUrl === undefined) {
@@ -28,7 +28,7 @@ export function installedUrl(moduleUrl: string | undefined): string {
  * time, which is then wrong. A deployment moves the bundle and `node_modules` together, so this function searches the
  * directories above the bundle, as Node does for a package.
  *
- * @returns the module's current URL, or `builtUrl` if its folder is not found.
+ * @returns the module's current URL, or `builtUrl` if its directory is not found.
  */
 export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory: URL) => boolean): string {
   const start = builtUrl.indexOf(INSTALLED);
@@ -46,16 +46,19 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory
   }
 }
 
-// In a pnpm project, Turbopack copies the packages that we name, but not the symbolic links between them.
+// In a pnpm project, Turbopack copies the listed packages, but not the symbolic links between them.
 
 const PNPM_STORE = '/node_modules/.pnpm/';
 
-/** @returns whether the package that contains this module has the links that it needs to import our other packages. */
+/**
+ * @returns whether the package that contains this module has the links that it needs to import the other Aeron
+ * packages.
+ */
 export function hasLinks(moduleUrl: string): boolean {
   return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
 }
 
-/** Looks for a package in the pnpm store that holds this module. @returns the package's folder, or undefined. */
+/** Looks for a package in the pnpm store that holds this module. @returns the package's directory, or undefined. */
 export function unlinkedPackage(name: string, moduleUrl: string): string | undefined {
   const start = moduleUrl.indexOf(PNPM_STORE);
   const store = start < 0 ? undefined : fileURLToPath(moduleUrl.slice(0, start + PNPM_STORE.length));

@@ -23,14 +23,14 @@ export interface NativeMemory {
   reserveAddresses?(length: number): bigint | undefined;
   unmap(address: bigint, length: number): boolean;
   /**
-   * Replaces mapped pages by empty private ones at the same address. The file is released at once, and views of the
+   * Replaces mapped pages by empty private ones at the same address. The file is released immediately, and views of the
    * memory stay valid, but read zeros.
    *
    * @param memory address or buffer of the mapping.
    * @returns false if the platform can't do that.
    */
   release(memory: bigint | Buffer, length: number): boolean;
-  /** Makes a hole in the mapped file. Absent where the platform has no such call. */
+  /** Punches a hole in the mapped file. Absent where the platform has no such call. */
   discard?(memory: bigint | Uint8Array, length: number): boolean;
   sync(address: bigint, length: number): boolean;
   /**

@@ -16,10 +16,10 @@ const MAP_FIXED = 0x10;
 /** Linux only. */
 const MADV_REMOVE = 9;
 const INVALID_ADVICE = -1;
-/** Linux only: reserves no swap space. Omitted on processors where it has another value. */
+/** Linux only: reserves no swap space. Omitted on architectures where it has another value. */
 const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
 
-/** MAP_FIXED | MAP_ANONYMOUS by platform. Omitted on the few processors where Linux uses other values. */
+/** MAP_FIXED | MAP_ANONYMOUS by platform. Omitted on the few architectures where Linux uses other values. */
 const REPLACE_FLAGS_BY_PLATFORM: Readonly<Record<string, number>> = {
   linux: ['mips', 'mipsel'].includes(process.arch) ? 0 : 0x30,
   darwin: 0x1010,
@@ -91,7 +91,7 @@ function bind(koffi: Koffi): NativeMemory {
   const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
   const replaceFlags = REPLACE_FLAGS_BY_PLATFORM[process.platform] ?? 0;
   const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
-  // QEMU's user mode ignores advice and reports success, which would leave old frames in a log. Linux itself refuses
+  // QEMU's user mode ignores advice and reports success, which would leave old frames in a log. Linux itself rejects
   // advice that it does not know.
   const canDiscard = process.platform === 'linux' && madvise(null, 0, INVALID_ADVICE) !== 0;
   const isFailed = (address: unknown): boolean =>
@@ -125,7 +125,7 @@ function bind(koffi: Koffi): NativeMemory {
       if (fallocate === undefined) {
         return 'unsupported';
       }
-      let code = 'EINTR'; // a signal can interrupt a long reservation; try again
+      let code = 'EINTR'; // a signal can interrupt a long reservation; retry
       while (code === 'EINTR') {
         const result = fallocate(descriptor, offset, length) as number;
         if (result === 0) {

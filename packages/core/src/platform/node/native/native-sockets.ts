@@ -65,7 +65,7 @@ function load(): NativeSockets | Error {
   return bindKoffi(bind);
 }
 
-/** Registers a new descriptor to be closed when its thread ends, as Node does with its own descriptors. */
+/** Registers a new descriptor to be closed when its thread exits, as Node does with its own descriptors. */
 function trackDescriptor(descriptor: number): number {
   if (descriptor >= 0) {
     closeAtThreadExit(descriptor);
@@ -136,7 +136,7 @@ export const IPV6_MULTICAST_ALL = 29;
 export const SOL_UDP = 17;
 /** UDP_SEGMENT: length of the datagrams to split a message into. */
 export const UDP_SEGMENT = 103;
-/** UDP_GRO: makes the kernel join received datagrams into one message, and report the length of each datagram. */
+/** UDP_GRO: makes the kernel coalesce received datagrams into one message, and report the length of each datagram. */
 export const UDP_GRO = 104;
 /** Maximum number of datagrams per message on all kernels with UDP_SEGMENT. */
 export const UDP_SEGMENTS_MAX = 64;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells Node from the runtimes that imitate it. */
+/** Distinguishes Node from the runtimes that imitate it. */
 import { versions } from 'node:process';
 
 /** Bun and Deno offer Node's modules, but have their own event loops, clocks and engine options. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Releases descriptors and mappings when a worker thread ends. They belong to the process, so they would outlive the
+ * Releases descriptors and mappings when a worker thread exits. They belong to the process, so they would outlive the
  * thread, and a terminated thread can't run JavaScript to release them. This module therefore uses Node's native
  * cleanup hooks, which are still called, each with one argument. See docs/internals/transport.md#files-and-processes.
  */
@@ -19,7 +19,7 @@ interface Koffi {
 interface Hooks {
   addClose(descriptor: number): void;
   removeClose(descriptor: number): void;
-  /** Registers a hook that unmaps the memory. @returns a function that removes the hook and unmaps at once. */
+  /** Registers a hook that unmaps the memory. @returns a function that removes the hook and unmaps immediately. */
   addUnmap(address: bigint, length: number): () => void;
 }
 
@@ -32,7 +32,7 @@ const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
 
 const loaded = boundOnce(load);
 
-/** Closes the descriptor when this thread ends. Call `cancelCloseAtThreadExit` before closing it yourself. */
+/** Closes the descriptor when this thread exits. Call `cancelCloseAtThreadExit` before closing it yourself. */
 export function closeAtThreadExit(descriptor: number): void {
   hooks()?.addClose(descriptor);
 }
@@ -42,9 +42,9 @@ export function cancelCloseAtThreadExit(descriptor: number): void {
 }
 
 /**
- * Unmaps the memory when this thread ends.
+ * Unmaps the memory when this thread exits.
  *
- * @returns a function that unmaps the memory at once, or undefined if no hook could be registered. If a function is
+ * @returns a function that unmaps the memory immediately, or undefined if no hook could be registered. If a function is
  * returned, do not unmap the memory in any other way.
  */
 export function unmapAtThreadExit(address: bigint, length: number): (() => void) | undefined {
@@ -53,7 +53,7 @@ export function unmapAtThreadExit(address: bigint, length: number): (() => void)
 
 /**
  * Returns the hooks, or undefined on platforms where they are not known to work. It also returns undefined on the main
- * thread, which needs no hooks because it ends with the process.
+ * thread, which needs no hooks because it exits with the process.
  */
 function hooks(): Hooks | undefined {
   const found = loaded();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The calls of Windows that stand in for mmap(2) and flock(2), through koffi. */
+/** The Windows calls that replace mmap(2) and flock(2), through koffi. */
 import { bindKoffi } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
 
@@ -17,7 +17,7 @@ export interface Win32 {
 }
 
 const MEMORY_PAGE_LENGTH = 4096;
-/** A view begins at a multiple of this, in the file and in memory. */
+/** A view starts at a multiple of this, in the file and in memory. */
 const VIEW_ALIGNMENT = 64 * 1024;
 const PAGE_READONLY = 2;
 const PAGE_READWRITE = 4;
