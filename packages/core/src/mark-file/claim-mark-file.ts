@@ -147,7 +147,7 @@ function reserve(file: OpenFile, { path, layout, length }: MarkFileOptions): boo
     return true;
   } catch (error) {
     if (file.length() >= layout.errorLog) {
-      return false; // A full disk must not prevent a server from starting, because the server may be needed to free space.
+      return false; // A full disk must not block startup, because the server may be needed to free space.
     }
     throw asFileError(error, 'create', path, length);
   }

@@ -347,8 +347,8 @@ export interface DatagramSocket {
   /** Number of datagrams per call of `sendBatch` that is most efficient. */
   readonly maxBatchSize: number;
   /**
-   * Maximum number of bytes to send at once without overflowing a receive buffer of the default length. At least one
-   * datagram; `UNBOUNDED_BURST` if there is no limit.
+   * Maximum number of bytes to send in one burst without overflowing a receive buffer of the default length. At least
+   * one datagram; `UNBOUNDED_BURST` if there is no limit.
    */
   readonly burstLength: number;
   /**

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Measures how much a call allocates on the JavaScript heap. Tests only: it compares the size of the heap before and
- * after batches of calls, so nothing else should run meanwhile.
+ * after batches of calls, so nothing else should run concurrently.
  */
 
 const WARM_UP_CALLS = 10_000;

@@ -2,9 +2,9 @@
 /**
  * The idle strategy `wake` for the thread of an agent. Signals and datagrams end each of its parks.
  *
- *     no job is due ─▶ spin, if it pays off ┬─ a producer is unsignalled ▶ as `backoff`
+ *     no job is due ─▶ spin, if useful ─────┬─ unsignalled producer ───▶ as `backoff`
  *                                           ├─ a job polls ────────────▶ parks of up to 1 ms
- *                                           └─ else ────────────────────▶ one park until the next deadline
+ *                                           └─ else ───────────────────▶ one park until the next deadline
  *
  * An agent without a schedule polls.
  *

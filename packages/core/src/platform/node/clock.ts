@@ -4,9 +4,9 @@
  * the zero, and the other threads inherit it. `nanoTime` allocates nothing but its result, because it is called in
  * every duty cycle.
  *
- * A breakpoint, a signal or a sleeping laptop can pause all threads at once. Afterwards, no thread should conclude that
- * another thread has timed out, so `nanoTime` can leave such pauses out. The threads record when the clock was last
- * read. The first thread that finds a long gap subtracts it from the time of all threads. See
+ * A breakpoint, a signal or a sleeping laptop can pause all threads together. Afterwards, no thread should conclude
+ * that another thread has timed out, so `nanoTime` can leave such pauses out. The threads record when the clock was
+ * last read. The first thread that finds a long gap subtracts it from the time of all threads. See
  * docs/internals/transport.md#files-and-processes.
  */
 

@@ -44,8 +44,8 @@ export interface BatchDependencies {
 /** Maximum number of datagrams per call of `sendBatch`. */
 const MAX_BATCH_SIZE = 64;
 /**
- * The maximum number of bytes to send at once if the kernel does not coalesce datagrams. A larger burst could overflow
- * the receive buffer, even within the receiver window.
+ * The maximum number of bytes to send in one burst if the kernel does not coalesce datagrams. A larger burst could
+ * overflow the receive buffer, even within the receiver window.
  *
  * The kernel counts more than a datagram's length against that buffer: 2,304 bytes for 1,408, and 16,640 for 8 KiB. It
  * also releases a quarter of those bytes late. So a buffer of 128 KiB, which Linux doubles, is only sure to hold 85
