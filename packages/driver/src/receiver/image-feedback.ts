@@ -24,7 +24,7 @@ import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts
 
 /** A deadline that is always in the past. */
 const PAST_DEADLINE_NS = -1;
-/** The time between two probes, which ask the sender's address to prove that it receives our frames. */
+/** The time between two probes, which ask the sender's address to prove that it receives this driver's frames. */
 const PROBE_INTERVAL_NS = 200_000_000;
 /**
  * While status messages do not change, their interval doubles. It grows up to this time multiplied by the number of the
@@ -62,7 +62,7 @@ export class ImageFeedback {
   #nextProbeNs = PAST_DEADLINE_NS;
   /**
    * The timestamp in the last request for a round-trip measurement. Only a recipient of that request knows the exact
-   * value, so a reply that echoes it proves that our frames reach the sender's address.
+   * value, so a reply that echoes it proves that this driver's frames reach the sender's address.
    */
   #probeTimestampNs = Number.NaN;
   /** The timestamp in the previous request. It is accepted too, because a round trip can exceed the probe interval. */
@@ -356,8 +356,8 @@ export class ImageFeedback {
 }
 
 // An attacker can send a SETUP with a forged source address. An image therefore limits its feedback to an address until
-// that address has proved that it receives our frames, as QUIC does. The proof is a handshake, or the reply to a
-// round-trip measurement. Runs in the receiver.
+// that address has proved that it receives this driver's frames, as QUIC does. The proof is a handshake, or the reply
+// to a round-trip measurement. Runs in the receiver.
 
 const { perPeer: FEEDBACK_RATIO } = LIMITS.FEEDBACK;
 /** NAKs may use only a part of the credit, so that some remains for status messages. */
@@ -365,7 +365,7 @@ const NAK_RATIO = FEEDBACK_RATIO - 1;
 
 class ReplyCredit {
   receivedLength = 0;
-  /** Whether the address has proved that it receives our frames. */
+  /** Whether the address has proved that it receives this driver's frames. */
   hasResponded = false;
   #sentLength = 0;
 

@@ -35,7 +35,7 @@ import {
 
 /**
  * A token bucket can hold at least the tokens that it gains in this time. An idle agent sleeps this long, and then
- * needs tokens for all waiting datagrams at once.
+ * needs tokens for all waiting datagrams together.
  */
 const BURST_MS = 20;
 const WINDOW_MS = 100;
