@@ -73,9 +73,7 @@ export function readsProperties([, program = '', ...args]: readonly string[]): b
   return hasFiles && PROGRAMS_WITH_PROPERTIES.has(parse(program).name);
 }
 
-/**
- * Collects the settings from the environment and the command line. As in aeronmd, the command line takes precedence.
- */
+/** Collects the settings from the environment and the command line. As in aeronmd, the command line wins. */
 export function collectSettings(args: readonly string[], environment: Settings['environment']): Settings {
   const properties = parseDefineArgs(args);
   const defined = Object.entries(properties).map(([name, value]) => [environmentNameOf(name), value]);

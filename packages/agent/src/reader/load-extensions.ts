@@ -6,10 +6,7 @@
 import type { EventTable } from '@aeron/codecs/internal';
 import { ConfigurationError, withFields } from '@aeron/core/internal';
 
-/**
- * Loads a module synchronously. The specifier is a path relative to the working directory, or a package of the
- * application.
- */
+/** Loads a module synchronously. The specifier is a path relative to the working directory, or a package name. */
 export type LoadModule = (specifier: string) => unknown;
 
 /** @throws ConfigurationError for a module that can't be loaded or exports no `eventTables`. */

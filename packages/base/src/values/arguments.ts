@@ -223,10 +223,7 @@ export function throwInvalidArgument(
   throw new AeronError('INVALID_ARGUMENT', `${name} must be ${kind.expected}: ${name}=${shown}`);
 }
 
-/**
- * A short description of any value. Quotes distinguish `"7"` from `7`. It never calls into the value, so it can't
- * throw.
- */
+/** A short description of any value. Quotes distinguish `"7"` from `7`. It runs no user code, so it can't throw. */
 export function describeValue(value: unknown): string {
   switch (typeof value) {
     case 'string':

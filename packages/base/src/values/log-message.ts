@@ -127,9 +127,7 @@ export function formatLogMessage({ timeMs, level, code, component, memberId, mes
     .join('\n');
 }
 
-/**
- * Prefixes each line with its priority if the descriptor is connected to journald, which otherwise stores it as `info`.
- */
+/** Prefixes each line with its priority if the descriptor goes to journald, which otherwise stores it as `info`. */
 export function withJournalPriority(text: string, level: LogLevel, descriptor: 1 | 2): string {
   const prefix = JOURNAL_PREFIXES[level];
   return isJournal(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;

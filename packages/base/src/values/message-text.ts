@@ -39,8 +39,7 @@ class FieldMessage implements TextWithFields {
 
 /**
  * The tag for the template of a message. Each `name=${value}` becomes a field, and a message inside it adds its own
- * fields. If a name repeats, the first value wins. Only the template's own words are searched for names, and never a
- * value.
+ * fields. A name's first value wins. Only the template's own words are searched for names, never a value.
  *
  * ```ts
  * logger.log('FILE_CORRUPT', withFields`the catalog is corrupt: path=${path} offset=${offset}`);

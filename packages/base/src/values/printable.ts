@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes text safe to print. Any peer can choose a channel, a label or a part of an error, and those are stored and
- * printed.
+ * Makes text safe to print. Any peer can choose a channel, a label or part of an error, which are stored and printed.
  */
 
 /**
@@ -18,8 +17,7 @@ export function printable(text: string): string {
 }
 
 /**
- * As `printable`, but keeps line breaks and tabs. Sanitize a peer's input with `printable` before it becomes part of a
- * line.
+ * As `printable`, but keeps line breaks and tabs. Sanitize a peer's input with `printable` before adding it to a line.
  */
 export function printableLines(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);

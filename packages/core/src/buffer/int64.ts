@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts between 64-bit fields of shared memory and JavaScript values. Only this module implements the conversion
- * (ADR 0001).
+ * Converts between 64-bit fields of shared memory and JavaScript values. Only this module does this (ADR 0001).
  *
  * Positions, ids and times are numbers, exact up to 2^53. They are read with one aligned 8-byte access, through a
  * Float64Array, so that they can't tear. The bits are then split into two words without any arithmetic on the double. A

@@ -11,9 +11,7 @@ import type { Platform } from '../platform/platform.ts';
 export interface ServerDependencies {
   /** Called for errors and warnings. They are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
-  /**
-   * Receives the log messages. By default, warnings and errors go to standard error, as do a member's `info` messages.
-   */
+  /** Receives the log messages. By default, warnings, errors and a member's `info` messages go to standard error. */
   readonly logger?: Logger | undefined;
   /** Settings from a properties file. Options and the environment take precedence. */
   readonly properties?: Readonly<Record<string, string | undefined>>;

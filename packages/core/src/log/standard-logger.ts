@@ -57,9 +57,7 @@ export function standardOptionsOf(logger: Logger): StandardLogOptions | undefine
   return (logger as Partial<StandardLogger>).standardOptions;
 }
 
-/**
- * The default of a server inside an application. It logs nothing in normal operation, unless it prints its settings.
- */
+/** The default of a server inside an application. It normally logs nothing, unless it prints its settings. */
 export function quietLogger({ printConfiguration = false } = {}): Logger {
   return standardLogger({ logLevel: printConfiguration ? 'info' : 'warn', usesStandardOutput: true });
 }

@@ -240,9 +240,7 @@ export interface PreviousOwnerOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/**
- * Resolves when the file was claimed. @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason.
- */
+/** Resolves once it is claimed. @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason. */
 export async function awaitClaim(
   { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
   options: PreviousOwnerOptions,

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The fields of a mark file's header that record who owns the server's directory, and whether that owner is still
- * alive.
+ * The mark file header fields that record who owns the server's directory, and whether that owner is alive.
  *
- * Java Aeron detects an owner by its activity timestamp alone. This implementation also locks the file, and writes a
- * lock mark to unused bytes of the header. If the header has that mark but the lock is free, the owner's process has
- * exited. A restart then need not wait until the timestamp is old.
+ * Java Aeron detects an owner by its activity timestamp alone. Here the owner also locks the file, and writes a lock
+ * mark to unused header bytes. If the header has that mark but the lock is free, the owner's process has exited. A
+ * restart then need not wait until the timestamp is old.
  */
 
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';

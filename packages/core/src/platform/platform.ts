@@ -629,9 +629,7 @@ export interface WakePipeWriter {
 /** Why a wait ended. `woken`: by the wake pipe or a datagram. `event-loop`: the event loop has events to deliver. */
 export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 
-/**
- * Wakes sleeping threads, including those of other processes. A wake pipe has a path, and the permissions of a file.
- */
+/** Wakes sleeping threads, even in other processes. A wake pipe has a path, and the permissions of a file. */
 export interface WakePipes {
   /**
    * The interval at which sleepers check for work without being woken. It finds work whose producer was killed before

@@ -236,8 +236,7 @@ function settingOption(
 }
 
 /**
- * Rejects a duration without a unit. `--max-age 7` would mean 7 ns, which is never intended, and would delete
- * everything.
+ * Rejects a duration without a unit. `--max-age 7` would mean 7 ns, which is unintended and would delete everything.
  */
 function requireUnit(text: string): string {
   if (/^\s*0*[1-9]\d*\s*$/.test(text)) {

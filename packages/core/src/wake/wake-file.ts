@@ -188,10 +188,7 @@ export class WakeFile implements WaitQueueFile {
     return signals !== 0;
   }
 
-  /**
-   * Releases one reference to this object. The last call closes the wake pipes that were opened for writing, and unmaps
-   * the file.
-   */
+  /** Releases one reference. The last call closes the wake pipes that were opened for writing, and unmaps the file. */
   close(): void {
     if (--this.#userCount === 0) {
       for (const push of this.#pipeWriters) {

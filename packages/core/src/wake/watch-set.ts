@@ -41,9 +41,7 @@ export class WatchSet {
    * timer fire late by the slack given to `wakeAt`.
    */
   isWoken = false;
-  /**
-   * This is added to `nanoTime` before a timer is rounded to its slack, so that processes can agree on wake-up times.
-   */
+  /** Added to `nanoTime` before a timer is rounded to its slack, so that processes can agree on wake-up times. */
   timerPhaseNs = 0;
   /** Whether jobs arm their wait queues. If false, a job starts polling after its next signal. */
   isArming = false;

@@ -20,10 +20,7 @@ export interface RouterModel {
    * translate addresses.
    */
   readonly address?: string | undefined;
-  /**
-   * The inside sockets that outside hosts may reach with unsolicited traffic, keyed by their port at the router's
-   * address.
-   */
+  /** The inside sockets that accept unsolicited outside traffic, keyed by their port at the router's address. */
   readonly published?: ReadonlyMap<number, RouterEndpoint>;
   /** A flow expires when the inside has sent nothing on it for this time; default 30 s, as on Linux. */
   readonly timeoutNs?: number;

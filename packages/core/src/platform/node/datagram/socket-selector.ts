@@ -127,9 +127,7 @@ export class SocketSelector {
     return this.#epoll;
   }
 
-  /**
-   * Returns when a datagram arrives, the timeout expires, or a signal arrives. With 0, it only lets other threads run.
-   */
+  /** Returns on a datagram, a signal or the timeout. With 0, it only lets other threads run. */
   wait(timeoutNs: number): void {
     this.prepareWait();
     if (timeoutNs === 0) {

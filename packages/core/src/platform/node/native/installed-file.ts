@@ -50,10 +50,7 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory
 
 const PNPM_STORE = '/node_modules/.pnpm/';
 
-/**
- * @returns whether the package that contains this module has the links that it needs to import the other Aeron
- * packages.
- */
+/** @returns whether this module's package has the links that it needs to import the other Aeron packages. */
 export function hasLinks(moduleUrl: string): boolean {
   return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
 }
