@@ -10,9 +10,7 @@ export interface DroppedStream {
   readonly sessionId: number;
 }
 
-/**
- * Parses the `LARGE_DATAGRAMS` warning from the text of an error log entry. @returns undefined for any other message.
- */
+/** Parses the `LARGE_DATAGRAMS` warning from an error log entry. @returns undefined for any other message. */
 export function parseLargeDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
   const start = text.indexOf(LARGE_DATAGRAMS);
   const warning = start < 0 ? '' : text.slice(start);

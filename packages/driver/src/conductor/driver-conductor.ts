@@ -63,8 +63,7 @@ export class DriverConductor implements Agent {
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, check: () => this.#checkForCommand() };
     }
-    // The responses of other agents are handled first, so that a command waiting for them can continue in the same
-    // pass.
+    // Other agents' responses are handled first, so that a command waiting for them can continue in the same pass.
     this.#stages = [
       () => nativeProxy.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),

@@ -98,9 +98,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private readonly reservedPosition = new Int64Cell();
   /** How far the reservation should be ahead of the highest position. */
   private lookaheadBytes: number;
-  /**
-   * The window that congestion control requested for the last status message. The reservation may have allowed less.
-   */
+  /** Congestion control's target window for the last status message. The reservation may have allowed less. */
   private targetWindowLength: number;
   /**
    * `lastPacket` is the time of the last packet, by the receiver's clock. `heard` is the conductor's time at which a

@@ -92,10 +92,7 @@ export class IpcFlow extends PublisherFlow {
     return this.joinPosition();
   }
 
-  /**
-   * Lowers the publisher limit when there are no subscribers, so that the publisher does not write data that is never
-   * read.
-   */
+  /** Lowers the publisher limit when there are no subscribers, so that no data is written that is never read. */
   private lowerLimit(): number {
     const position = this.consumedPosition;
     if (this.limit.value <= position) {

@@ -32,9 +32,7 @@ export interface LogRequirements {
   readonly minWindowLength: number;
 }
 
-/**
- * Why a log needs more memory: for throughput, for a large message behind unread ones, or for a large message alone.
- */
+/** Why a log needs more memory: for throughput, or for a large message with or without unread messages before it. */
 export type ReservationReason = 'growth' | 'backlog' | 'message';
 
 /** The owner that a log is charged to: a peer, or the clients of the driver. */
@@ -221,10 +219,7 @@ export class LogReservation {
     }
   }
 
-  /**
-   * Counts the pages below `position` as used. A Java or C publisher may have written beyond the end of the
-   * reservation.
-   */
+  /** Counts the pages below `position` as used. A Java or C publisher may have written beyond the reservation. */
   onWritten(position: number): void {
     const length = Math.min(this.#alignUpToPage(position) - this.#start, this.#ringLength);
     this.#usedLength = Math.max(this.#usedLength, length);

@@ -124,8 +124,7 @@ export class MemoryBudget {
   }
 
   /**
-   * Whether more is reserved than any purpose allows. Only a publisher that writes without a reservation, or another
-   * process, can cause this.
+   * Whether reservations exceed all limits. Only unreserved writes by a publisher, or another process, can cause this.
    */
   get isExceeded(): boolean {
     return this.#total.reserved > this.#levelOf('stream');

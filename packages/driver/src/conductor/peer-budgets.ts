@@ -35,9 +35,7 @@ const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
 };
 /** While a peer uses less than this fraction of its quota, its images get their whole window in advance. */
 const LOW_USAGE_FRACTION = 1 / 16;
-/**
- * No windows are granted in advance once peers use this fraction of the budget: an attacker may have many addresses.
- */
+/** Advance windows stop once all peers use this fraction of the budget: an attacker may have many addresses. */
 const LOW_TOTAL_USAGE_FRACTION = 7 / 8;
 /** Other streams leave this much of a quota free, so that a server can send a rejection reason on a small stream. */
 const ERROR_REPLY_BYTES = 256 * 1024;

@@ -110,10 +110,7 @@ export class PublicationFlow extends PublisherFlow {
     }
   }
 
-  /**
-   * Lowers the publisher limit when there are no receivers, so that the publisher writes no data that is never
-   * received.
-   */
+  /** Lowers the publisher limit when there are no receivers, so that no data is written that is never received. */
   private lowerLimit(): number {
     const sent = this.sent.value;
     if (this.limit.value <= sent) {

@@ -22,10 +22,7 @@ import type { LogReservation } from './log-reservation.ts';
 import { ReservationLookahead } from './reservation-lookahead.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
-/**
- * The maximum number of bytes that one update zeroes, which takes about a millisecond. A consumer can pass half a term
- * in one step.
- */
+/** The maximum bytes that one update zeroes, which takes about 1 ms. A consumer can pass half a term in one step. */
 const CLEAN_STEP_LENGTH = 4 * 1024 * 1024;
 
 export interface PublisherFlowFields {
@@ -44,9 +41,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   override readonly windowLength: number;
   /** Whether a Java or C client may publish, which writes a large message without requesting memory for it. */
   hasJavaOrCPublishers = false;
-  /**
-   * Set when a publisher's request for memory has completed. The caller must wake the publishers, and clear this flag.
-   */
+  /** Set when a publisher's memory request completes. The caller must wake the publishers, and clear this flag. */
   hasCompletedRequest = false;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;

@@ -40,9 +40,7 @@ export class ReservationLookahead {
   /** The position of the publishers at the start of the previous period. */
   recentPosition: number;
   readonly minLength: number;
-  /**
-   * The publisher limit stays this far below the end of the reservation, because any frame may start below the limit.
-   */
+  /** The publisher limit stays this far below the reservation's end, as any frame may start below the limit. */
   readonly mtuLength: number;
   /** Whether one message can be larger than the minimum window. */
   readonly hasLongMessages: boolean;

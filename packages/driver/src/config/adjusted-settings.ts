@@ -38,10 +38,7 @@ export function adjustSettings(config: DriverConfig): AdjustedConfig {
   return { config: Object.freeze({ ...config, resolverBootstrapNeighbor }), warnings };
 }
 
-/**
- * Warns of loss settings that have no effect. Otherwise a test that configures loss would pass without testing
- * anything.
- */
+/** Warns of loss settings that have no effect. Otherwise a loss test would pass without testing anything. */
 function unusedLossWarnings(config: DriverConfig): string[] {
   const { rows } = driverSettings;
   const interceptors = [...config.incomingInterceptors, ...config.outgoingInterceptors];

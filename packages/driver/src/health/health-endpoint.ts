@@ -102,8 +102,7 @@ export async function serveProbes<Info>(
 }
 
 /**
- * The main function of the health thread. It posts one message: null if it is listening, or else the reason why it
- * can't.
+ * The health thread's main function. It posts one message: null if it is listening, or else the reason for the failure.
  */
 export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthTarget): Promise<void> {
   const context = nodeThreadContext();

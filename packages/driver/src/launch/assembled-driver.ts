@@ -150,8 +150,7 @@ export class AssembledDriver {
   }
 
   /**
-   * Tells clients that the driver has stopped, and releases the files. Call it after all agents have closed.
-   * Idempotent.
+   * Tells clients that the driver stopped, and releases the files. Call it after all agents have closed. Idempotent.
    */
   close(): void {
     if (this.#isClosed) {

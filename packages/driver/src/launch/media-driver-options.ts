@@ -194,9 +194,8 @@ export function createHooks(
   const { errorHandler, logger: target = quietLogger(config), onTerminationRequested = close } = dependencies;
   const logger = new ComponentLogger('driver', target, platform.clock);
   const logAndHandle = logger.errorHandlerFor(dependencies);
-  // Aeron's drivers keep the errors of streams off standard error, and its tests require that. The exceptions are
-  // errors that no user would look for in the error log: a key revocation without effect, and messages lost at
-  // shutdown.
+  // Aeron's drivers keep stream errors off standard error, and their tests require that. The exceptions are errors that
+  // no user would look for in the error log: a key revocation without effect, and messages lost at shutdown.
   const isLogged = (error: Error): boolean =>
     standardOptionsOf(target) === undefined ||
     (isAeronError(error) && error.code.startsWith('SECURITY')) ||

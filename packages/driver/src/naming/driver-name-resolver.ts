@@ -243,9 +243,7 @@ export class DriverNameResolver implements NameResolverAgent {
     return { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
   }
 
-  /**
-   * Drivers often share one list of bootstrap neighbors. With keys, a socket does not respond to its own handshakes.
-   */
+  /** Drivers often share one bootstrap neighbor list. With keys, a socket does not respond to its own handshakes. */
   #isOwn({ address, port }: SocketAddress): boolean {
     const local = this.#localAddress();
     if (port !== local.port) {
@@ -315,10 +313,7 @@ class BootstrapNeighbor {
 // The drivers with which this driver exchanges names. Their number is limited, because any host can send names. Runs in
 // the native-resource agent.
 
-/**
- * The maximum number of neighbors in the table. Each one costs traffic, because it gets all known names every few
- * seconds.
- */
+/** The maximum number of neighbors. Each one costs traffic, because it gets all known names every few seconds. */
 export const MAX_NEIGHBORS = 256;
 
 interface Neighbor {

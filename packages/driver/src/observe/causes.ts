@@ -136,9 +136,7 @@ function findRootCauses(related: readonly Finding[]): Finding[] {
   return logged.length > 0 ? logged : firstOf(SYMPTOMS, indicators);
 }
 
-/**
- * A symptom is assigned to the cause of its own kind, or else to a cause on its own driver, or else to the first cause.
- */
+/** A symptom belongs to the cause of its kind, or else to a cause on its driver, or else to the first cause. */
 function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): Finding[] {
   const causeOf = (symptom: Finding): Finding | undefined =>
     causes.find((cause) => findingKind(cause) === findingKind(symptom)) ??

@@ -7,10 +7,7 @@ export const ERROR_LOG_LENGTH_MAX = 4 * 1024 * 1024;
 const LATEST_ERRORS = 50;
 const ERROR_TEXT_LENGTH = 4000;
 
-/**
- * Advice by error message. The first matching pattern is used. The patterns cover both this implementation and Java
- * Aeron.
- */
+/** Advice by error message. The first match is used. The patterns cover this implementation and Java Aeron. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m, 'Fix the file. The driver reloads it every second.'],
   [/\[SECURITY_(NO_RESPONSE|SEND_FAILED)\]/, 'Check that the peer is running and reachable. Then read its error log.'],

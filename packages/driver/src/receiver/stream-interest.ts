@@ -7,10 +7,7 @@ import { DispatcherSession, type SessionState } from './session-states.ts';
 
 /** Maximum number of tracked sessions that no subscription wants. Evicting one is harmless, since this is a cache. */
 export const MAX_UNWANTED_SESSIONS = 1024;
-/**
- * Maximum number of sessions in cool-down. Any further session skips the cool-down, and may get a new image
- * immediately.
- */
+/** Maximum number of sessions in cool-down. Any further session skips it, and may get a new image immediately. */
 export const MAX_COOL_DOWN_SESSIONS = 16_384;
 
 /** The states with a bounded number of sessions. */

@@ -140,8 +140,7 @@ export class FloodGuard {
   }
 
   /**
-   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up the budget of its
-   * class.
+   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up its class's budget.
    */
   mayCheck(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     if (this.#turn !== Math.floor(nowMs / WINDOW_MS)) {

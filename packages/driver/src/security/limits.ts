@@ -33,9 +33,7 @@ export const KEEPALIVE_MS = 250;
 export const RESPONSE_TIMEOUT_MS = 1000;
 /** A link keeps attempting handshakes for this long after the driver last used it for a datagram. */
 export const LINK_IDLE_TIMEOUT_MS = 3000;
-/**
- * The backoff between handshake attempts starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout].
- */
+/** The handshake retry backoff starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
 export const RETRY_MAX_MS = 500;
 /** The retry delay for an address that a client specified, and that has not responded yet. */
@@ -54,22 +52,15 @@ export const INITIATION_REUSE_MS = 3000;
 export const RESPONSES_MAX = INITIATION_REUSE_MS / TICK_MS;
 /** A peer that has never responded is reported after this time. */
 export const NO_RESPONSE_REPORT_MS = 10_000;
-/**
- * A server waits longer, because servers start one after the other. A peer that rejects its key reports that
- * immediately.
- */
+/** A server waits longer, because servers start one after another. A peer reports a rejected key immediately. */
 export const SERVER_NO_RESPONSE_REPORT_MS = 60_000;
-/**
- * An initiation whose timestamp is older than its key's `TimestampWindow` gets a response at most once in this time.
- */
+/** An initiation whose timestamp is older than its key's `TimestampWindow` gets a response at most this often. */
 export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
 /** The lifetime of the secret from which cookies are computed. */
 export const COOKIE_LIFETIME_MS = 120_000;
 export const KEY_FILE_CHECK_MS = 1000;
 
-/**
- * The maximum number of datagrams that may wait for the first session of a link. Aeron resends any that are dropped.
- */
+/** The maximum number of datagrams that may wait for a link's first session. Aeron resends any that are dropped. */
 export const MAX_STAGED_DATAGRAMS = 8;
 export const SESSIONS_PER_LINK = 3;
 /** The maximum number of sessions per key in each agent. It bounds the memory that the holder of a key can use up. */

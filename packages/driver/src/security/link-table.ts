@@ -68,10 +68,7 @@ export class LinkTable {
     return session;
   }
 
-  /**
-   * Makes a session its link's current sending session. Call it when the peer has proved that it has the session's
-   * keys.
-   */
+  /** Makes a session its link's sending session. Call it when the peer has proved that it has the session's keys. */
   establish(session: SecureSession): Link {
     const { dependencies } = this;
     const { renews, address, peer, isInitiator, timestamp } = session.info;

@@ -56,7 +56,7 @@ export class Link {
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
   /**
-   * Whether the address is expected to be unreachable at times. If so, a handshake without a response is not reported.
+   * Whether the address is expected to be unreachable at times. If so, a missing handshake response is not reported.
    */
   mayBeUnreachable = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];

@@ -25,9 +25,7 @@ const ENCRYPTED_LENGTH = 128 * 1024;
 const DECRYPTED_LENGTH = 65_536;
 const MAX_BATCH_SIZE = 64;
 const INTERFACES_LIFETIME_MS = 1000;
-/**
- * The maximum number of addresses for which the acceptance of one key is logged. A peer can have very many addresses.
- */
+/** The maximum number of addresses for which a key's acceptance is logged. A peer can have very many addresses. */
 const NOTICES_PER_KEY = 64;
 const CLOCK_STEP_BACK_US = 1_000_000;
 

@@ -71,9 +71,7 @@ export class ConnectionSetup {
    * specified the destination address.
    */
   #setupBackoffNs = 0;
-  /**
-   * The time and stream position of the last unsolicited SETUP that was sent while no receiver was known to be joining.
-   */
+  /** The time and stream position of the last unsolicited SETUP sent while no receiver was known to be joining. */
   #unsolicitedSetupNs = Number.NEGATIVE_INFINITY;
   #unsolicitedPosition = 0;
   /**

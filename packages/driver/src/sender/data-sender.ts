@@ -28,9 +28,7 @@ const MAX_WINDOW_LENGTH = 0x40000000;
 export interface DataSenderOptions {
   readonly log: Pick<LogBuffers, 'terms' | 'termLength' | 'initialTermId'>;
   readonly mtuLength: number;
-  /**
-   * The maximum number of datagram batches that one publication sends in a pass. A batch is one call of `sendBatch`.
-   */
+  /** The maximum number of datagram batches per publication and pass. A batch is one call of `sendBatch`. */
   readonly maxSendsPerPass: number;
   readonly output: StreamOutput;
   readonly counters: SenderCounters;

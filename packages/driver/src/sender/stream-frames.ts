@@ -193,8 +193,7 @@ export class Heartbeats {
     if (bytesSent !== DATA_HEADER_BLOCK_LENGTH) {
       this.#counters.onShortSend();
     }
-    // Keep the full heartbeat rate while a receiver may still have to join, or to be notified that the stream has
-    // ended.
+    // Keep the full heartbeat rate while a receiver may still have to join, or to see the end of the stream.
     const mayBackOff = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
     const backoffNs = Math.min(
       2 * this.#intervalNs,

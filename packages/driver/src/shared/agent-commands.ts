@@ -15,10 +15,7 @@ import type { PublicationParams } from '../rules/publication-params.ts';
 export const NO_COUNTER = -1;
 /** `destinationId` for the endpoint itself instead of one of its destinations. */
 export const ENDPOINT_ITSELF = -1;
-/**
- * The maximum number of commands that an agent handles in one pass. The limit keeps commands from delaying its other
- * work.
- */
+/** The maximum number of commands per pass. The limit keeps commands from delaying an agent's other work. */
 export const COMMAND_DRAIN_LIMIT = 1;
 
 /** Lengths of socket buffers, bytes; 0 for the default of the operating system. */

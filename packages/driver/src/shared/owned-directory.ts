@@ -14,10 +14,7 @@ export const LOST_AND_FOUND = 'lost+found';
 /** Contents of the lock file. It is empty until its driver has taken over the directory. */
 const KEPT = Buffer.from('kept\n');
 const TEMPORARY = Buffer.from('temporary\n');
-/**
- * Matches the suffix of the names that `randomAeronDirectory` generates. No later driver is started in such a
- * directory.
- */
+/** Matches the suffix of names from `randomAeronDirectory`. No later driver is started in such a directory. */
 const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /**
  * The error codes with which deleting an empty directory may fail although nothing is wrong: the directory is a mount

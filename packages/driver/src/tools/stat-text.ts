@@ -111,9 +111,7 @@ export function passesFilter(filter: CounterFilter, { typeId, key }: CopiedCount
   return !CHANNEL_STATUS_TYPE_IDS.has(typeId) || matches(filter.channel, readChannelCounterKey(key));
 }
 
-/**
- * Whether the value matches the pattern, or there is no pattern. A field that can't be read counts as an empty string.
- */
+/** Whether the value matches the pattern, or there is no pattern. A field that can't be read counts as empty. */
 function matches(pattern: RegExp | undefined, value: number | string | undefined): boolean {
   return pattern?.test(String(value ?? '')) ?? true;
 }
