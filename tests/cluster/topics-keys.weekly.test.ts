@@ -93,7 +93,7 @@ it('remove-caller passes on or deletes what a caller holds', async () => {
   expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4\.1 KiB .*\nshop 1 0 0 B/);
   expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers have access to a topic of this caller/);
   expect(await tool('node', 'remove-caller shop --new-owner office')).toBe(
-    '0 passed on to office: topics=1 consumers=0\nrevoked: grants=1\n',
+    '0 transferred to office: topics=1 consumers=0\nrevoked: grants=1\n',
   );
   expect(await tool('office', 'tail trips --end now')).toMatch(/^0 0 .* one\n$/);
   expect(await tool('node', 'remove-caller office --force')).toBe(

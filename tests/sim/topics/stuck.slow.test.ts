@@ -208,7 +208,7 @@ it('evicts the instance of a single consumer, and skips its next message @weekly
     await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toThrow('is waiting for an earlier one');
     await expect(client.admin.skip('hooks', 'journal', 9999)).rejects.toThrow('no such message yet');
     await client.admin.skip('hooks', 'journal', 0);
-    await expect(client.admin.skip('hooks', 'journal', 0)).rejects.toThrow('this message is done');
+    await expect(client.admin.skip('hooks', 'journal', 0)).rejects.toThrow('this message is already acknowledged');
     const second = follow((signal) => topic.consume('journal', { signal }));
     await cluster.advance(500);
     expect(second.items).toMatchObject([{ offset: 1 }]);
