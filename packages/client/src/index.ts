@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What an application needs: connect with `Aeron`, then publish and subscribe. The layer below is in `./low-level`.
+ * The main API: connect with `Aeron`, then publish and subscribe. The low-level API is in `./low-level`.
  *
  * @packageDocumentation
  */

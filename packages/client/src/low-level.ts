@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The layer below the main entry: controlled polling, idle strategies, counters, and authentication for servers. It is
- * for code that is ported from Java, and for programs with their own duty cycle. Applications begin with `Aeron`.
+ * The low-level API: controlled polling, idle strategies, counters, and authentication for servers. It is for code that
+ * is ported from Java, and for applications with their own duty cycle. Most applications start with `Aeron`.
  *
- * `FrameDescriptor`, `LogBufferDescriptor` and the readers and scanners of terms check no types, like `AtomicBuffer`.
+ * `FrameDescriptor`, `LogBufferDescriptor` and the readers and scanners of terms do not check types, like
+ * `AtomicBuffer`.
  *
  * @packageDocumentation
  */

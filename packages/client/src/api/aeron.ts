@@ -54,7 +54,10 @@ import { Requester, type RequesterOptions } from './requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './responder.ts';
 import { runWithReconnect } from './run-with-reconnect.ts';
 
-/** What {@link Aeron.run} calls with each client. `signal` fires when this client closes or the run is cancelled. */
+/**
+ * The function that {@link Aeron.run} calls with each client. `signal` aborts when the client closes or the run is
+ * cancelled.
+ */
 export type AeronRunCallback<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
 
 const NO_KEY = new Uint8Array(0);
@@ -66,7 +69,7 @@ const COUNTER_DETAILS = {
   key: Expect.either(Expect.bytes, ExpectObject.atomicBuffer),
 };
 
-/** The label of a counter, or its label and key. A label has at most 380 ASCII characters, a key at most 112 bytes. */
+/** The label of a counter, or its label and key. A label is at most 380 ASCII characters, a key at most 112 bytes. */
 export type CounterDetails = string | { readonly label: string; readonly key?: Uint8Array | AtomicBuffer };
 
 /**
@@ -78,7 +81,7 @@ export type CounterDetails = string | { readonly label: string; readonly key?: U
  * @source aeron-client/Aeron
  */
 export class Aeron extends EventEmitter<AeronEvents> {
-  /** Stands for an id or a position that is not set. */
+  /** Represents an id or a position that is not set. */
   static readonly NULL_VALUE = NULL_VALUE;
 
   readonly #config: ClientConfig;
@@ -99,10 +102,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Connects to the media driver of a directory. Waits up to `driverTimeoutMs` for a driver that is still starting.
+   * Connects to the media driver in a directory. Waits up to `driverTimeoutMs` for a driver that is still starting.
    *
-   * @throws DriverTimeoutError when there is no driver in time; AeronError CNC_VERSION or CNC_CORRUPT when the driver's
-   * file is of another version or damaged; ConfigurationError; the signal's reason.
+   * @throws DriverTimeoutError when no driver is found within the timeout; AeronError CNC_VERSION or CNC_CORRUPT when
+   * the driver's file has an incompatible version or is corrupt; ConfigurationError; the signal's reason.
    */
   static async connect(options: AeronOptions = {}): Promise<Aeron> {
     const config = resolveClientOptions(options);
@@ -110,7 +113,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Connects to a media driver that is running already, without waiting. Use it when this thread also runs the driver's
+   * Connects to a media driver that is already running, without waiting. Use it when this thread also runs the driver's
    * duty cycles.
    *
    * @throws DriverTimeoutError when the driver is not running.
@@ -121,12 +124,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Runs `program` with a client, and closes the client when the program ends. If the driver is lost, `signal` fires;
-   * when the program has ended, it runs again with a new client as soon as the driver is back. So a program needs no
-   * code for reconnecting: it adds its publications and subscriptions, and works until the signal fires.
+   * Runs `program` with a client, and closes the client when `program` finishes. If the driver is lost, `signal`
+   * aborts, and once `program` has finished it runs again with a new client as soon as the driver is back. So `program`
+   * needs no reconnect logic: it adds its publications and subscriptions, and works until the signal aborts.
    *
-   * The process stays alive during the run. Each time that no driver is found in time, the error handler gets the
-   * reason and the search continues.
+   * The process stays alive during the run. Each time connecting times out, the error handler receives the error and
+   * connecting is retried.
    *
    * @example
    * await Aeron.run({ signal }, async (aeron, signal) => {
@@ -166,18 +169,18 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /**
    * Whether the client was closed, by the application or by a fatal error. All its publications and subscriptions are
-   * closed then.
+   * then closed too.
    */
   get isClosed(): boolean {
     return !this.#conductor.callbacks.guard.isActive;
   }
 
-  /** The error that has closed the client. Undefined while it is open, and after `close()`. */
+  /** The error that closed the client. Undefined while it is open, and after `close()`. */
   get closeReason(): Error | undefined {
     return this.#conductor.closeReason;
   }
 
-  /** The settings in force. */
+  /** The effective settings. */
   get settings(): ClientSettings {
     return this.#config.settings;
   }
@@ -187,7 +190,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#config.platform;
   }
 
-  /** @internal The client's schedule of waits, for the other packages of this project. */
+  /** @internal The client's wait schedule, for the other packages of this project. */
   get waitSchedule(): WaitSchedule {
     return this.#conductor.waitSchedule;
   }
@@ -197,7 +200,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.deliveries;
   }
 
-  /** @internal Whether the driver has sent something, so that an agent that invokes this client should do so now. */
+  /** @internal Whether the driver has sent an event, so that an agent that invokes this client should do so now. */
   get hasDriverEvents(): boolean {
     return this.#conductor.hasDriverEvents;
   }
@@ -212,7 +215,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#filePageSize;
   }
 
-  /** Id by which the driver knows this client. */
+  /** The id that identifies this client to the driver. */
   get clientId(): number {
     return this.#conductor.proxy.clientId;
   }
@@ -239,9 +242,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Adds a publication. Other publications, also of other clients, may publish to the same stream.
+   * Adds a publication. Other publications, including those of other clients, may publish to the same stream.
    *
-   * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
+   * @throws RegistrationError when the driver rejects the command; DriverTimeoutError; AeronError CLOSED; the signal's
+   * reason.
    */
   addPublication(channel: string, streamId: number, options?: WaitOptions): Promise<ConcurrentPublication> {
     return this.#call(async () => {
@@ -260,13 +264,13 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /** As `addPublication`, without waiting for the driver. @returns the registration id, for `getPublication`. */
+  /** Like `addPublication`, but without waiting for the driver. @returns the registration id, for `getPublication`. */
   asyncAddPublication(channel: string, streamId: number): number {
     return this.#checkedCommands.send('ADD_PUBLICATION', { streamId, channel });
   }
 
   /**
-   * As `addExclusivePublication`, without waiting for the driver.
+   * Like `addExclusivePublication`, but without waiting for the driver.
    *
    * @returns the registration id, for `getExclusivePublication`.
    */
@@ -275,16 +279,16 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * The publication that `asyncAddPublication` has added.
+   * Returns the publication that `asyncAddPublication` added.
    *
-   * @returns null while the driver has not answered.
-   * @throws RegistrationError when the driver refused. Only the first call after the refusal throws.
+   * @returns null until the driver responds.
+   * @throws RegistrationError when the driver rejected the command. Only the first call after the rejection throws.
    */
   getPublication(registrationId: number | bigint): ConcurrentPublication | null {
     return this.#conductor.registrations.get(checkedId(registrationId, 'registrationId'), ConcurrentPublication);
   }
 
-  /** As `getPublication`, for `asyncAddExclusivePublication`. */
+  /** Like `getPublication`, for `asyncAddExclusivePublication`. */
   getExclusivePublication(registrationId: number | bigint): ExclusivePublication | null {
     return this.#conductor.registrations.get(checkedId(registrationId, 'registrationId'), ExclusivePublication);
   }
@@ -301,8 +305,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a subscription.
    *
-   * @param options image handlers for this subscription only, in place of those of the client's options; null means
-   * none.
+   * @param options image handlers for this subscription only, which override the client's handlers; null means none.
    * @throws as `addPublication`.
    */
   addSubscription(channel: string, streamId: number, options: ImageHandlers & WaitOptions = {}): Promise<Subscription> {
@@ -318,7 +321,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /** As `addSubscription`, without waiting for the driver. @returns the registration id, for `getSubscription`. */
+  /**
+   * Like `addSubscription`, but without waiting for the driver. @returns the registration id, for `getSubscription`.
+   */
   asyncAddSubscription(channel: string, streamId: number, handlers: ImageHandlers = {}): number {
     checkOptions('handlers', handlers, IMAGE_HANDLERS);
     const registrationId = this.#checkedCommands.send('ADD_SUBSCRIPTION', subscriptionFields(channel, streamId));
@@ -326,12 +331,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return registrationId;
   }
 
-  /** As `getPublication`, for `asyncAddSubscription`. */
+  /** Like `getPublication`, for `asyncAddSubscription`. */
   getSubscription(registrationId: number | bigint): Subscription | null {
     return this.#conductor.registrations.get(checkedId(registrationId, 'registrationId'), Subscription);
   }
 
-  /** As `asyncRemovePublication`, for subscriptions. */
+  /** Like `asyncRemovePublication`, for subscriptions. */
   asyncRemoveSubscription(registrationId: number | bigint): void {
     this.#conductor.registrations.removeSubscription(checkedId(registrationId, 'registrationId'));
   }
@@ -339,7 +344,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a counter that exists until it or the client is closed.
    *
-   * @param typeId 1000 or more; lower ids belong to Aeron.
+   * @param typeId 1000 or more; lower ids are reserved for Aeron.
    * @throws as `addPublication`.
    */
   addCounter(typeId: number, details: CounterDetails, options?: WaitOptions): Promise<Counter> {
@@ -367,22 +372,22 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /** As `addCounter`, without waiting for the driver. @returns the correlation id, for `getCounter`. */
+  /** Like `addCounter`, but without waiting for the driver. @returns the correlation id, for `getCounter`. */
   asyncAddCounter(typeId: number, details: CounterDetails): number {
     return this.#checkedCommands.send('ADD_COUNTER', counterFields(typeId, details));
   }
 
-  /** As `addStaticCounter`, without waiting for the driver. @returns the correlation id, for `getCounter`. */
+  /** Like `addStaticCounter`, but without waiting for the driver. @returns the correlation id, for `getCounter`. */
   asyncAddStaticCounter(typeId: number, details: CounterDetails, registrationId: number | bigint): number {
     return this.#checkedCommands.send('ADD_STATIC_COUNTER', staticCounterFields(typeId, details, registrationId));
   }
 
-  /** As `getPublication`, for counters. */
+  /** Like `getPublication`, for counters. */
   getCounter(correlationId: number | bigint): Counter | null {
     return this.#conductor.registrations.get(checkedId(correlationId, 'correlationId'), Counter);
   }
 
-  /** As `asyncRemovePublication`, for counters. */
+  /** Like `asyncRemovePublication`, for counters. */
   asyncRemoveCounter(registrationId: number | bigint): void {
     this.#conductor.registrations.removeCounter(checkedId(registrationId, 'registrationId'));
   }
@@ -424,8 +429,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Finds a session id that no publication of the stream uses. A driver older than 1.48 can't supply one, so then a
-   * random id is returned.
+   * Finds a session id that no publication of the stream uses. A driver older than 1.48 cannot supply one, so a random
+   * id is returned instead.
    *
    * @throws as `addPublication`.
    */
@@ -441,7 +446,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Whether the command with this correlation id still waits for the driver's answer. False when the client is closed.
+   * Whether the command with this correlation id is still awaiting the driver's response. False when the client is
+   * closed.
    */
   isCommandActive(correlationId: number | bigint): boolean {
     const { commands } = this.#conductor;
@@ -453,8 +459,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Whether any command still waits for the driver's answer, including the commands that `close` calls send. False when
-   * the client is closed.
+   * Whether any command is still awaiting the driver's response, including the commands that `close` calls send. False
+   * when the client is closed.
    */
   hasActiveCommands(): boolean {
     return !this.isClosed && this.#conductor.commands.pendingCount > 0;
@@ -468,7 +474,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return id;
   }
 
-  /** Removes a handler. @returns false if it was not there. */
+  /** Removes a handler. @returns false if it was not registered. */
   removeAvailableCounterHandler(idOrHandler: number | AvailableCounterHandler): boolean {
     checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
     return this.#conductor.callbacks.availableCounterHandlers.remove(idOrHandler);
@@ -482,7 +488,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return id;
   }
 
-  /** Removes a handler. @returns false if it was not there. */
+  /** Removes a handler. @returns false if it was not registered. */
   removeUnavailableCounterHandler(idOrHandler: number | UnavailableCounterHandler): boolean {
     checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
     return this.#conductor.callbacks.unavailableCounterHandlers.remove(idOrHandler);
@@ -500,14 +506,14 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return id;
   }
 
-  /** Removes a handler. @returns false if it was not there. */
+  /** Removes a handler. @returns false if it was not registered. */
   removeCloseHandler(idOrHandler: number | (() => void)): boolean {
     checkArgument('idOrHandler', idOrHandler, ID_OR_HANDLER);
     return this.#conductor.callbacks.closeHandlers.remove(idOrHandler);
   }
 
   /** Prints one line per counter: id, value and label. */
-  // biome-ignore lint/suspicious/noConsole: the caller asks for this output, which is no log.
+  // biome-ignore lint/suspicious/noConsole: the caller asks for this output, which is not logging.
   printCounters(print: (line: string) => void = console.log): void {
     checkArgument('print', print, Expect.function);
     this.countersReader.forEach((value, counterId, label) => {
@@ -531,8 +537,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Closes the client with all its publications, subscriptions and counters. Idempotent.
    *
    * It waits up to `closeTimeoutNs` until the offered messages have reached the connected receivers. The error handler
-   * gets NOT_DELIVERED for each publication whose messages have not. The client counts as closed at once, unless it
-   * must first publish the messages of pending `offerAsync` calls. It never rejects.
+   * receives NOT_DELIVERED for each publication with undelivered messages. The client counts as closed immediately,
+   * unless it must first publish the messages of pending `offerAsync` calls. It never rejects.
    *
    * @returns a promise that resolves when everything is closed and unmapped.
    */
@@ -547,7 +553,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Waits until all that this client has offered so far has reached the connected receivers: see `Publication.flush`.
+   * Waits until all messages offered so far by this client have reached the connected receivers: see
+   * `Publication.flush`.
    *
    * @throws as `Publication.flush`.
    */
@@ -559,7 +566,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /** As `close`, for `await using`. */
+  /** Same as `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -19,7 +19,7 @@ import {
 import type { Counter } from '../conductor/counter.ts';
 
 /**
- * Runs an agent on the event loop, in slices so short that timers and sockets are still served.
+ * Runs an agent on the event loop, in time slices that are short enough not to starve timers and sockets.
  *
  * @source agrona/AgentRunner
  */
@@ -27,7 +27,8 @@ export class AgentRunner {
   readonly #runner: EventLoopRunner;
 
   /**
-   * @param errorHandler receives what the agent throws. The agent goes on, unless it throws an AgentTerminationError.
+   * @param errorHandler receives the errors that the agent throws. The agent continues, unless it throws an
+   * AgentTerminationError.
    * @param errorCounter counts those errors.
    */
   constructor(idleStrategy: IdleStrategy, errorHandler: ErrorHandler, errorCounter: Counter | null, agent: Agent) {
@@ -58,41 +59,41 @@ export class AgentRunner {
     return this.#runner.isClosed;
   }
 
-  /** Starts the agent, once. Resolves when the agent has closed. @throws what the error handler throws. */
+  /** Starts the agent, once. Resolves when the agent has closed. @throws any error from the error handler. */
   run(): Promise<void> {
     const { scheduler, clock } = nodePlatform();
     this.#runner.startOnEventLoop({ scheduler, clock });
     return this.#runner.closed;
   }
 
-  /** Closes the agent. If the agent calls this itself, its duty cycle ends first. Idempotent. @throws as `run`. */
+  /** Closes the agent. If the agent calls this itself, its duty cycle finishes first. Idempotent. @throws as `run`. */
   close(): Promise<void> {
     return this.#runner.close();
   }
 }
 
-/** Runs the next duty cycle at once. */
+/** Runs the next duty cycle immediately. */
 export class NoOpIdleStrategy extends FixedIdleStrategy {
   constructor() {
     super('noop', IDLE_CONTINUE);
   }
 }
 
-/** Runs the next duty cycle at once. JavaScript has no spin hint, so this acts like `NoOpIdleStrategy`. */
+/** Runs the next duty cycle immediately. JavaScript has no spin hint, so this acts like `NoOpIdleStrategy`. */
 export class BusySpinIdleStrategy extends FixedIdleStrategy {
   constructor() {
     super('spin', IDLE_CONTINUE);
   }
 }
 
-/** Gives the event loop a turn after each duty cycle without work. */
+/** Yields to the event loop after each duty cycle without work. */
 export class YieldingIdleStrategy extends FixedIdleStrategy {
   constructor() {
     super('yield', IDLE_YIELD);
   }
 }
 
-/** Sleeps after each duty cycle without work. The shortest timer of the event loop takes 1 ms. */
+/** Sleeps after each duty cycle without work. The event loop's minimum timer delay is 1 ms. */
 export class SleepingIdleStrategy extends FixedIdleStrategy {
   constructor(sleepPeriodNs = 1000) {
     super('sleep-ns', period('sleepPeriodNs', sleepPeriodNs));

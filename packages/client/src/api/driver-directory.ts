@@ -46,9 +46,9 @@ export interface DriverDirectoryOptions {
 export interface DriverActivityOptions {
   /** Maximum age of the driver's heartbeat, and how long to wait for a driver that is starting. Default 10 000. */
   readonly driverTimeoutMs?: Duration;
-  /** Receives messages about what was found. */
+  /** Receives diagnostic messages from the check. */
   readonly log?: (text: string) => void;
-  /** Ends the wait. The promise rejects with the signal's reason. */
+  /** Cancels the wait. The promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
@@ -72,7 +72,7 @@ export class DriverDirectory {
   /**
    * Creates the object for a directory, which need not exist.
    *
-   * @param path the directory. If it is left out, the default directory of drivers and clients is used.
+   * @param path the directory. If omitted, the default directory of drivers and clients is used.
    */
   constructor(path?: string, options: DriverDirectoryOptions = {}) {
     checkArgument('path', path, Expect.optional(Expect.name));
@@ -82,7 +82,7 @@ export class DriverDirectory {
     this.path = files.canonical(path ?? host.environment['AERON_DIR'] ?? defaultAeronDirectory(host));
   }
 
-  /** Names a directory with a random name, for a driver that is embedded in an application. */
+  /** Returns a randomly named directory, for a driver that is embedded in an application. */
   static random(options: DriverDirectoryOptions = {}): DriverDirectory {
     checkOptions('options', options, DIRECTORY_OPTIONS);
     const platform = options.platform ?? nodePlatform();
@@ -112,7 +112,7 @@ export class DriverDirectory {
   }
 
   /**
-   * Asks the driver to shut down. Its termination validator decides whether it does. The driver sends no answer.
+   * Asks the driver to shut down. Its termination validator decides whether it does. The driver sends no response.
    *
    * @param token passed to the validator.
    * @returns false when there is no CnC file, or the driver's command buffer is full.
@@ -159,7 +159,7 @@ export class DriverDirectory {
     );
   }
 
-  /** The driver's error log as text. @throws AeronError as `driverInfo`. */
+  /** The driver's error log as a string. @throws AeronError as `driverInfo`. */
   errorLog(): ErrorLogReport {
     return this.#withCnc((cnc) => formatErrorLog(cnc.errorLog));
   }
@@ -195,7 +195,7 @@ export class DriverDirectory {
     }
   }
 
-  /** Text for logs. */
+  /** A description for logs. */
   toString(): string {
     return `DriverDirectory{path=${this.path}}`;
   }

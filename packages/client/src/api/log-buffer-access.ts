@@ -52,10 +52,10 @@ import type { FragmentHandler } from '../subscription/handlers.ts';
 import { Header } from '../subscription/header.ts';
 
 /**
- * Maps a log file of a media driver, such as `publications/ID.logbuffer`. Close it when you are done, and use none of
+ * Maps a log file of a media driver, such as `publications/ID.logbuffer`. Close it when you are done, and do not use
  * its buffers after that.
  *
- * @throws AeronError LOG_BUFFER_CORRUPT if the file is no log; MAPPING if it can't be mapped.
+ * @throws AeronError LOG_BUFFER_CORRUPT if the file is not a log buffer; MAPPING if it cannot be mapped.
  */
 export function mapLogBuffers(path: string): LogBuffers {
   checkArgument('path', path, Expect.name);
@@ -74,13 +74,13 @@ export const FrameDescriptor = {
   END_FRAG_FLAG: DATA_HEADER_END_FLAG,
   UNFRAGMENTED,
   PADDING_FRAME_TYPE,
-  /** The longest message for a term length, in bytes. */
+  /** The maximum message length for a term length, in bytes. */
   computeMaxMessageLength,
   /** The frame's length in bytes, with acquire ordering. It is not positive until the frame is complete. */
   frameLengthVolatile,
   /** Whether the frame only fills space, and has no message. */
   isPaddingFrame,
-  /** The frame's length in bytes with its header, without ordering. */
+  /** The frame's length in bytes with its header, without memory ordering. */
   frameLength: (term: AtomicBuffer, offset: number): number => term.getInt32(offset),
   /** The version of the protocol. */
   frameVersion: (term: AtomicBuffer, offset: number): number => term.getUint8(offset + DATA_HEADER_VERSION_OFFSET),
@@ -109,22 +109,22 @@ export const LogBufferDescriptor = {
   checkTermLength,
   /** The length of a log's file in bytes, from its term length and page size. */
   computeLogLength,
-  /** The bytes that a message takes in a term, with the headers and the alignment of all its fragments. */
+  /** The number of bytes that a message occupies in a term, with the headers and the alignment of all its fragments. */
   computeFragmentedFrameLength,
 
   /** The id of the term at position 0. */
   initialTermId,
   /** The length of each term in bytes. */
   termLength,
-  /** The length of the longest frame in bytes. */
+  /** The maximum frame length in bytes. */
   mtuLength,
-  /** The bytes to which the length of the log's file is aligned. */
+  /** The page size in bytes. The log file's length is a multiple of it. */
   pageSize,
-  /** How many terms lie before the one that is being written. */
+  /** The number of terms before the active term. */
   activeTermCount,
-  /** The number of transports on which an image has received frames lately. */
+  /** The number of transports on which an image recently received frames. */
   activeTransportCount,
-  /** The position at which the stream ends. While the stream goes on, it is larger than any position. */
+  /** The position at which the stream ends. While the stream is open, it is larger than any position. */
   endOfStreamPosition,
   /** Whether the publication has a subscriber. */
   isConnected,
@@ -167,13 +167,13 @@ export const LogBufferDescriptor = {
 
 /** Finds the end of a block of whole frames, as a block poll does. @source aeron-client/TermBlockScanner */
 export const TermBlockScanner = {
-  /** The term offset after the last complete frame from `termOffset` on that ends within the limit. */
+  /** The term offset after the last complete frame at or after `termOffset` that ends within the limit. */
   scan: scanTermBlock,
 } as const;
 
 /** Reads the fragments of a term without a subscription. @source aeron-client/TermReader */
 export class TermReader {
-  /** The term offset at which the last `read` has stopped. If the handler threw, it is after that fragment. */
+  /** The term offset at which the last `read` stopped. If the handler threw, it is after that fragment. */
   offset = 0;
   readonly #header: Header;
 
@@ -183,10 +183,10 @@ export class TermReader {
   }
 
   /**
-   * Passes the complete fragments from `termOffset` on to the handler, and skips padding.
+   * Passes the complete fragments to the handler, starting at `termOffset`, and skips padding.
    *
    * @returns the number of fragments.
-   * @throws AeronError LOG_BUFFER_CORRUPT at a frame with an impossible length; what the handler throws.
+   * @throws AeronError LOG_BUFFER_CORRUPT at a frame with an impossible length; any error from the handler.
    */
   read(term: AtomicBuffer, termOffset: number, handler: FragmentHandler, fragmentLimit: number): number {
     const header = this.#header;

@@ -20,14 +20,14 @@ import type { MessageIterator, MessagesOptions } from '../subscription/message-i
 import { MESSAGES_OPTIONS } from '../subscription/message-iterator.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
-// A subscription as a Node or web readable stream. Both pull: a message is read when the stream has room for it. A slow
-// consumer slows down the publisher through flow control, and memory stays bounded.
+// A subscription as a Node or web readable stream. Both are pull-based: a message is read when the stream has capacity
+// for it. A slow consumer slows down the publisher through flow control, and memory stays bounded.
 
 /** Options of a readable stream. */
 export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
   /** Delivers {@link Message} objects. By default each chunk holds the bytes of one message. */
   readonly objectMode?: boolean;
-  /** How much the stream may buffer: bytes, or messages in object mode. By default as Node defines it. */
+  /** How much the stream may buffer: bytes, or messages in object mode. Defaults to Node's default. */
   readonly highWaterMark?: number;
   /** Closes the subscription when the stream ends or is destroyed. Default false. */
   readonly autoClose?: boolean;
@@ -43,8 +43,8 @@ function checkReadable(subscription: Subscription, options: ReadableOptions): vo
 
 /**
  * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes or, with
- * `endOnDisconnect`, when the publishers have ended. An abort signal destroys the stream with the signal's reason, and
- * a failure of the client with that error.
+ * `endOnDisconnect`, when the publishers have disconnected. An abort signal destroys the stream with the signal's
+ * reason, and a client failure destroys it with the client's error.
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
   checkReadable(subscription, options);
@@ -68,7 +68,7 @@ export function readable(subscription: Subscription, options: ReadableOptions = 
   });
 }
 
-/** Creates a web stream of the messages of a subscription. As {@link readable}, but it buffers nothing by default. */
+/** Creates a web stream of the messages of a subscription. Like {@link readable}, but it buffers nothing by default. */
 export function readableStream(
   subscription: Subscription,
   options: ReadableOptions & { readonly objectMode: true },
@@ -124,26 +124,26 @@ async function finish(iterator: MessageIterator, subscription: Subscription, clo
   }
 }
 
-// A publication as a Node or web writable stream. A write completes when the log has taken the chunk, so `pipe` and
-// `pipeline` run at the speed of the subscribers. A chunk that is longer than the longest message is sent as several
+// A publication as a Node or web writable stream. A write completes when the log has accepted the chunk, so `pipe` and
+// `pipeline` run at the speed of the subscribers. A chunk that exceeds the maximum message length is sent as several
 // messages.
 
 /** The part of a publication that a stream uses. */
 export interface WritablePublication {
   readonly channel: string;
   readonly streamId: number;
-  /** Longest message in bytes. */
+  /** Maximum message length in bytes. */
   readonly maxMessageLength: number;
   /** Publishes a message without waiting. @returns the position after the message, or a negative result. */
   offer(message: Uint8Array, offset: number, length: number): number;
   /**
    * Waits until flow control allows the message to be published, and then publishes it.
    *
-   * @throws any error, which then ends the stream.
+   * @throws any error, which then destroys the stream.
    */
   offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
   /**
-   * Waits until the receivers have what was published. The stream only finishes after that.
+   * Waits until the receivers have received all published messages. The stream only finishes after that.
    *
    * @throws as `offerAsync`.
    */
@@ -156,11 +156,11 @@ export interface WritablePublication {
 
 /** Options of a writable stream. */
 export interface WritableOptions {
-  /** How long a write may wait for a subscriber and for flow control. By default without limit. */
+  /** Maximum time that a write waits for a subscriber and for flow control. Default: no timeout. */
   readonly timeoutMs?: Duration;
-  /** Ends the stream with the signal's reason, even while a write is pending. */
+  /** Destroys the stream with the signal's reason, even while a write is pending. */
   readonly signal?: AbortSignal;
-  /** Bytes that the stream may buffer besides the current chunk. By default as Node defines it. */
+  /** Bytes that the stream may buffer besides the current chunk. Defaults to Node's default. */
   readonly highWaterMark?: number;
   /** Closes the publication when the stream has ended or was destroyed. Default false. */
   readonly autoClose?: boolean;
@@ -215,8 +215,8 @@ export function writableStream(
           onAbort();
         }
         signal?.addEventListener('abort', onAbort, { once: true });
-        // Listen to the controller's signal, because it fires at once. The sink's own `abort` is called only after the
-        // current write has ended.
+        // Listen to the controller's signal, because it fires immediately. The sink's own `abort` is called only after
+        // the current write finishes.
         const aborted = (controller as unknown as { readonly signal: AbortSignal }).signal;
         aborted.addEventListener('abort', () => writer.abort(aborted.reason), { once: true });
       },
@@ -245,7 +245,7 @@ class ChunkWriter {
     this.#waitOptions = { signal: this.#abort.signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
   }
 
-  /** Resolves when the log has taken all of `chunk`. */
+  /** Resolves when the log has accepted all of `chunk`. */
   async write(chunk: Uint8Array): Promise<void> {
     const { maxMessageLength } = this.#publication;
     for (let offset = 0; offset < chunk.length; offset += maxMessageLength) {
@@ -276,7 +276,7 @@ class ChunkWriter {
     }
   }
 
-  /** Ends the pending write and rejects all later ones. */
+  /** Cancels the pending write and rejects all later ones. */
   abort(reason: unknown): void {
     const { channel, streamId } = this.#publication;
     this.#abort.abort(

@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the responses that a responder can't send yet because of flow control. The counts decide from which requesters
- * the responder reads no requests for now. Unread requests stay in the requesters' logs.
+ * Counts the responses that a responder can't send yet because of flow control. The counts determine which requesters
+ * the responder throttles. Unread requests stay in the requesters' logs.
  */
 import { AtomicBuffer } from '@aeron/core';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 
-/** Once a requester has this many waiting responses, its further requests are not read. */
+/** Once a requester has this many pending responses, its further requests are not read. */
 const MAX_COUNT_PER_REQUESTER = 256;
 /**
- * Once all waiting responses take this many bytes, requests are read only from identities that have no waiting
- * response.
+ * Once all pending responses use this many bytes, requests are read only from identities that have no pending response.
  */
 const HIGH_WATER_MARK_BYTES = 16 * 1024 * 1024;
 /**
- * Once this many responses are waiting, no requests are read at all. This limit is a count and not a size, so that long
- * responses to one identity can't block the other identities.
+ * Once this many responses are pending, no requests are read at all. This limit is a count and not a size, so that
+ * large responses to one identity can't block the other identities.
  */
 const MAX_COUNT = 4096;
 /**
- * The extra memory of a waiting response, in bytes: its promises, its timer and its queue entry, plus the block of
+ * The extra memory of a pending response, in bytes: its promises, its timer and its queue entry, plus the block of
  * Node's buffer pool that its request keeps alive.
  */
 const OVERHEAD_LENGTH = 2048 + 8192;
@@ -28,7 +27,7 @@ interface RequesterInfo {
   readonly identity: string;
 }
 
-/** The memory that a response and its request take while they wait. */
+/** The memory that a response and its request use while the response is pending. */
 export function estimateResponseBytes(request: { readonly length: number }, response: AwaitableMessage): number {
   return OVERHEAD_LENGTH + request.length + responseByteLength(response);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The channels of requests and responses. Every requester gets its responses on a stream of its own:
+ * The channels of requests and responses. Every requester gets its responses on a dedicated stream:
  *
  * - Over UDP this is a response channel: `control-mode=response` and `response-correlation-id` tie it to the request
  *   stream.
@@ -17,12 +17,12 @@ import type { Publication } from '../publication/publication.ts';
 
 /** Where requests and responses are sent. Requester and responder use the same values. */
 export interface RequestChannels {
-  /** Channel for requests: `aeron:ipc`, or `aeron:udp?endpoint=…` with an address of the responder. */
+  /** Channel for requests: `aeron:ipc`, or `aeron:udp?endpoint=…` with the responder's address. */
   readonly requestChannel: string;
   readonly requestStreamId: number;
   /**
-   * The channel for responses. It is required for UDP, as `aeron:udp?control=…` with an address of the responder that
-   * differs from the one in `requestChannel`.
+   * The channel for responses. It is required for UDP, as `aeron:udp?control=…` with a responder address that differs
+   * from the one in `requestChannel`.
    */
   readonly responseChannel?: string;
   readonly responseStreamId: number;
@@ -60,14 +60,14 @@ export function checkRequestChannels(channels: RequestChannels): { isIpc: boolea
   return { isIpc, responseChannel: responseChannel ?? requestChannel };
 }
 
-// The fast path of requests and responses. It creates no promise and no closure as long as flow control lets the
-// message through.
+// The fast path of requests and responses. It creates no promise and no closure as long as flow control accepts the
+// message.
 
 let currentValue = 0n;
 const supplyCurrentValue = (): bigint => currentValue;
 
 /**
- * Tries to publish a message at once.
+ * Tries to publish a message immediately.
  * @returns false if the caller must use `offerAsync` instead.
  * @throws as `offer`.
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The client side of requests and responses: see request-channels.ts for how both are connected. */
+/** The client side of request-response: see request-channels.ts for how the two sides are connected. */
 
 import { DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
@@ -34,7 +34,7 @@ const DEFAULT_TIMEOUT_MS = 5000;
 
 /** Options of a {@link Requester}. */
 export interface RequesterOptions extends WaitOptions {
-  /** How to wait for responses. By default as in `Subscription.startPolling`. */
+  /** How to wait for responses. The default is the same as for `Subscription.startPolling`. */
   readonly idleStrategy?: IdleStrategy;
 }
 
@@ -122,8 +122,8 @@ export class Requester {
    * Sends a request and waits for the response. Waits for a responder if none is connected.
    *
    * @param options `timeoutMs` covers sending and waiting. Default 5000.
-   * @returns the response, which belongs to the application.
-   * @throws AeronError TIMEOUT; REQUEST_FAILED when the responder has failed, with its error message; CLOSED; the
+   * @returns the response, which the application may keep.
+   * @throws AeronError TIMEOUT; REQUEST_FAILED when the responder's handler failed, with its error message; CLOSED; the
    * signal's reason.
    */
   request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
@@ -156,14 +156,14 @@ export class Requester {
     );
   }
 
-  /** As `close`, for `using`. */
+  /** Same as `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }
 
   /**
-   * Sends a request that could not be published at once. Until the request is sent, its timeout and its signal are left
-   * to `offerAsync`, because the timeout error of that call says why the offer has failed.
+   * Sends a request that could not be published immediately. Until the request is sent, its timeout and its signal are
+   * handled by `offerAsync`, because the timeout error of that call says why the offer failed.
    */
   async #sendLater(message: AwaitableMessage, request: OutstandingRequest): Promise<void> {
     const { key, timeoutMs, signal } = request;
@@ -194,7 +194,7 @@ export class Requester {
     const id = header.buffer.getInt64(header.offset + DATA_HEADER_RESERVED_VALUE_OFFSET);
     const pending = this.#pending.take(Math.abs(id));
     if (pending === undefined) {
-      return; // the request has timed out or was cancelled
+      return; // the request timed out or was cancelled
     }
     const response = copyMessage(buffer, offset, length, header);
     if (id > 0) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The server side of requests and responses: see request-channels.ts for how both are connected. */
+/** The server side of request-response: see request-channels.ts for how the two sides are connected. */
 import { AeronError, isAeronError } from '@aeron/core';
 import {
   captureAsyncContext,
@@ -37,7 +37,7 @@ const MAX_RETRIES = 100;
  * message.
  *
  * @param request the request message. The application may keep it.
- * @param signal fires when the responder closes.
+ * @param signal aborts when the responder closes.
  */
 export type RequestHandler = (
   request: Message,
@@ -46,9 +46,9 @@ export type RequestHandler = (
 
 /** Options of a {@link Responder}. */
 export interface ResponderOptions extends WaitOptions {
-  /** Maximum number of requests that are handled at the same time. Further requests wait in the log. Default 1000. */
+  /** Maximum number of requests that are handled concurrently. Further requests wait in the log. Default 1000. */
   readonly maxConcurrentRequests?: number;
-  /** How long a response may wait for a slow requester before it is dropped. Default 5000. */
+  /** Maximum time that a response waits for a slow requester before it is dropped. Default 5000. */
   readonly sendTimeoutMs?: Duration;
 }
 
@@ -70,7 +70,7 @@ export class Responder {
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
   /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
   readonly #waiting = new PendingResponses<Image>();
-  /** The number of handlers that have not ended. */
+  /** The number of handlers that are still running. */
   #activeCount = 0;
   #isDraining = false;
 
@@ -142,9 +142,9 @@ export class Responder {
   }
 
   /**
-   * Stops taking requests, answers those that are being handled, and closes. It waits up to `closeTimeoutNs` for the
-   * handlers, and as long again for the delivery of the responses. The error handler gets NOT_DELIVERED if responses
-   * remain undelivered. It never rejects.
+   * Stops accepting requests, completes the in-flight ones, and closes. It waits up to `closeTimeoutNs` for the
+   * handlers, and up to the same time again for the delivery of the responses. The error handler receives NOT_DELIVERED
+   * if responses remain undelivered. It never rejects.
    */
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;
@@ -164,12 +164,12 @@ export class Responder {
     await deliveries.ended;
   }
 
-  /** As `drain`, for `await using`. */
+  /** Same as `drain`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.drain();
   }
 
-  /** As `close`, for `using`. */
+  /** Same as `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }
@@ -265,13 +265,13 @@ export class Responder {
     if (publication === undefined) {
       publication = this.#addPublication(image);
       this.#publications.set(image, publication);
-      publication.catch(() => this.#publications.delete(image)); // the next request tries again
+      publication.catch(() => this.#publications.delete(image)); // the next request retries
     }
     return publication;
   }
 
   /**
-   * Adds the publication for one requester's responses. A refusal is retried, because the old publication of a
+   * Adds the publication for one requester's responses. A rejection is retried, because the old publication of a
    * restarted responder may still use the session id.
    */
   async #addPublication(image: Image): Promise<ExclusivePublication> {

@@ -21,7 +21,7 @@ interface RunClient {
 type RunCallback<Client, Result> = (aeron: Client, signal: AbortSignal) => Result | Promise<Result>;
 
 /**
- * @param connect connects a client, or rejects when there is no driver in time.
+ * @param connect connects a client, or rejects when no driver is found within the timeout.
  * @param reportError receives the reason of each failed attempt.
  * @param signal cancels the run.
  */
@@ -77,7 +77,8 @@ async function runOnce<Client extends RunClient, Result>(
     if (aeron.closeReason === undefined || signal?.aborted) {
       throw error;
     }
-    // This error is only a consequence of losing the driver, and the error handler has already been told of that loss.
+    // This error is only a consequence of losing the driver, and the error handler has already been notified of that
+    // loss.
     return undefined;
   } finally {
     signal?.removeEventListener('abort', onAbort);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The part of `Aeron` on which requests are built. */
+/** The part of `Aeron` that requesters and responders use. */
 
 import type { ImageHandlers } from '../conductor/registrations.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';

@@ -35,7 +35,7 @@ export function appendToCounterLabel(counters: CountersReader, counterId: number
   return appendToLabel(counters.metaDataBuffer, counterId, suffix);
 }
 
-/** Sets the reference id of a counter, which the application may use as it likes. */
+/** Sets the reference id of a counter, which the application may use for any purpose. */
 export function setCounterReferenceId(counters: CountersReader, counterId: number, referenceId: number | bigint): void {
   checkArgument('counters', counters, ExpectObject.countersReader);
   checkArgument('referenceId', referenceId, Expect.int64);

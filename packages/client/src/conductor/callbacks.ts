@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Calls the application back: handlers from the options or added later, and typed events.
+ * Invokes the application's callbacks: handlers from the options or added later, and typed events.
  *
  * - Handlers run during the conductor's duty cycle. Client calls inside them fail with REENTRANT_CALL.
  * - Events are queued and emitted after the duty cycle. Their listeners may call the client.
@@ -31,8 +31,8 @@ export interface AeronEvents {
   availableCounter: [registrationId: number, counterId: number];
   unavailableCounter: [registrationId: number, counterId: number];
   /**
-   * An error that did not occur during a call of the application. It is printed if there is neither a listener nor an
-   * `errorHandler`.
+   * An error that occurred in the background, outside any application call. It is printed if there is neither a
+   * listener nor an `errorHandler`.
    */
   error: [error: Error];
   close: [];
@@ -64,7 +64,7 @@ export class Callbacks {
     }
   }
 
-  /** Prints a warning about a setting, once. The number of them is bounded, because peers can choose channels. */
+  /** Prints a warning about a setting, once. The number of warnings is bounded, because peers can choose channels. */
   warn(text: string): void {
     if (!this.#warnings.has(text) && this.#warnings.size < MAX_WARNINGS) {
       this.#warnings.add(text);
@@ -140,7 +140,7 @@ export class Callbacks {
   /** Emits the queued events. Must not be called during the duty cycle. */
   flush(): void {
     if (this.#isFlushing) {
-      return; // A listener has called this method. The outer call will emit the events that were queued meanwhile.
+      return; // A listener called this method. The outer call will emit the events that were queued in the meantime.
     }
     this.#isFlushing = true;
     try {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The client's agent. Each duty cycle checks the timeouts and then receives at most one message of the driver. The
+ * The client's agent. Each duty cycle checks the timeouts and then receives at most one message from the driver. The
  * conductor decides when the client closes:
  *
  * ```text
@@ -9,8 +9,8 @@
  *      └── driver gone, client timed out, messages lost ──► terminating ──┘ with the next duty cycle
  * ```
  *
- * The conductor is also the record of dependencies that the classes around it share: `proxy`, `counters`, `callbacks`,
- * and so on.
+ * The conductor is also the container of the dependencies that its helper classes share: `proxy`, `counters`,
+ * `callbacks`, and so on.
  *
  * All of this runs in one thread. Resources are closed before their memory is unmapped, and the memory lingers in
  * between.
@@ -193,7 +193,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   /**
    * Closes the client because of an error. Its resources close now, and the client itself closes in the next duty
-   * cycle. The application is told in this turn of the event loop, before any of its own code can run into a closed
+   * cycle. The application is notified in this event loop iteration, before any of its own code can run into a closed
    * resource.
    */
   terminate(reason: Error): void {
@@ -248,8 +248,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
   }
 
   /**
-   * Tells the driver that this client closes. The driver then frees the client's resources at once, so that its
-   * subscriptions no longer limit publishers.
+   * Notifies the driver that this client is closing. The driver then frees the client's resources immediately, so that
+   * its subscriptions no longer limit publishers.
    */
   #sendClientClose(): void {
     try {
@@ -348,7 +348,10 @@ function readDriverVersions(counters: CountersReader): DriverVersions {
   };
 }
 
-/** Reads a system counter. Returns 0 if the driver lacks it, since an old driver may use the id for another counter. */
+/**
+ * Reads a system counter. Returns 0 if the driver does not have it, since an old driver may use the id for another
+ * counter.
+ */
 function systemCounter(counters: CountersReader, counterId: number): number {
   const exists =
     counterId <= counters.maxCounterId &&

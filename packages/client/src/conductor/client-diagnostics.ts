@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publishes life-cycle events of a client and its resources to diagnostics channels. Nothing is published per message.
- * A channel without subscribers costs one check of a flag.
+ * Publishes lifecycle events of a client and its resources to diagnostics channels. Nothing is published per message. A
+ * channel without subscribers costs one check of a flag.
  *
  * A message describes the state at the time of the event. It is published after the conductor's duty cycle, so that
  * subscribers may call the client.

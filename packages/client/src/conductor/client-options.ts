@@ -41,23 +41,23 @@ export type UnavailableCounterHandler = (counters: CountersReader, registrationI
 /** Called for each publication of this client for which a receiver has reported an error. */
 export type PublicationErrorFrameHandler = (frame: PublicationErrorFrame) => void;
 
-/** Options that are functions or objects, and so can't come from the environment. */
+/** Options that are functions or objects, and so cannot come from the environment. */
 export interface ClientDependencies {
   /**
    * Receives errors that occur in the background, outside of any call that the application makes. By default they are
-   * printed to standard error. Unlike Java Aeron, the client never ends the process, not even when the driver is gone.
+   * printed to standard error. Unlike Java Aeron, the client never exits the process, not even when the driver is gone.
    */
   readonly errorHandler?: ErrorHandler;
   /** Receives the warnings of the client, and its errors if it has no `errorHandler`. Default: the console. */
   readonly logger?: Logger | undefined;
   /**
-   * Receives the errors that fragment handlers throw. By default they go to `errorHandler`. Throw the error again to
-   * make the poll throw.
+   * Receives the errors that fragment handlers throw. By default they go to `errorHandler`. Rethrow the error to make
+   * the poll throw.
    */
   readonly subscriberErrorHandler?: ErrorHandler;
-  /** Called when a subscription without a handler of its own gets an image. */
+  /** Called when a subscription without its own handler gets an image. */
   readonly availableImageHandler?: AvailableImageHandler;
-  /** Called when a subscription without a handler of its own loses an image. */
+  /** Called when a subscription without its own handler loses an image. */
   readonly unavailableImageHandler?: UnavailableImageHandler;
   /** Called when a counter was added. */
   readonly availableCounterHandler?: AvailableCounterHandler;
@@ -68,8 +68,8 @@ export interface ClientDependencies {
   /** Called when the client closes, for whatever reason. */
   readonly closeHandler?: () => void;
   /**
-   * If true, the application runs the client by calling `aeron.conductorAgentInvoker.invoke()`. Only while a promise is
-   * pending does the client also run by itself.
+   * If true, the application runs the client by calling `aeron.conductorAgentInvoker.invoke()`. The client also runs
+   * automatically, but only while a promise is pending.
    */
   readonly useConductorAgentInvoker?: boolean;
   /**
@@ -83,8 +83,8 @@ export interface ClientDependencies {
    */
   readonly idleStrategy?: IdleStrategy;
   /**
-   * How the conductor idles while it waits for an answer of the driver. By default it sleeps until the answer arrives.
-   * If the driver can't wake its clients, the default is to back off to one poll per millisecond.
+   * How the conductor idles while it waits for a response from the driver. By default it sleeps until the response
+   * arrives. If the driver can't wake its clients, the default is to back off to one poll per millisecond.
    */
   readonly awaitingIdleStrategy?: IdleStrategy;
   /** Whether the open client keeps the process alive. By default only pending promises do. */
@@ -113,7 +113,7 @@ export interface ClientConfig {
   readonly awaitingIdleStrategy: IdleStrategy;
 }
 
-/** Ten polls in a row, then one per turn of the event loop, then one per millisecond. */
+/** Ten polls in a row, then one per event loop iteration, then one per millisecond. */
 const AWAITING_BACKOFF = { maxSpins: 10, maxYields: 100, minParkPeriodNs: 1_000_000, maxParkPeriodNs: 1_000_000 };
 
 const FALLBACK_LOGGERS = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The settings of a client that are plain data, one row each. Types, validation and documentation follow from the rows.
- * Handlers, strategies and the platform are in client-options.ts.
+ * The settings of a client that are plain data, one row each. Types, validation and documentation are derived from the
+ * rows. Handlers, strategies and the platform are in client-options.ts.
  *
  * @source aeron-client/Aeron.Context
  */

@@ -125,7 +125,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     }
   }
 
-  /** Forgets a counter; the driver frees it if the client owns it. */
+  /** Removes a counter; the driver frees it if the client owns it. */
   removeCounter(counter: Counter): void {
     const { resources, commands, callbacks } = this.#conductor;
     if (resources.delete(counter.correlationId, counter)) {
@@ -177,7 +177,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
   }
 
   /**
-   * Checks that the driver uses the current command type ids. Aeron has renumbered some commands.
+   * Checks that the driver uses the current command type ids. Aeron renumbered some commands.
    *
    * @throws AeronError CONTROL_PROTOCOL if the driver is so old that it would mistake the command for a different one.
    */

@@ -28,7 +28,7 @@ export interface ConductorRunner {
   close(): void;
 }
 
-/** Starts the agent as the options say. */
+/** Starts the agent according to the options. */
 export function startConductorRunner(
   agent: ClientConductor,
   config: ClientConfig,
@@ -104,8 +104,8 @@ class EventLoopRunner implements ConductorRunner {
   }
 
   /**
-   * Chooses the idle strategy. Once the driver has answered the last awaited command, this method also allows the
-   * process to exit again, unless the client holds the process open anyway.
+   * Chooses the idle strategy. Once the driver has responded to the last awaited command, this method also allows the
+   * process to exit again, unless the client keeps the process alive anyway.
    */
   #strategy(idle: IdleStrategy): IdleStrategy {
     const isAwaited = this.#agent.commands.isAwaited;
@@ -122,8 +122,8 @@ class EventLoopRunner implements ConductorRunner {
 }
 
 /**
- * The drive for a client whose invoker the application calls. While a promise is pending, the event loop also calls
- * this invoker, and the driver's invoker.
+ * The conductor runner for a client whose invoker the application calls. While a promise is pending, the event loop
+ * also calls this invoker, and the driver's invoker.
  */
 class InvokerRunner implements ConductorRunner {
   readonly invoker: AgentInvoker;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Connects to the driver of a directory: waits for its command-and-control file (CnC file), maps and checks it, and
+ * Connects to the driver in a directory: waits for its command-and-control file (CnC file), maps and checks it, and
  * checks the age of the driver's heartbeat. Temporary problems are retried until the driver timeout. An incompatible
- * version fails at once.
+ * version fails immediately.
  *
  * ```text
  *   no file, no access, not initialised, still growing, no heartbeat yet ── 16 ms ──┐
@@ -126,7 +126,7 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
 }
 
 /**
- * The error with which connecting finally fails. A damaged CnC file is reported as such. Every other reason is reported
+ * The error with which connecting finally fails. A corrupt CnC file is reported as such. Every other reason is reported
  * as a missing driver.
  */
 function finalError(reason: AeronError, config: ClientConfig): AeronError {

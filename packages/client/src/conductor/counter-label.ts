@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes the labels of counters that belong to this client. Labels are ASCII: other characters become `?`. Text that
- * does not fit is cut off.
+ * does not fit is truncated.
  *
  * @source aeron-client/AeronCounters
  */

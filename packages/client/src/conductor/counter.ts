@@ -21,13 +21,13 @@ import { appendToLabel, setLabel } from './counter-label.ts';
 /** A counter may hold a position, and positions are exact beyond 2^53. */
 const LARGE_VALUE = Expect.integer(-INT64_MAX_AS_NUMBER, INT64_MAX_AS_NUMBER);
 
-/** What a counter needs of the conductor. */
+/** The conductor operations that a counter uses. */
 export interface CounterConductor {
-  /** Forgets the counter. The driver frees it if the client owns it. */
+  /** Removes the counter. The driver frees it if the client owns it. */
   releaseCounter(counter: Counter): void;
 }
 
-/** How a counter belongs to its client. */
+/** The ownership of a counter. */
 export interface CounterOwnership {
   /** Correlation id of the command that added the counter; the client finds the counter by it. */
   readonly correlationId: number;
@@ -41,7 +41,7 @@ export class Counter {
   readonly id: number;
   readonly correlationId: number;
   /**
-   * Registration id. Not exact beyond 2^53, which only ids of static counters can reach: then use
+   * Registration id. Not exact beyond 2^53, which only ids of static counters can reach. For those, use
    * `registrationIdBigInt`.
    */
   readonly registrationId: number;
@@ -55,7 +55,7 @@ export class Counter {
   #isClosed = false;
 
   /**
-   * For the conductor. Applications call `Aeron.addCounter`, or `Counter.of` for a counter that exists already.
+   * For the conductor. Applications call `Aeron.addCounter`, or `Counter.of` for an existing counter.
    *
    * @internal
    */
@@ -109,7 +109,7 @@ export class Counter {
     return this.#counters.getCounterLabel(this.id);
   }
 
-  /** Replaces the label. Text beyond 380 characters is cut off. */
+  /** Replaces the label. Text beyond 380 characters is truncated. */
   updateLabel(label: string): void {
     this.#ensureOpen();
     setLabel(this.#counters.metaDataBuffer, this.id, label);
@@ -121,18 +121,18 @@ export class Counter {
     return appendToLabel(this.#counters.metaDataBuffer, this.id, suffix);
   }
 
-  /** Sets the reference id, which the application may use as it likes. */
+  /** Sets the reference id, which the application may use for any purpose. */
   setReferenceId(referenceId: number | bigint): void {
     this.#ensureOpen();
     setCounterReferenceId(this.#counters, this.id, referenceId);
   }
 
-  /** Reads the value with acquire order. */
+  /** Reads the value with acquire ordering. */
   get(): number {
     return this.#isClosed ? throwClosed(this.id, this.registrationId) : this.#value.get();
   }
 
-  /** Reads the value without memory order. */
+  /** Reads the value without memory ordering. */
   getPlain(): number {
     this.#ensureOpen();
     return this.#value.getPlain();
@@ -144,20 +144,20 @@ export class Counter {
     return this.#value.getBigInt();
   }
 
-  /** Writes the value with release order. */
+  /** Writes the value with release ordering. */
   set(value: number): void {
     checkValue('value', value);
     this.#isClosed ? throwClosed(this.id, this.registrationId) : this.#value.set(value);
   }
 
-  /** Writes the value without memory order: others may see it before earlier writes. */
+  /** Writes the value without memory ordering, so other threads may see it before earlier writes. */
   setPlain(value: number): void {
     checkValue('value', value);
     this.#ensureOpen();
     this.#value.setPlain(value);
   }
 
-  /** Writes all 64 bits of the value with release order. */
+  /** Writes all 64 bits of the value with release ordering. */
   setBigInt(value: bigint): void {
     checkArgument('value', value, Expect.bigint64);
     this.#ensureOpen();
@@ -224,12 +224,12 @@ export class Counter {
     this.#isClosed = true;
   }
 
-  /** As `close`, for `using`. */
+  /** Same as `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }
 
-  /** Text for logs. @cold */
+  /** A description for logs. @cold */
   toString(): string {
     const value = this.#isClosed ? '' : ` value=${this.get()} label=${this.label}`;
     return `Counter{id=${this.id} registrationId=${this.registrationId} isClosed=${this.#isClosed}${value}}`;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits until the connected receivers of a publication have received everything that was offered. The client waits like
- * this in `flush`, when it closes, and when the program is about to exit. See
- * docs/internals/transport.md#delivery-at-close.
+ * Waits until the connected receivers of a publication have received everything that was offered. The client does this
+ * in `flush`, when it closes, and when the process is about to exit. See docs/internals/transport.md#delivery-at-close.
  */
 import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } from '@aeron/codecs/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
@@ -29,12 +28,12 @@ export class DeliveryTracker {
   readonly #isDriverGone: () => boolean;
   /**
    * The publications for which a close waits until their messages are delivered. A publication that was added without a
-   * promise, for example by `asyncAddPublication`, is left out by default. Such publications belong to protocols that
+   * promise, for example by `asyncAddPublication`, is excluded by default. Such publications belong to protocols that
    * have their own acknowledgements.
    */
   readonly #included = new Set<Publication>();
   readonly #running = new Set<Promise<void>>();
-  /** Set when the client begins to close. */
+  /** Set when the client starts to close. */
   #closeDeadlineNs = Number.POSITIVE_INFINITY;
 
   constructor(conductor: ConductorDependencies, isDriverGone: () => boolean) {
@@ -53,7 +52,7 @@ export class DeliveryTracker {
     }
   }
 
-  /** Resolves when the deliveries of all closed publications have ended. Undefined if there are none. */
+  /** Resolves when the deliveries of all closed publications have finished. Undefined if there are none. */
   get ended(): Promise<unknown> | undefined {
     return this.#running.size === 0 ? undefined : Promise.all(this.#running);
   }
@@ -96,8 +95,8 @@ export class DeliveryTracker {
    * Waits until pending calls of `offerAsync` have published their messages. Call it before closing, because closing
    * rejects those calls.
    *
-   * @param publication the publication that closes. Leave it out when the whole client closes. The method then waits
-   * for all publications, and shares one time limit with the wait for their delivery.
+   * @param publication the publication that closes. Omit it when the whole client closes. The method then waits for all
+   * publications, and shares one timeout with the wait for their delivery.
    * @returns undefined if there is nothing to wait for.
    */
   awaitOffers(publication?: Publication): Promise<void> | undefined {
@@ -121,7 +120,7 @@ export class DeliveryTracker {
 
   /**
    * Starts to wait for the delivery of a publication that the application closes. Call it before the close takes
-   * effect. The log stays mapped until the delivery has ended.
+   * effect. The log stays mapped until the delivery has finished.
    */
   onClose(publication: Publication): void {
     const wasIncluded = this.#included.delete(publication);
@@ -133,8 +132,8 @@ export class DeliveryTracker {
   }
 
   /**
-   * Waits for all deliveries when the program has reached its end. A driver in this process would otherwise end with
-   * the program, before it has sent everything.
+   * Waits for all deliveries when the process is about to exit. A driver in this process would otherwise stop with the
+   * process, before it has sent everything.
    */
   readonly onProcessExit = (): void => {
     for (const publication of this.#included) {
@@ -201,7 +200,7 @@ export class DeliveryTracker {
   }
 
   /**
-   * Tests a condition once per millisecond, because no wait queue announces receipts. If the application normally runs
+   * Tests a condition once per millisecond, because no wait queue signals receipts. If the application normally runs
    * the client's duty cycles, this method runs them while it waits.
    */
   #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends commands to the driver and keeps those that the driver has not answered yet, by correlation id. There are two
- * ways:
+ * Sends commands to the driver and tracks the pending ones by correlation id. There are two ways:
  *
- * - `request` returns a promise that settles with the answer, the timeout or the abort signal.
- * - `send` returns the correlation id at once, and the application asks for the result later.
+ * - `request` returns a promise that settles with the response, the timeout or the abort signal.
+ * - `send` returns the correlation id immediately, and the application polls for the result later.
  *
  * The conductor's duty cycle checks the deadlines, so there are no timers.
  */
@@ -23,7 +22,7 @@ import type { ClientConfig } from './client-options.ts';
 import type { Counter } from './counter.ts';
 import type { ClientCommandName, CommandFields, DriverProxy } from './driver-proxy.ts';
 
-/** Time between a temporary refusal and the next attempt. */
+/** Retry delay after a temporary rejection. */
 const RETRY_DELAY_MS = 20;
 
 /**
@@ -41,22 +40,22 @@ interface CommandResults {
 
 type CommandResult<Name extends ClientCommandName> = Name extends keyof CommandResults ? CommandResults[Name] : number;
 
-/** A command that the driver has not answered yet. */
+/** A command that is awaiting the driver's response. */
 export interface PendingCommand {
   readonly correlationId: number;
   readonly name: ClientCommandName;
   /** Channel in the command; empty for commands without one. */
   readonly channel: string;
-  /** Settles the promise that `request` has returned. Undefined if the command was sent with `send`. */
+  /** Settles the promise that `request` returned. Undefined if the command was sent with `send`. */
   readonly waiter: CommandWaiter | undefined;
-  /** Whether the command removes something that the driver may never have added. If so, a refusal is not an error. */
+  /** Whether the command removes something that the driver may never have added. If so, a rejection is not an error. */
   readonly isCancellation: boolean;
 }
 
 interface CommandWaiter {
   readonly deadlineNs: number;
   /**
-   * Extends the deadline while the driver is busy with earlier commands: after each answer to one of those, this
+   * Extends the deadline while the driver is busy with earlier commands: after each response to one of those, this
    * command may wait this much longer. It is 0 if the caller has set a timeout.
    */
   readonly timeoutNs: number;
@@ -109,14 +108,14 @@ export class DriverCommands {
   }
 
   /**
-   * Sends a command without waiting for the answer. Allowed in every state of the client.
+   * Sends a command without waiting for the response. Allowed in every state of the client.
    *
-   * @returns the correlation id; -1 when the client is closed already.
+   * @returns the correlation id; -1 when the client is already closed.
    * @throws AeronError INSUFFICIENT_CAPACITY when the driver's ring is full.
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>, isCancellation = false): number {
     if (this.#conductor.callbacks.guard.state === 'closed') {
-      return NULL_VALUE; // a handler of the application has closed the client during this call
+      return NULL_VALUE; // an application handler closed the client during this call
     }
     const correlationId = this.#write(name, fields);
     this.#pending.set(correlationId, {
@@ -131,13 +130,13 @@ export class DriverCommands {
   }
 
   /**
-   * Sends a command and waits for the answer. If the driver refuses because a resource is temporarily unavailable, the
-   * command is sent again until the timeout. The default timeout does not run while the driver works through earlier
+   * Sends a command and waits for the response. If the driver rejects it because a resource is temporarily unavailable,
+   * the command is retried until the timeout. The default timeout does not run while the driver works through earlier
    * commands.
    *
-   * @param onSent called with the correlation id of each attempt, before the driver can answer it.
+   * @param onSent called with the correlation id of each attempt, before the driver can respond.
    * @returns the result. Rejects with AeronError CLOSED, REENTRANT_CALL or INSUFFICIENT_CAPACITY, RegistrationError
-   * when the driver refuses, DriverTimeoutError, the signal's reason, or the error that ended the client.
+   * when the driver rejects the command, DriverTimeoutError, the signal's reason, or the error that closed the client.
    */
   async request<Name extends ClientCommandName>(
     name: Name,
@@ -176,7 +175,7 @@ export class DriverCommands {
   /**
    * Removes a command from the pending ones. The caller must settle its waiter.
    *
-   * @param event if given, the command is removed only if this event is its kind of answer.
+   * @param event if given, the command is removed only if this event is the expected response type.
    */
   take(correlationId: number, event?: EventName): PendingCommand | undefined {
     const command = this.#pending.get(correlationId);
@@ -214,7 +213,7 @@ export class DriverCommands {
     return count;
   }
 
-  /** Rejects every request and forgets all pending commands. */
+  /** Rejects every request and discards all pending commands. */
   rejectAll(reason: Error): void {
     for (const correlationId of [...this.#pending.keys()]) {
       this.take(correlationId)?.waiter?.reject(reason);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Acts on what the driver broadcasts: completes the command that an event answers, opens and closes images, and calls
- * the application's handlers. Answers to commands that are not pending in this client are ignored.
+ * Handles the driver's broadcast events: completes the command that an event responds to, opens and closes images, and
+ * calls the application's handlers. Responses to commands that are not pending in this client are ignored.
  */
 import {
   ErrorCode,
@@ -125,7 +125,7 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  /** The driver has timed out a client. It sends this event to all clients, so the event may concern another client. */
+  /** The driver timed out a client. It sends this event to all clients, so the event may concern another client. */
   ON_CLIENT_TIMEOUT({ clientId }: EventFlyweights['ON_CLIENT_TIMEOUT']): void {
     if (clientId === this.#conductor.proxy.clientId) {
       this.#conductor.terminate(
@@ -223,7 +223,7 @@ export class DriverEventsHandler implements EventHandlers {
   }
 
   /**
-   * Ends a command that failed. The error goes to the promise, to the next `get…` call for the id, or to the error
+   * Completes a command that failed. The error goes to the promise, to the next `get…` call for the id, or to the error
    * handler.
    */
   #failCommand(command: PendingCommand, reason: Error): void {
@@ -255,8 +255,7 @@ export class DriverEventsHandler implements EventHandlers {
 }
 
 // Receives the messages that the driver broadcasts to its clients, validates each one, and calls the matching method of
-// the handler. Messages of a type that this version does not know are skipped. A malformed message causes an error, and
-// is skipped too.
+// the handler. Messages of an unknown type are skipped. A malformed message causes an error, and is skipped too.
 //
 // @source aeron-client/DriverEventsAdapter
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes commands into the driver's ring. A command is encoded in a buffer of its own first, so a failed encoding
- * leaves nothing in the ring. The driver answers by broadcast: see driver-events-handler.ts.
+ * Writes commands into the driver's ring. A command is encoded in a separate buffer first, so a failed encoding leaves
+ * nothing in the ring. The driver responds by broadcast: see driver-events-handler.ts.
  *
  * @source aeron-client/DriverProxy
  */
@@ -24,7 +24,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Room for length prefixes, alignment and optional fields. */
+/** Space for length prefixes, alignment and optional fields. */
 const OVERHEAD_BYTES = 64;
 /** The fields that no application sets. */
 const INTERNAL_FIELDS = ['clientId', 'correlationId', 'flags'];
@@ -87,7 +87,7 @@ export class DriverProxy {
   /**
    * Sends a command.
    *
-   * @returns the correlation id that the driver's answer will carry.
+   * @returns the correlation id that the driver's response will carry.
    * @throws AeronError INVALID_ARGUMENT for a field that its layout can't hold; INSUFFICIENT_CAPACITY when the ring is
    * full.
    */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks whether the driver's heartbeat is recent, and whether the driver still knows this client. If a check fails,
- * the client must close. A pause alone is no failure, because the driver pauses too when the machine sleeps.
+ * Checks whether the driver's heartbeat is recent, and whether the driver still has this client registered. If a check
+ * fails, the client must close. A pause alone is not a failure, because the driver pauses too when the machine sleeps.
  *
  * The driver creates the client's heartbeat counter together with the client's first resource. Until then the client
  * can't write a heartbeat.
@@ -35,7 +35,7 @@ import { appendToLabel } from './counter-label.ts';
 import type { DriverProxy } from './driver-proxy.ts';
 
 const DRIVER_HAS_SHUT_DOWN = -1;
-/** Why a driver stops hearing from a client, and what to do about it. */
+/** Why a driver stops receiving heartbeats from a client, and what to do about it. */
 export const BLOCKED_ADVICE =
   'the event loop was blocked or the process was suspended. Split long work into short steps, run it in a worker thread, ' +
   'or raise the driver setting aeron.client.liveness.timeout';
@@ -50,7 +50,7 @@ export class Liveness {
   #lastServiceNs: number;
   #lastKeepAliveNs: number;
   #driverHeartbeatMs: number;
-  /** When the driver's heartbeat has last changed, by the monotonic clock. */
+  /** When the driver's heartbeat last changed, by the monotonic clock. */
   #driverHeartbeatNs: number;
   #heartbeat: AtomicCounter | undefined;
 
@@ -70,8 +70,8 @@ export class Liveness {
   }
 
   /**
-   * Notes that the conductor has been called.
-   * @throws ConductorServiceTimeoutError if the driver has removed this client during a long pause.
+   * Records that the conductor was called.
+   * @throws ConductorServiceTimeoutError if the driver removed this client during a long pause.
    */
   onService(nowNs: number): void {
     const intervalNs = nowNs - this.#lastServiceNs;
@@ -114,9 +114,9 @@ export class Liveness {
   }
 
   /**
-   * Looks for the heartbeat counter if the client has none yet. The client writes its thread id into that counter's
-   * reference id. This method is called after each message of the driver, so that the driver learns the thread id at
-   * once.
+   * Looks up the heartbeat counter if the client has none yet. The client writes its thread id into that counter's
+   * reference id. This method is called after each message from the driver, so that the driver sees the thread id
+   * immediately.
    */
   findHeartbeat(): void {
     if (this.#heartbeat === undefined) {

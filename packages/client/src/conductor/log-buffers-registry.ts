@@ -23,7 +23,7 @@ export class LogBuffersRegistry {
 
   /**
    * Maps a log, or reuses its mapping, and passes it to `createUser`, which creates the publication or image. If
-   * `createUser` throws, the log is released here, because nobody else would release it.
+   * `createUser` throws, the log is released here, because nothing else would release it.
    *
    * @param id registration id of the publication that created the log, or correlation id of the image.
    * @throws AeronError when the file can't be mapped or is invalid.
@@ -39,7 +39,7 @@ export class LogBuffersRegistry {
     }
   }
 
-  /** Ends one use of a log. After the last one, the log is unmapped at `deadlineNs`. */
+  /** Releases one reference to a log. After the last one, the log is unmapped at `deadlineNs`. */
   release(id: number, log: LogBuffers, deadlineNs: number): void {
     log.referenceCount--;
     if (log.referenceCount === 0) {
@@ -70,7 +70,7 @@ export class LogBuffersRegistry {
     const { platform, settings } = this.#config;
     try {
       const log = LogBuffers.map(platform.mapper, path);
-      // Touching all pages would take memory that the driver has not booked, which could end the process.
+      // Touching all pages would use memory that the driver has not reserved, which could crash the process.
       if (settings.preTouchMappedMemory && !new SharedReservation(log.metadata).isLimiting) {
         log.preTouch();
       }

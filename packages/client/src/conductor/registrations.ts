@@ -20,7 +20,7 @@ import type { PendingCommand } from './driver-commands.ts';
 import type { ClientCommandName } from './driver-proxy.ts';
 import type { Resource, ResourceClass } from './resource-map.ts';
 
-/** Image handlers of one subscription. If left out, the handlers of the client's options are used; null means none. */
+/** Image handlers of one subscription. If omitted, the handlers of the client's options are used; null means none. */
 export interface ImageHandlers {
   readonly availableImageHandler?: AvailableImageHandler | null;
   readonly unavailableImageHandler?: UnavailableImageHandler | null;
@@ -61,8 +61,8 @@ export class Registrations {
   /**
    * The result of a command that was sent without waiting.
    *
-   * @returns null while the driver has not answered, and when the id belongs to no resource of this class.
-   * @throws RegistrationError when the driver refused; only the first call after the refusal throws.
+   * @returns null until the driver responds, and when the id belongs to no resource of this class.
+   * @throws RegistrationError when the driver rejected the command; only the first call after the rejection throws.
    */
   get<R extends Resource>(correlationId: number, resourceClass: ResourceClass<R>): R | null {
     const { callbacks, commands, resources } = this.#conductor;
@@ -127,7 +127,7 @@ export class Registrations {
     }
   }
 
-  /** Removes what the driver may have created for a request that ended by timeout or signal. */
+  /** Removes any resource that the driver created for a request that timed out or was aborted. */
   withdraw({ correlationId, name }: PendingCommand): void {
     const { callbacks, commands, resources } = this.#conductor;
     if (!callbacks.guard.isActive) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The open resources of a client by registration id, and the errors of refused commands whose result the application
+ * The open resources of a client by registration id, and the errors of rejected commands whose result the application
  * has not asked for yet.
  */
 
@@ -62,12 +62,12 @@ export class ResourceMap {
     this.#rejections.clear();
   }
 
-  /** Keeps the error of a refused command until the application asks for the result. */
+  /** Keeps the error of a rejected command until the application asks for the result. */
   putRejection(registrationId: number, reason: Error): void {
     this.#rejections.set(registrationId, reason);
   }
 
-  /** Returns the error of a refused command and forgets it. */
+  /** Removes and returns the error of a rejected command. */
   takeRejection(registrationId: number): Error | undefined {
     const reason = this.#rejections.get(registrationId);
     this.#rejections.delete(registrationId);

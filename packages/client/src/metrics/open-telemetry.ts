@@ -31,9 +31,9 @@ export type BatchCallback = (result: BatchResult) => void;
 
 /** The part of OpenTelemetry's `Meter` that is needed. */
 export interface OpenTelemetryMeter {
-  /** Creates an instrument for a value that only grows. */
+  /** Creates an instrument for a value that only increases. */
   createObservableCounter(name: string, options: InstrumentOptions): unknown;
-  /** Creates an instrument for a value that can also fall. */
+  /** Creates an instrument for a value that can also decrease. */
   createObservableGauge(name: string, options: InstrumentOptions): unknown;
   /** Adds a callback that observes the values of all these instruments. */
   addBatchObservableCallback(callback: BatchCallback, instruments: unknown[]): void;
@@ -47,7 +47,7 @@ const UNITS = { bytes: 'By', seconds: 's' } as const;
 /**
  * Exports the counters of a driver through a meter.
  *
- * @returns a function that stops the export. The instruments stay, because a meter can't remove them.
+ * @returns a function that stops the export. The instruments remain, because a meter can't remove them.
  */
 export function observeOpenTelemetryMetrics(
   meter: OpenTelemetryMeter,

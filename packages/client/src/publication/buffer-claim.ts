@@ -33,14 +33,13 @@ const NO_CLAIM = AtomicBuffer.allocate(0);
  * The space for one message that `Publication.tryClaim` has reserved.
  *
  * Write the message with the `put` methods. Their offsets count from the start of the message, need no alignment, and
- * numbers are little-endian. A write that does not lie within the `length` bytes throws a RangeError and changes
- * nothing. The claim then stays active, so abort it. A number is stored as a DataView stores it, so `NaN` becomes 0 in
- * an integer.
+ * numbers are little-endian. A write that is not within the `length` bytes throws a RangeError and changes nothing. The
+ * claim then stays active, so abort it. A number is stored as a DataView stores it, so `NaN` becomes 0 in an integer.
  *
  * @source aeron-client/BufferClaim
  */
 export class BufferClaim {
-  /** @internal Is signalled after the commit or the abort, to wake the consumers of the publication. */
+  /** @internal Signalled after the commit or the abort, to wake the consumers of the publication. */
   waitQueue: Pick<WaitQueue, 'signal'> = NO_WAIT_QUEUE;
   // A buffer that ends with the claim would check the bounds by itself, but each claim would have to allocate one.
   #buffer: AtomicBuffer = NO_CLAIM;
@@ -56,7 +55,7 @@ export class BufferClaim {
     this.#length = frameLength - HEADER_LENGTH;
   }
 
-  /** Writes the header of a higher protocol, and leaves only the bytes behind it to the application. @internal */
+  /** Writes the header of a higher-level protocol, and leaves only the bytes after it to the application. @internal */
   putPrefix(prefix: AtomicBuffer): void {
     this.putBytes(prefix, 0, prefix.capacity);
     this.#offset += prefix.capacity;
@@ -71,9 +70,9 @@ export class BufferClaim {
   /**
    * The whole term, for an encoder that needs a buffer. An empty buffer when nothing is claimed.
    *
-   * **Nothing checks that a write stays within the claim, and one that does not can stop the stream for good.** Write
-   * only the `length` bytes from `uncheckedOffset` on. `uncheckedBuffer.slice(uncheckedOffset, length)` returns a
-   * buffer with those bounds, but allocates.
+   * **Nothing checks that a write stays within the claim, and a write outside it can block the stream permanently.**
+   * Write only the `length` bytes starting at `uncheckedOffset`. `uncheckedBuffer.slice(uncheckedOffset, length)`
+   * returns a buffer with those bounds, but allocates.
    */
   get uncheckedBuffer(): AtomicBuffer {
     return this.#buffer;
@@ -111,7 +110,7 @@ export class BufferClaim {
     this.#buffer.putUint16(this.#frameOffset + TYPE_OFFSET, value);
   }
 
-  /** A 64-bit value that subscribers find in the frame's header. 0 unless set. */
+  /** A 64-bit value that subscribers can read from the frame's header. 0 unless set. */
   get reservedValue(): bigint {
     return this.#buffer.getBigInt64(this.#frameOffset + RESERVED_VALUE_OFFSET);
   }
@@ -224,7 +223,7 @@ export class BufferClaim {
     this.#finish();
   }
 
-  /** Text for logs, without the payload. @cold */
+  /** A description for logs, without the payload. @cold */
   toString(): string {
     return `BufferClaim{isActive=${this.isActive} length=${this.#length}}`;
   }
@@ -234,7 +233,7 @@ export class BufferClaim {
     return this.toString();
   }
 
-  /** Returns the offset in the term of a range of the message. Each write passes here. */
+  /** Returns the offset in the term of a range of the message. Every write calls it. */
   #locate(offset: number, length: number): number {
     if (
       !((offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && offset + length <= this.#length)
@@ -264,7 +263,7 @@ function throwNotActive(): never {
   throw new AeronError('INVALID_ARGUMENT', 'no active claim: it was already committed or aborted, or tryClaim failed');
 }
 
-/** A frame that is claimed for nobody would never be committed, and would block its stream. */
+/** A frame that is claimed without a valid claim object would never be committed, and would block its stream. */
 export function checkClaim(claim: BufferClaim): void {
   if (!(claim instanceof BufferClaim)) {
     throwInvalidClaim(claim);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A publication that can share its stream with other publications, also of other clients and processes. Writers claim
- * space by an atomic addition to the tail of the active term: see codecs/logbuffer/concurrent-append.ts.
+ * A publication that can share its stream with other publications, including those of other clients and processes.
+ * Writers claim space by an atomic addition to the tail of the active term: see codecs/logbuffer/concurrent-append.ts.
  *
  * @hot
  */
@@ -33,7 +33,7 @@ import { CLOSED } from './offer-result.ts';
 import { Publication } from './publication.ts';
 
 /**
- * A publication that can share its stream with other publications, also of other processes.
+ * A publication that can share its stream with other publications, including those of other processes.
  *
  * @source aeron-client/ConcurrentPublication
  */
@@ -129,7 +129,7 @@ export class ConcurrentPublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load without memory order is enough. The limit only decides whether the following stores happen, and a
+    // A plain load without memory ordering is enough. The limit only decides whether the following stores happen, and a
     // CPU never makes a store visible before its condition is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;

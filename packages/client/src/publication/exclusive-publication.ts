@@ -76,12 +76,12 @@ export class ExclusivePublication extends Publication {
     return this.log.termOffset;
   }
 
-  /** Makes `close` revoke the publication: subscribers then drop what they have not read yet. */
+  /** Makes `close` revoke the publication: subscribers then discard their unread messages. */
   revokeOnClose(): void {
     this.revokes = true;
   }
 
-  /** Closes the publication now. Subscribers drop what they have not read yet. */
+  /** Closes the publication immediately. Subscribers discard their unread messages. */
   revoke(): void {
     if (!this.closed) {
       this.revokes = true;
@@ -208,7 +208,7 @@ export class ExclusivePublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load without memory order is enough. The limit only decides whether the following stores happen, and a
+    // A plain load without memory ordering is enough. The limit only decides whether the following stores happen, and a
     // CPU never makes a store visible before its condition is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;

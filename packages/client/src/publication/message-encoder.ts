@@ -20,7 +20,7 @@ const HAS_FAST_WRITE = Number.parseInt(process.versions.node, 10) >= 22;
 const NO_VIEW = new DataView(new ArrayBuffer(0));
 
 export class MessageEncoder {
-  /** Holds the UTF-8 bytes of the last text, from offset 0 on. */
+  /** Holds the UTF-8 bytes of the last string, starting at offset 0. */
   buffer: AtomicBuffer;
   readonly #encoder = new TextEncoder();
   #bytes: Buffer;
@@ -36,7 +36,7 @@ export class MessageEncoder {
   }
 
   /**
-   * Encodes `text` into `buffer`. If `buffer` may be too short, a longer one replaces it.
+   * Encodes `text` into `buffer`. If `buffer` may be too small, a larger one replaces it.
    * @returns the length in bytes.
    */
   encode(text: string): number {
@@ -59,7 +59,7 @@ export class MessageEncoder {
     return this.#viewBytes;
   }
 
-  /** Copies each character of the text as one byte. @returns whether all were ASCII. If not, the copy is invalid. */
+  /** Copies each character of the string as one byte. @returns whether all were ASCII. If not, the copy is invalid. */
   #copyAscii(text: string): boolean {
     const bytes = this.#bytes;
     let all = 0;

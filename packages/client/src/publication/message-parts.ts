@@ -79,7 +79,7 @@ export function checkAtomicBuffer(buffer: AtomicBuffer): void {
 }
 
 /**
- * Checks a message that may be sent later, so that its call fails, and not a later one.
+ * Checks a message that may be sent later, so that this call fails instead of a later one.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
@@ -115,7 +115,7 @@ export function checkMessageAndRange(message: unknown, offset: number | undefine
 
 export type { ReservedValueSupplier } from '@aeron/codecs/internal';
 
-/** A message of which a range can be offered. */
+/** A message type that supports offering a byte range. */
 export type MessageRange = AtomicBuffer | Uint8Array | DataView;
 
 /** A whole message. Strings are sent as UTF-8. */

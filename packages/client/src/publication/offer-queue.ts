@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Queues the awaited offers that flow control does not allow yet, in the order of the calls. The first offer is retried
- * when the driver signals that the limit has moved. Once it succeeds, the following offers are published with it in
- * batches. Messages are not copied: the queue holds only the pending calls.
+ * Queues the awaited offers that flow control does not allow yet, in call order. The first offer is retried when the
+ * driver signals that the limit has moved. Once it succeeds, the following offers are published with it in batches.
+ * Messages are not copied: the queue holds only the pending calls.
  */
 
 import { alignFrame, connectionAdvice, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
@@ -142,7 +142,9 @@ export class OfferQueue {
     this.#waiter.runNow();
   }
 
-  /** Retries the pending offers, and waits on another source from now on, such as that of a new Aeron client. */
+  /**
+   * Retries the pending offers, and waits on a different wake source from now on, such as that of a new Aeron client.
+   */
   moveTo(window: WakeSource): void {
     this.#waiter.cancel();
     this.#waiter.source = window;

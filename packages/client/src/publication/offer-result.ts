@@ -19,7 +19,7 @@ interface OfferResultRow {
   readonly code: number;
   readonly name: string;
   readonly isRetryable: boolean;
-  /** Cause of the result, and what to do about it. */
+  /** Cause of the result, and how to fix it. */
   readonly advice: string;
 }
 
@@ -66,7 +66,7 @@ export function offerAdvice(result: number): string {
 }
 
 /**
- * Name of the result of an offer: `NONE` for a position, `UNKNOWN` for a number that is no result.
+ * Name of the result of an offer: `NONE` for a position, `UNKNOWN` for a number that is not a known result.
  *
  * @source aeron-client/Publication
  */
@@ -75,7 +75,7 @@ export function errorString(position: number): string {
 }
 
 /**
- * Whether a failed offer can succeed if it is repeated later. That is so for NOT_CONNECTED, BACK_PRESSURED and
+ * Whether a failed offer can succeed if it is retried later. This is true for NOT_CONNECTED, BACK_PRESSURED and
  * ADMIN_ACTION. Returns false for a stream position, which means that the offer succeeded.
  */
 export function isRetryable(position: number): boolean {

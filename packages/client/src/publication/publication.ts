@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What concurrent and exclusive publications have in common: properties, life cycle, the forms of `offer`,
- * destinations. This class converts a message into a range of bytes or a list of parts, which the subclasses append.
+ * What concurrent and exclusive publications have in common: properties, lifecycle, the forms of `offer`, destinations.
+ * This class converts a message into a range of bytes or a list of parts, which the subclasses append.
  *
  * Only the thread that connected the client may use a publication. After `close` every offer returns CLOSED and touches
  * no memory.
@@ -64,12 +64,12 @@ export interface DeliveryConductor {
   awaitOffers(publication: Publication): Promise<void> | undefined;
 }
 
-/** What a publication needs of its client. */
+/** The client operations that a publication uses. */
 export interface PublicationConductor extends ResourceConductor {
   readonly deliveries: DeliveryConductor;
   /**
-   * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the answer. A no-op
-   * when it is closed already.
+   * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the response. A no-op
+   * when it is already closed.
    *
    * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
    */
@@ -105,7 +105,7 @@ export abstract class Publication {
     return BACK_PRESSURED;
   }
 
-  /** The result of an offer that has met the end of a term. Offer the message again. */
+  /** The result of an offer that reached the end of a term. Retry the offer. */
   static get ADMIN_ACTION(): typeof ADMIN_ACTION {
     return ADMIN_ACTION;
   }
@@ -115,7 +115,7 @@ export abstract class Publication {
     return CLOSED;
   }
 
-  /** The result of an offer to a stream that has reached its highest position. */
+  /** The result of an offer to a stream that has reached its maximum position. */
   static get MAX_POSITION_EXCEEDED(): typeof MAX_POSITION_EXCEEDED {
     return MAX_POSITION_EXCEEDED;
   }
@@ -135,9 +135,12 @@ export abstract class Publication {
   readonly positionBitsToShift: number;
   /** Last possible position of the stream: the term length times 2^31. */
   readonly maxPossiblePosition: number;
-  /** Longest message in bytes: an eighth of the term length, at most 16 MiB. Long messages are sent as fragments. */
+  /**
+   * Maximum message length in bytes: an eighth of the term length, at most 16 MiB. Large messages are sent as
+   * fragments.
+   */
   readonly maxMessageLength: number;
-  /** Longest message that fits one frame, in bytes. Upper limit for `tryClaim`. */
+  /** Maximum length of a message that fits in one frame, in bytes. Upper limit for `tryClaim`. */
   readonly maxPayloadLength: number;
   /**
    * Registration id of the publication that created the log. Publications of one client to the same stream share a log.
@@ -153,7 +156,7 @@ export abstract class Publication {
 
   /** @internal The position at which the publication was closed. */
   closedPosition = 0;
-  /** @internal The last reason that a receiver has given for rejecting the stream. */
+  /** @internal The last reason that a receiver gave for rejecting the stream. */
   rejection: string | undefined;
   /** @internal */
   readonly yielder: EventLoopYielder;
@@ -171,7 +174,7 @@ export abstract class Publication {
   /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
   /**
-   * Each refused offer calls `requestArm` on this watch, so that the driver wakes this client when the limit
+   * Each rejected offer calls `requestArm` on this watch, so that the driver wakes this client when the limit
    * moves. @internal
    */
   protected readonly windowWatch: Watch;
@@ -228,7 +231,7 @@ export abstract class Publication {
     return BigInt(this.position);
   }
 
-  /** Bytes that flow control still allows to publish. CLOSED after `close`. */
+  /** Number of bytes that flow control still allows to be published. CLOSED after `close`. */
   abstract get availableWindow(): number;
 
   /**
@@ -241,7 +244,7 @@ export abstract class Publication {
   abstract tryClaim(length: number, claim: BufferClaim): number;
 
   /**
-   * The fast path for short messages: see codecs/logbuffer/short-message.ts.
+   * The fast path for small messages: see codecs/logbuffer/short-message.ts.
    *
    * @param offset as given by the caller; it may not be a number.
    * @returns as `offerRange`, or USE_SLOW_PATH if the message needs the slow path. Then nothing has changed.
@@ -249,7 +252,7 @@ export abstract class Publication {
    */
   protected abstract offerShort(source: AtomicBuffer, offset: unknown, length: number): number;
 
-  /** As `offerShort`, for a whole array. @internal */
+  /** Like `offerShort`, for a whole array. @internal */
   protected abstract offerArray(source: Uint8Array): number;
 
   /**
@@ -296,7 +299,7 @@ export abstract class Publication {
     return !this.closed && isConnected(this.log.metadata);
   }
 
-  /** Stream position up to which flow control allows to publish, in bytes. CLOSED after `close`. */
+  /** Stream position up to which flow control allows publishing, in bytes. CLOSED after `close`. */
   get positionLimit(): number {
     return this.closed ? CLOSED : this.counterValues.getInt64Volatile(this.positionLimitOffset);
   }
@@ -329,7 +332,7 @@ export abstract class Publication {
    * @returns the stream position after the message, or a negative result: NOT_CONNECTED, BACK_PRESSURED, ADMIN_ACTION,
    * CLOSED or MAX_POSITION_EXCEEDED. `isRetryable` tells whether the same offer can succeed later.
    * @throws AeronError INVALID_ARGUMENT for a range outside its buffer, and for a message longer than
-   * `maxMessageLength`. As in Java Aeron, these checks only happen when flow control allows to publish; parts are
+   * `maxMessageLength`. As in Java Aeron, these checks only happen when flow control allows publishing; parts are
    * always checked.
    */
   offer(message: MessageBytes, supplier?: ReservedValueSupplier): number;
@@ -379,14 +382,14 @@ export abstract class Publication {
   }
 
   /**
-   * Publishes several messages, without waiting. They are copied and committed together, which takes less time than
-   * single offers. Each remains a message of its own for every subscriber.
+   * Publishes several messages, without waiting. They are copied and committed together, which is faster than
+   * individual offers. Subscribers still receive them as separate messages.
    *
    * @param messages Buffers and {@link DirectBufferVector} objects are committed together; other forms are offered one
-   * by one. Each may have `maxMessageLength` bytes.
+   * by one. Each may be up to `maxMessageLength` bytes.
    * @param from index of the first message to publish.
    * @returns the number of messages that were published. It is less than requested when flow control does not allow
-   * more: then continue later from the next one. A negative result, as from `offer`, when none was published.
+   * more; retry later from the next message. A negative result, as from `offer`, when none was published.
    * @throws AeronError INVALID_ARGUMENT as `offer`, when the first message is invalid.
    */
   offerBatch(messages: MessageParts, from = 0): number {
@@ -394,7 +397,7 @@ export abstract class Publication {
     let next = from;
     while (next < messages.length) {
       if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {
-        break; // Don't throw now, because the caller must learn how many messages were published. Its next call throws.
+        break; // Don't throw now, because the caller needs to know how many messages were published. Its next call throws.
       }
       const result = this.offerNext(messages, next);
       if (result < 0) {
@@ -406,7 +409,7 @@ export abstract class Publication {
   }
 
   /**
-   * As `offerBatch`, for messages of the same length that follow each other in one buffer. It needs no object per
+   * Like `offerBatch`, for messages of the same length that are contiguous in one buffer. It needs no object per
    * message, and is fastest if `offset` and `messageLength` are multiples of 8.
    *
    * @param offset of the first message, in bytes.
@@ -434,7 +437,7 @@ export abstract class Publication {
   }
 
   /**
-   * Publishes the message at index `from`, and the following ones as far as one commit can publish them.
+   * Publishes the message at index `from`, and as many of the following messages as fit in one commit.
    *
    * @returns the number of published messages, or a negative code.
    * @internal
@@ -465,17 +468,17 @@ export abstract class Publication {
     return this.offerRange(buffer, offset, length, undefined);
   }
 
-  /** Stream position after the last message that this object has published. @internal */
+  /** Stream position after the last message that this object published. @internal */
   get endPosition(): number {
     return positionAfterClaim(this.log);
   }
 
   /**
    * Publishes a message. Waits while no subscriber is connected or flow control does not allow it. Messages are
-   * published in the order of the calls. Do not change the bytes until the promise settles.
+   * published in call order. Do not change the bytes until the promise settles.
    *
    * @returns the stream position after the message.
-   * @throws AeronError CLOSED, MAX_POSITION_EXCEEDED, or TIMEOUT after `timeoutMs`; the signal's reason when it fires.
+   * @throws AeronError CLOSED, MAX_POSITION_EXCEEDED, or TIMEOUT after `timeoutMs`; the signal's reason when it aborts.
    */
   offerAsync(message: MessageBytes | MessageParts, options?: OfferOptions): Promise<number> {
     return this.yielder.settleFairly(this.#queue.offer(message, options, OFFER_OPTIONS));
@@ -489,7 +492,7 @@ export abstract class Publication {
   /**
    * Waits until at least one subscriber is connected.
    *
-   * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it fires.
+   * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it aborts.
    */
   async waitForSubscriber(options: WaitOptions = {}): Promise<void> {
     checkOptions('options', options, WAIT_OPTIONS);
@@ -510,8 +513,9 @@ export abstract class Publication {
    * `offerAsync` calls. The subscribers need not have read them. Over IPC, a message has arrived as soon as it is
    * published. With a Java or C driver, the wait ends once the driver has sent the messages.
    *
-   * @param options without `timeoutMs`, the wait gives up when the stream has not moved for `driverTimeoutMs`.
-   * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver falls silent; CLOSED; the signal's reason.
+   * @param options without `timeoutMs`, the wait times out when the stream makes no progress for `driverTimeoutMs`.
+   * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver becomes unreachable; CLOSED; the signal's
+   * reason.
    */
   flush(options: WaitOptions = {}): Promise<void> {
     return this.yielder.settleFairly(this.conductor.deliveries.flush(this, options));
@@ -528,11 +532,11 @@ export abstract class Publication {
   }
 
   /**
-   * Closes the publication at once, and rejects pending calls of `offerAsync`. Other publications of this client to the
-   * same stream stay open. Idempotent.
+   * Closes the publication immediately, and rejects pending calls of `offerAsync`. Other publications of this client to
+   * the same stream stay open. Idempotent.
    *
    * Messages that are already published are still delivered. The process stays alive until then, and closing the client
-   * waits for the delivery. If it takes longer than `closeTimeoutNs`, the error handler gets NOT_DELIVERED.
+   * waits for the delivery. If it takes longer than `closeTimeoutNs`, the error handler receives NOT_DELIVERED.
    */
   close(): void {
     if (!this.closed) {
@@ -545,7 +549,7 @@ export abstract class Publication {
     return this.#queue.failure;
   }
 
-  /** Closes the publication without waiting for its receivers. Calls that wait on it fail with `reason`. @internal */
+  /** Closes the publication without waiting for its receivers. Pending calls fail with `reason`. @internal */
   fail(reason: Error): void {
     if (!this.closed) {
       this.#queue.failure = reason;
@@ -554,10 +558,11 @@ export abstract class Publication {
   }
 
   /**
-   * Adds a destination. The channel of the publication needs `control-mode=manual`.
+   * Adds a destination. The publication's channel must have `control-mode=manual`.
    *
    * @returns the id of the destination.
-   * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
+   * @throws RegistrationError when the driver rejects the command; DriverTimeoutError; AeronError CLOSED; the signal's
+   * reason.
    */
   addDestination(channel: string, options?: WaitOptions): Promise<number> {
     return this.yielder.settleFairly(
@@ -578,9 +583,9 @@ export abstract class Publication {
   }
 
   /**
-   * As `addDestination`, without waiting for the driver.
+   * Like `addDestination`, but without waiting for the driver.
    *
-   * @returns the id of the destination, also for `aeron.isCommandActive`.
+   * @returns the id of the destination, which can also be passed to `aeron.isCommandActive`.
    */
   asyncAddDestination(channel: string): number {
     this.#ensureOpen();
@@ -588,7 +593,7 @@ export abstract class Publication {
   }
 
   /**
-   * As `removeDestination`, without waiting for the driver.
+   * Like `removeDestination`, but without waiting for the driver.
    *
    * @returns the correlation id, for `aeron.isCommandActive`.
    */
@@ -607,12 +612,12 @@ export abstract class Publication {
     this.#window.notify();
   }
 
-  /** As `close`, for `using`. */
+  /** Same as `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }
 
-  /** For `await using`. As `close`, but pending offers may finish first, and it waits for the delivery. */
+  /** For `await using`. Like `close`, but pending offers may finish first, and it waits for the delivery. */
   async [Symbol.asyncDispose](): Promise<void> {
     const { deliveries } = this.conductor;
     await deliveries.awaitOffers(this);
@@ -620,7 +625,7 @@ export abstract class Publication {
     await deliveries.ended;
   }
 
-  /** Text for logs: ids, position and state. */
+  /** A description for logs: ids, position and state. */
   toString(): string {
     return (
       `${this.constructor.name}{registrationId=${this.registrationId} ` +

@@ -4,7 +4,7 @@ import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 
 // The server's side of authentication, for archives and clusters.
 
-/** What an authenticator may do with a session that wants to be authenticated. */
+/** The operations that an authenticator can perform on a session that awaits authentication. */
 export interface SessionProxy {
   /** Identifies the session in every call of one authenticator. */
   readonly sessionId: number;
@@ -16,18 +16,18 @@ export interface SessionProxy {
   /**
    * Asks the client for more credentials.
    *
-   * @returns whether the challenge was sent. If not, the authenticator is asked again.
+   * @returns whether the challenge was sent. If not, the authenticator is called again.
    */
   challenge(encodedChallenge: Uint8Array): boolean;
   /**
    * Accepts the client.
    *
-   * @param encodedPrincipal who the client is, for the authorisation service and for services. If it is empty,
+   * @param encodedPrincipal the client's identity, for the authorisation service and for services. If it is empty,
    * `keyName` is the principal.
-   * @returns false if the client has been refused.
+   * @returns false if the client was already rejected.
    */
   authenticate(encodedPrincipal: Uint8Array): boolean;
-  /** Refuses the client. */
+  /** Rejects the client. */
   reject(): void;
 }
 
@@ -35,29 +35,32 @@ export interface SessionProxy {
  * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called repeatedly until they decide, so a
  * decision can wait for an external system. They must never block.
  *
- * A method may be `async`: the client then waits for its promise. The client is refused if a method throws or its
- * promise rejects, even after `authenticate` in the same call. The client is also refused if a method returns an
+ * A method may be `async`: the client then waits for its promise. The client is rejected if a method throws or its
+ * promise rejects, even after `authenticate` in the same call. The client is also rejected if a method returns an
  * `Error`, or if a method that receives credentials returns `false`.
  *
  * @source aeron-client/Authenticator
  */
 export interface Authenticator {
   /**
-   * A client wants to connect. Drop any state that you have for this session id, because a restarted server reuses ids.
+   * Called when a client requests a connection. Discard any state that you have for this session id, because a
+   * restarted server reuses ids.
    */
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
-  /** A client has answered a challenge. Further answers to the same challenge are dropped. */
+  /** Called when a client responds to a challenge. Further responses to the same challenge are dropped. */
   onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
-  /** The session can be answered: authenticate, challenge or reject it, or wait for the next call. */
+  /**
+   * Called when the server can respond to the session: authenticate, challenge or reject it, or wait for the next call.
+   */
   onConnectedSession(session: SessionProxy, nowMs: number): void;
-  /** As `onConnectedSession`, for a session that has answered its challenge. */
+  /** Like `onConnectedSession`, for a session that has responded to its challenge. */
   onChallengedSession(session: SessionProxy, nowMs: number): void;
 }
 
 const NO_PRINCIPAL = new Uint8Array(0);
 
 /**
- * Authenticates everybody. The principal is the name of the client's key, or empty.
+ * Authenticates every client. The principal is the name of the client's key, or empty.
  *
  * @source aeron-client/DefaultAuthenticatorSupplier
  */
@@ -77,7 +80,7 @@ export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
 export interface CredentialsSupplier {
   /** Credentials for the connect request. */
   encodedCredentials(): Uint8Array;
-  /** Credentials that answer a challenge of the server. */
+  /** Credentials for the response to a server's challenge. */
   onChallenge(encodedChallenge: Uint8Array): Uint8Array;
 }
 
@@ -89,7 +92,7 @@ export function checkCredentialsSupplier(supplier: CredentialsSupplier | undefin
 
 const NO_CREDENTIALS = new Uint8Array(0);
 
-/** Supplies no credentials: for servers that authenticate everybody. @source aeron-client/NullCredentialsSupplier */
+/** Supplies no credentials: for servers that accept every client. @source aeron-client/NullCredentialsSupplier */
 export const NULL_CREDENTIALS: CredentialsSupplier = Object.freeze({
   encodedCredentials: () => NO_CREDENTIALS,
   onChallenge: () => NO_CREDENTIALS,
@@ -119,7 +122,7 @@ export class SimpleAuthenticator implements Authenticator {
   /** Principals of the sessions that are to be accepted. */
   readonly #accepted = new Map<number, Uint8Array>();
 
-  /** @throws TypeError if a principal or its credentials are no `Uint8Array`. */
+  /** @throws TypeError if a principal or its credentials are not a `Uint8Array`. */
   constructor(principals: readonly SimplePrincipal[]) {
     checkArgument('principals', principals, Expect.listOf(Expect.record));
     this.#principals = principals.map(({ encodedPrincipal, encodedCredentials }) => ({
@@ -133,7 +136,7 @@ export class SimpleAuthenticator implements Authenticator {
       constantTimeEquals(principal.encodedCredentials, encodedCredentials),
     );
     if (known[0] === undefined) {
-      this.#accepted.delete(sessionId); // a restarted server uses the ids of abandoned sessions again
+      this.#accepted.delete(sessionId); // a restarted server reuses the ids of abandoned sessions
     } else {
       this.#accepted.set(sessionId, known[0].encodedPrincipal);
     }

@@ -16,26 +16,26 @@ import {
 } from '@aeron/core/internal';
 import type { Authenticator, SessionProxy } from './authenticator.ts';
 
-/** What a request to an archive is about. A field is undefined if the request does not name it. */
+/** The target of an archive request. A field is undefined if the request does not specify it. */
 export interface AuthorisationSubject {
-  /** The stream id of the recording. If the request is about no recording, the stream id that the request names. */
+  /** The stream id of the recording. If the request does not refer to a recording, the stream id in the request. */
   readonly streamId?: number | undefined;
-  /** The channel that the request names: what to record, where to replay, or the archive to replicate from. */
+  /** The channel in the request: what to record, where to replay, or the archive to replicate from. */
   readonly channel?: string | undefined;
-  /** The recording, with the channel that it was made from, and the name of the client key that has made it. */
+  /** The recording, with the channel that it was recorded from, and the name of the client key that created it. */
   readonly recording?: { readonly recordingId: number; readonly channel: string; readonly owner: string | undefined };
 }
 
 /** Decides which requests a client may make. @source aeron-client/AuthorisationService */
 export interface AuthorisationService {
   /**
-   * Called for each request. Only `true` authorises it: a throw, a promise or any other result is a refusal.
+   * Called for each request. Only `true` authorises it: a throw, a promise or any other result denies it.
    *
    * @param protocolId SBE schema id of the request: 101 for an archive.
    * @param actionId SBE template id of the request.
-   * @param type a parameter of the request that narrows the question; undefined for most requests.
-   * @param encodedPrincipal the client's principal, as the authenticator has set it.
-   * @param subject what the request is about. Only an archive passes it, and calls this method once for each recording
+   * @param type a parameter of the request that narrows the action; undefined for most requests.
+   * @param encodedPrincipal the client's principal, as set by the authenticator.
+   * @param subject the target of the request. Only an archive passes it, and calls this method once for each recording
    * that the request would read or change.
    */
   isAuthorised(
@@ -47,24 +47,24 @@ export interface AuthorisationService {
   ): boolean;
 }
 
-/** Everybody may do everything. */
+/** Allows every request. */
 export const ALLOW_ALL: AuthorisationService = Object.freeze({ isAuthorised: () => true });
 
-/** Nobody may do anything. */
+/** Denies every request. */
 export const DENY_ALL: AuthorisationService = Object.freeze({ isAuthorised: () => false });
 
-/** A rule that allows or denies requests. A field that is left out matches every value. */
+/** A rule that allows or denies requests. An omitted field matches every value. */
 export interface AuthorisationRule {
   readonly isAllowed: boolean;
   readonly protocolId: number;
   readonly actionId?: number;
   /** Limits the rule to requests with this `type`. A rule with a `type` also needs an `actionId`. */
   readonly type?: unknown;
-  /** Whom the rule is for; everybody when left out. */
+  /** The principal that the rule applies to. If omitted, it applies to all principals. */
   readonly encodedPrincipal?: Uint8Array;
 }
 
-/** A misspelt field would make a rule apply to everybody, and a text such as 'false' would allow. */
+/** A misspelt field would make a rule apply to all principals, and a string such as 'false' would allow access. */
 const RULE: OptionKinds<AuthorisationRule> = {
   isAllowed: Expect.required(Expect.boolean),
   protocolId: Expect.required(Expect.int32),
@@ -74,10 +74,10 @@ const RULE: OptionKinds<AuthorisationRule> = {
 };
 
 /**
- * Decides by a list of rules. Rules for the principal take precedence over rules for everybody. Then the narrowest rule
- * wins: a rule for a type comes first, then a rule for an action, then a rule for a whole protocol. If two rules cover
- * exactly the same requests, the last one wins. The exception is two such rules for a type: there the allowing rule
- * wins.
+ * Decides by a list of rules. Rules for the principal take precedence over rules for all principals. Then the most
+ * specific rule wins: a rule for a type comes first, then a rule for an action, then a rule for a whole protocol. If
+ * two rules cover exactly the same requests, the last one wins. The exception is two such rules for a type: there the
+ * allowing rule wins.
  *
  *     new SimpleAuthorisationService([
  *       { protocolId: 101, isAllowed: true },
@@ -144,7 +144,8 @@ function ruleKey(
   return `${principalKey}/${protocolId}/${actionId ?? 'all'}/${type === undefined ? 'all' : `${typeof type} ${String(type)}`}`;
 }
 
-// Servers call authenticators and authorisation services only through this file. Any failure of theirs is a refusal.
+// Servers call authenticators and authorisation services only through this file. Any failure in them rejects the
+// request.
 
 /**
  * Wraps an authorisation service so that it never throws, and authorises a request only if `service` returns `true`.
@@ -171,8 +172,8 @@ export interface AuthenticationDependencies {
 
 /**
  * The authentication of one session. A client is admitted only after all calls of the authenticator for this session
- * have ended without an error, including the call that accepted the client. A refusal is final. Each challenge allows
- * one answer, and the authenticator is not asked for a decision before that answer.
+ * have finished without an error, including the call that accepted the client. A rejection is final. Each challenge
+ * allows one response, and the authenticator is not asked for a decision before that response.
  */
 export class Authentication {
   readonly #dependencies: AuthenticationDependencies;
@@ -213,7 +214,7 @@ export class Authentication {
     this.#call('onConnectRequest', this.#session.sessionId, encodedCredentials);
   }
 
-  /** @returns false if no challenge waits for an answer. Then the authenticator does not see the credentials. */
+  /** @returns false if no challenge is awaiting a response. Then the authenticator does not see the credentials. */
   onChallengeResponse(encodedCredentials: Uint8Array): boolean {
     if (!this.#isAwaitingResponse) {
       return false;
@@ -261,9 +262,9 @@ export class Authentication {
   }
 
   /**
-   * Refuses the client if a method has returned an Error, or if a method that receives credentials has returned
-   * `false`. A `false` from any other method is not a refusal. Such a method may just pass on the result of
-   * `challenge`, where `false` means that the challenge was not sent yet.
+   * Rejects the client if a method returned an Error, or if a method that receives credentials returned `false`. A
+   * `false` from any other method is not a rejection. Such a method may just pass on the result of `challenge`, where
+   * `false` means that the challenge was not sent yet.
    */
   #checkResult(method: keyof Authenticator, result: unknown): void {
     if (result instanceof Error) {

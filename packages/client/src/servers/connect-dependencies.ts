@@ -25,11 +25,11 @@ import { type CredentialsSupplier, checkCredentialsSupplier, NULL_CREDENTIALS } 
 
 /** The options of a client of an archive or a cluster that are objects, not data. */
 export interface ConnectDependencies {
-  /** The Aeron client to use. It stays open when this client closes. If left out, this client connects its own. */
+  /** The Aeron client to use. It stays open when this client closes. If omitted, this client connects its own. */
   readonly aeron?: Aeron | undefined;
-  /** Proves to the server who this client is. Needed only if the server has an authenticator. */
+  /** Supplies the credentials that authenticate this client. Needed only if the server has an authenticator. */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Receives errors that no caller waits for. By default they are logged. */
+  /** Receives background errors, which no call can report. By default they are logged. */
   readonly errorHandler?: ErrorHandler | undefined;
   /** Receives the warnings of the client, and its errors if it has no `errorHandler`. Default: the console. */
   readonly logger?: Logger | undefined;
@@ -47,11 +47,11 @@ export interface ConnectConfig<Settings> {
   readonly settings: Settings;
   /** Access to the operating system. */
   readonly platform: Platform;
-  /** The Aeron client from the options. Undefined if this client must connect an Aeron client of its own. */
+  /** The Aeron client from the options. Undefined if this client must connect its own Aeron client. */
   readonly aeron: Aeron | undefined;
-  /** Proves to the server who this client is. */
+  /** Supplies the credentials that authenticate this client. */
   readonly credentialsSupplier: CredentialsSupplier;
-  /** Receives errors that no caller waits for. */
+  /** Receives background errors, which no call can report. */
   readonly errorHandler: ErrorHandler;
   /** The logger from the options. */
   readonly logger?: Logger | undefined;
@@ -69,10 +69,10 @@ const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
 /**
  * Resolves and checks the options.
  *
- * @param server names the kind of client in its log records.
- * @param ownKinds the further options that the caller reads itself.
- * @throws ConfigurationError with everything that is wrong; AeronError INVALID_ARGUMENT for an Aeron client from a
- * second copy of this package.
+ * @param server names the kind of client in its log messages.
+ * @param ownKinds the additional options that the caller reads itself.
+ * @throws ConfigurationError listing all invalid options; AeronError INVALID_ARGUMENT for an Aeron client from a second
+ * copy of this package.
  */
 export function resolveConnectOptions<Table extends SettingsTable>(
   server: 'archive' | 'cluster',

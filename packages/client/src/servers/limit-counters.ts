@@ -31,7 +31,7 @@ export async function addLimitCounters<Owner extends LimitOwner>(
   return Object.fromEntries(await Promise.all(added));
 }
 
-/** Reports an error that a peer has caused. The error is only created if the peer has not caused too many. */
+/** Reports an error that a peer caused. The error is only created if the peer has not caused too many. */
 export type PeerWarner = (identity: string, create: () => Error) => void;
 
 export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the requests that peers send to an archive or a cluster. The peers take turns. All images with the same
- * identity count as one peer, so a peer gets no more turns by opening more streams
+ * Reads the requests that peers send to an archive or a cluster. Peers are read round-robin. All images with the same
+ * identity count as one peer, so a peer gets no larger share by opening more streams
  * (docs/internals/transport.md#limits-for-peers). If the thread has the idle strategy `wake`, an image is read only
  * after it has signalled new frames.
  *
@@ -23,9 +23,7 @@ import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
-/**
- * Polls may skip an idle peer for a moment, which is called a rest. Only a peer with more images than this gets a rest.
- */
+/** Polls may briefly skip an idle peer, but only if the peer has more images than this. */
 const POLL_ALL_MAX_IMAGES = 16;
 /**
  * An idle peer is skipped for this time multiplied by the number of its images. The value is about 25 times the cost of
@@ -33,13 +31,13 @@ const POLL_ALL_MAX_IMAGES = 16;
  */
 const SKIP_PER_IMAGE_NS = 5000;
 const MAX_SKIP_NS = 1_000_000;
-/** For this long after its last request, a peer counts as sending. */
+/** For this long after its last request, a peer counts as active. */
 const ACTIVE_PERIOD_NS = 2_000_000;
 
 interface Peer {
   /** The peer's images that may have unread frames. */
   readonly images: Image[];
-  /** The index of the image that is read first in the peer's next turn. */
+  /** The index of the image that is read first the next time the peer is polled. */
   nextIndex: number;
   readonly skipUntil: Int64Cell;
 }
@@ -53,7 +51,7 @@ export class PeerReader {
   #job: Job | undefined;
   /** For each image, the job that its signals wake. */
   readonly #listeners = new Map<Image, Job>();
-  /** The subscription replaces this array whenever an image comes or goes. */
+  /** The subscription replaces this array whenever an image is added or removed. */
   #images: readonly Image[] = [];
   #peersByIdentity = new Map<string, Peer>();
   /** The peers that may have unread frames. */
@@ -88,7 +86,7 @@ export class PeerReader {
   }
 
   /**
-   * Reads fragments from the peers in turn. Use one reader for each subscription.
+   * Reads fragments from the peers round-robin. Use one reader for each subscription.
    *
    * @param nowNs the current time. If it is given, a peer whose many images were all empty is skipped for a moment
    * while another peer is sending.
@@ -120,7 +118,7 @@ export class PeerReader {
       if (count > 0) {
         this.#job.wake();
       } else {
-        this.#job.poll(); // Frames are left, but the handler accepts none at the moment. Try again soon.
+        this.#job.poll(); // Frames are left, but the handler accepts none at the moment. Retry soon.
       }
     }
     return count;
@@ -156,7 +154,7 @@ export class PeerReader {
   }
 
   /**
-   * Reads the images of one peer in turn. The first image that delivers something comes last in the peer's next turn.
+   * Reads the images of one peer round-robin. The first image that delivers something is read last in the next round.
    */
   #pollPeer(peer: Peer, fragmentLimit: number): number {
     const { images } = peer;
@@ -233,12 +231,12 @@ export class PeerReader {
 }
 
 // Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of one identity
-// reach their limit, its messages are completed one at a time, while its other images wait. So an honest client is only
-// slowed down.
+// reach their limit, its messages are completed one at a time, while its other images wait. So a well-behaved client is
+// only slowed down.
 //
-// When the limit for all identities together is reached, an image of the identity that holds the most memory is refused
-// instead. If images waited at that limit too, a few peers that never finish their messages could block all long
-// messages.
+// When the limit for all identities together is reached, an image of the identity that holds the most memory is
+// rejected instead. If images waited at that limit too, a few peers that never finish their messages could block all
+// large messages.
 
 class PeerAssembler {
   readonly #delegate: ControlledFragmentHandler;
@@ -267,7 +265,7 @@ class PeerAssembler {
       : this.#onPart(buffer, offset, length, header);
   };
 
-  /** Call it when the image has ended. @cold */
+  /** Call it when the image closes. @cold */
   remove(image: Image): void {
     this.#free(image);
     this.#lossyImages.delete(image);
@@ -354,15 +352,15 @@ class PeerAssembler {
     return overLimitImages === undefined;
   }
 
-  /** Refuses an image whose message is longer than any publication can send. @cold */
+  /** Rejects an image whose message is longer than any publication can send. @cold */
   #rejectOversized(image: Image): void {
     const maxLength = computeMaxMessageLength(image.termBufferLength);
     this.#reject(image, `message exceeds the maximum for its term length: maxMessageLength=${maxLength}`);
   }
 
   /**
-   * Frees memory, starting with the buffers that hold no message. If that is not enough, it refuses images one by one.
-   * Each time, it picks the peer that holds the most memory, and refuses that peer's image with the largest buffer.
+   * Frees memory, starting with the buffers that hold no message. If that is not enough, it rejects images one by one.
+   * Each time, it picks the peer that holds the most memory, and rejects that peer's image with the largest buffer.
    * @cold
    */
   #reclaimMemory(): void {

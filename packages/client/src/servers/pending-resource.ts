@@ -13,26 +13,26 @@ import { RegistrationError } from '../waiting/client-errors.ts';
 
 /** How one kind of resource is added to an Aeron client without waiting. */
 export interface ResourceCalls<R> {
-  /** Asks the media driver. @returns the registration id. */
+  /** Sends the request to the media driver. @returns the registration id. */
   add(): number;
-  /** @returns null while the driver has not answered. @throws RegistrationError if it refused. */
+  /** @returns null until the driver responds. @throws RegistrationError if it rejected the request. */
   get(registrationId: number): R | null;
-  /** Removes the resource, or takes the request back. */
+  /** Removes the resource, or cancels the request. */
   remove(registrationId: number): void;
 }
 
 type CounterDescription = Exclude<CounterDetails, string> & { readonly typeId: number };
 
 /**
- * The pause before a temporarily refused request is repeated. The driver refuses temporarily while an endpoint of the
- * same channel is closing.
+ * The retry delay after a temporary rejection. The driver rejects requests temporarily while an endpoint of the same
+ * channel is closing.
  */
 const RETRY_DELAY_NS = 20_000_000;
 const NO_HANDLERS: ImageHandlers = { availableImageHandler: null, unavailableImageHandler: null };
 
 export class PendingResource<R> {
   readonly #calls: ResourceCalls<R>;
-  /** The registration id of the last request. It changes when a temporarily refused request is repeated. */
+  /** The registration id of the last request. It changes when a temporarily rejected request is retried. */
   registrationId: number;
   #retryAtNs: number | undefined;
 
@@ -42,8 +42,8 @@ export class PendingResource<R> {
   }
 
   /**
-   * @returns undefined while the driver has not answered.
-   * @throws RegistrationError if the driver refused for good.
+   * @returns undefined until the driver responds.
+   * @throws RegistrationError if the driver rejected the request permanently.
    */
   poll(nowNs: number): R | undefined {
     if (this.#retryAtNs !== undefined) {
@@ -64,7 +64,7 @@ export class PendingResource<R> {
     }
   }
 
-  /** Removes the resource, or cancels its request if the driver has not answered yet. */
+  /** Removes the resource, or cancels its request if the driver has not responded yet. */
   cancel(): void {
     if (this.#retryAtNs === undefined) {
       this.#calls.remove(this.registrationId);
@@ -101,7 +101,7 @@ export function addCounter(aeron: Aeron, { typeId, ...details }: CounterDescript
   });
 }
 
-/** As `Aeron.addCounter`, for a row of a table of counters. */
+/** Like `Aeron.addCounter`, for a row of a counter table. */
 export function addDescribedCounter(aeron: Aeron, { typeId, ...details }: CounterDescription): Promise<Counter> {
   return aeron.addCounter(typeId, details);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The reconnect logic that archive clients and cluster clients share. It repeats attempts to connect, one at a time. If
+ * The reconnect logic that archive clients and cluster clients share. It retries connecting, one attempt at a time. If
  * the client has created its own Aeron client, and that Aeron client loses its media driver, the link also creates a
  * new Aeron client.
  */
@@ -9,7 +9,7 @@ import { Aeron } from '../api/aeron.ts';
 import type { ConnectConfig } from './connect-dependencies.ts';
 import type { SessionConnector } from './session-runner.ts';
 
-/** Pause after an attempt that has failed at once, such as one with wrong credentials. */
+/** Retry delay after an attempt that failed immediately, such as one with wrong credentials. */
 const RETRY_DELAY_NS = 1_000_000_000;
 
 type Config = ConnectConfig<{ readonly aeronDirectoryName: string | undefined; readonly clientName: string }>;
@@ -19,9 +19,7 @@ export interface ConnectAttempt<Opened> extends SessionConnector<Opened> {
   close(): void;
 }
 
-/**
- * The options with which a client of an archive or a cluster connects an Aeron client of its own.
- */
+/** The options with which a client of an archive or a cluster connects its own Aeron client. */
 export function ownAeronOptions(config: Config, signal?: AbortSignal) {
   const { settings, platform, errorHandler, logger } = config;
   return {
@@ -40,7 +38,7 @@ export abstract class ReconnectingLink<Opened> {
    * The Aeron client. If it has closed, the next attempt to connect replaces it, unless it was passed in the options.
    */
   aeron: Aeron;
-  /** No attempt begins or goes on before this time. */
+  /** No attempt starts or continues before this time. */
   protected retryAtNs = Number.NEGATIVE_INFINITY;
   readonly #config: Config;
   #attempt: ConnectAttempt<Opened> | undefined;
@@ -63,10 +61,10 @@ export abstract class ReconnectingLink<Opened> {
 
   protected abstract onOpened(opened: Opened, nowNs: number): void;
 
-  /** Called when an attempt has failed. The next attempt follows automatically. */
+  /** Called when an attempt fails. The next attempt follows automatically. */
   protected abstract onAttemptFailed(error: Error): void;
 
-  /** Lets a subclass put off the next attempt. */
+  /** Lets a subclass defer the next attempt. */
   protected mayStartAttempt(): boolean {
     return true;
   }
@@ -101,13 +99,13 @@ export abstract class ReconnectingLink<Opened> {
     return step === this.#attempt?.step ? 0 : 1;
   }
 
-  /** Gives up the current attempt. The next call of `connect` begins another one. */
+  /** Abandons the current attempt. The next call of `connect` starts a new one. */
   protected cancelAttempt(): void {
     this.#attempt?.close();
     this.#attempt = undefined;
   }
 
-  /** Gives up the current attempt, and begins no other. */
+  /** Abandons the current attempt, and starts no new one. */
   protected stopConnecting(): void {
     this.#isStopped = true;
     this.#attempt?.close();

@@ -11,15 +11,15 @@ import type { Subscription } from '../subscription/subscription.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
 
 /**
- * If the client can't be woken, this many polls without work run in consecutive turns of the event loop before polling
+ * If the client can't be woken, this many polls without work run in consecutive event loop iterations before polling
  * slows down.
  */
 const EAGER_POLLS = 100;
 /** The interval between retries. A subscription whose publisher sends no wake-ups is also polled at this interval. */
 const RETRY_INTERVAL_MS = 20;
 /**
- * The longest pause between two polls. The application can make requests directly on a session, without telling the
- * runner. The deadlines of such requests are noticed at most this late.
+ * The maximum interval between two polls. The application can make requests directly on a session, without notifying
+ * the runner. The deadlines of such requests are noticed at most this late.
  */
 const MAX_POLL_DELAY_NS = 1_000_000_000;
 
@@ -43,8 +43,8 @@ export interface PollableSession {
   /** Whether a caller is waiting for a result. Polling keeps the process alive only while this is true. */
   readonly isAwaited: boolean;
   /**
-   * Whether only messages on the client's subscription can end its waits. If so, other signals cause no poll, which
-   * matters when hundreds of clients share one Aeron client.
+   * Whether only messages on the client's subscription can complete its waits. If so, other signals cause no poll,
+   * which matters when hundreds of clients share one Aeron client.
    */
   readonly awaitsOnlyMessages?: boolean;
   /**
@@ -89,15 +89,15 @@ export class SessionRunner {
   /**
    * Calls `probe` now and after each poll.
    *
-   * @returns its first result that is not undefined. Rejects with what it throws, the reason of the signal, or
+   * @returns its first result that is not undefined. Rejects with any error from `probe`, the reason of the signal, or
    * `timeoutError`.
    */
   until<T>(probe: () => T | undefined, { signal, timeoutMs }: WaitLimits, timeoutError: () => Error): Promise<T> {
     const { clock } = this.#config.platform;
     const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
     let probeAgain = (): void => undefined;
-    // The schedule does not run this wait as a separate job. Instead, `probe` is called only after each poll. So an
-    // answer that has already arrived is always seen before the deadline is checked.
+    // The schedule does not run this wait as a separate job. Instead, `probe` is called only after each poll. So a
+    // response that has already arrived is always seen before the deadline is checked.
     const afterNextPoll = {
       onIdle: (callback: () => void): boolean => {
         probeAgain = callback;
@@ -112,7 +112,7 @@ export class SessionRunner {
     return this.#polled.aeron.waitSchedule.yielder.settleFairly(result);
   }
 
-  /** Ends the waits whose condition holds, or whose time is over. Each poll does so. */
+  /** Completes the waits whose condition holds, or that have timed out. Each poll does so. */
   checkConditions(): void {
     if (this.#conditions.size > 0) {
       for (const probeAgain of [...this.#conditions]) {
@@ -141,12 +141,12 @@ export class SessionRunner {
         // the waiter needs another poll before it sleeps
       }
     } catch (error) {
-      this.wake(); // A listener of the application has thrown. Schedule another poll, so that polling goes on.
+      this.wake(); // An application listener threw. Schedule another poll, so that polling continues.
       throw error;
     }
   }
 
-  /** @returns whether to poll again at once. */
+  /** @returns whether to poll again immediately. */
   #pollOnce(): boolean {
     const polled = this.#polled;
     const waiter = this.#waiter;
@@ -172,7 +172,7 @@ export class SessionRunner {
    * Schedules the next poll after a poll without work. While no result is awaited, the runner waits only for the
    * subscription, and does not keep the process alive.
    *
-   * @returns whether to poll again at once.
+   * @returns whether to poll again immediately.
    */
   #idle(): boolean {
     // Read `aeron` and `subscription` each time, because both are replaced when the media driver restarts.
@@ -200,7 +200,7 @@ function pollTimeNs(nowNs: number, nextPollNs: number): number {
   return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_MS * NS_PER_MS : Math.min(nextPollNs, nowNs + MAX_POLL_DELAY_NS);
 }
 
-/** Whether this thread has agents that must be invoked. No wake-up announces their work, so the caller must poll. */
+/** Whether this thread has agents that must be invoked. No wake-up signals their work, so the caller must poll. */
 export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: SessionRunnerConfig): boolean {
   return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
 }
@@ -261,7 +261,7 @@ export function untilConnected<Session>(
       return session;
     }
     if (step !== connecting.step) {
-      return probe(); // Poll again at once, because the new step may be able to finish without waiting.
+      return probe(); // Poll again immediately, because the new step may be able to finish without waiting.
     }
     waiter.wakeAt(pollTimeNs(config.platform.clock.nanoTime(), connecting.nextPollNs));
     return undefined;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * How fragments become messages, shared by all assemblers. The first fragment starts a new message. A later fragment
- * belongs to the message only if it starts where the previous one has ended. After a gap the incomplete message is
- * dropped silently. A run of fragments counts as one (see `Image.pollBatched`).
+ * belongs to the message only if it starts where the previous one ended. After a gap the incomplete message is dropped
+ * silently. A batch of fragments counts as one (see `Image.pollBatched`).
  *
  * @hot
  */

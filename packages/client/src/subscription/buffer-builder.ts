@@ -34,12 +34,12 @@ export class BufferBuilder {
     this.#buffer = initialCapacity === 0 ? NO_CAPACITY : AtomicBuffer.allocate(initialCapacity);
   }
 
-  /** Bytes that fit without allocating. */
+  /** Number of bytes that fit without allocating. */
   get capacity(): number {
     return this.#buffer.capacity;
   }
 
-  /** The memory. Growing replaces it. */
+  /** The underlying buffer. Growing replaces it. */
   get buffer(): AtomicBuffer {
     return this.#buffer;
   }
@@ -79,7 +79,7 @@ export class BufferBuilder {
   }
 
   /**
-   * Adds a fragment. Like the methods for headers, it takes what a poll has passed, and checks no types.
+   * Adds a fragment. Like the header methods, it takes the arguments that a poll passed, and does not check types.
    *
    * @throws AeronError INSUFFICIENT_CAPACITY beyond 2^31 - 9 bytes.
    */
@@ -106,7 +106,7 @@ export class BufferBuilder {
     source.boundsCheck(sourceOffset, length + headersLength);
     const target = this.#buffer;
     for (let to = this.#limit, from = sourceOffset; to < requiredCapacity; to += step) {
-      // Choose the copy function by the buffer's capacity, which shows whether this session sends long messages. The
+      // Choose the copy function by the buffer's capacity, which shows whether this session sends large messages. The
       // length of the current message is not known yet.
       if (target.capacity >= LONG_MESSAGE_LENGTH) {
         copyFragment(target, to, source, from, Math.min(step, requiredCapacity - to));

@@ -73,7 +73,7 @@ export class FragmentAssembler {
 // Assembles fragmented messages of any number of sessions for a controlled handler. Messages in one frame are passed on
 // without a copy. Fragments are copied until the last one has arrived.
 
-/** As {@link FragmentAssembler}, for `controlledPoll`. @source aeron-client/ControlledFragmentAssembler */
+/** Like {@link FragmentAssembler}, for `controlledPoll`. @source aeron-client/ControlledFragmentAssembler */
 export class ControlledFragmentAssembler {
   /** Receives whole messages. */
   readonly delegate: ControlledFragmentHandler;
@@ -132,7 +132,7 @@ export class ControlledFragmentAssembler {
 
 // Assembles fragmented messages of one image. An image has a single session, so no look-up by session is needed.
 
-/** As {@link FragmentAssembler}, for the fragments of one image. @source aeron-client/ImageFragmentAssembler */
+/** Like {@link FragmentAssembler}, for the fragments of one image. @source aeron-client/ImageFragmentAssembler */
 export class ImageFragmentAssembler {
   /** Receives whole messages. */
   readonly delegate: FragmentHandler;
@@ -179,7 +179,7 @@ export class ImageFragmentAssembler {
 // session is needed.
 
 /**
- * As {@link ControlledFragmentAssembler}, for the fragments of one image.
+ * Like {@link ControlledFragmentAssembler}, for the fragments of one image.
  *
  * @source aeron-client/ImageControlledFragmentAssembler
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The handlers that an application passes to a poll. Buffer and header are valid during the call only. If a handler
- * throws, the error goes to the subscriber error handler, the fragment counts as read, and the poll ends.
- * A poll refuses an async function with INVALID_ARGUMENT. Use `for await` to wait between messages.
+ * throws, the error goes to the subscriber error handler, the fragment counts as read, and the poll ends. A poll
+ * rejects an async function with INVALID_ARGUMENT. Use `for await` to wait between messages.
  */
 import type { AtomicBuffer } from '@aeron/core';
 import type { Header } from './header.ts';

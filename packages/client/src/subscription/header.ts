@@ -21,7 +21,7 @@ import { AtomicBuffer } from '@aeron/core';
 const NO_BUFFER = AtomicBuffer.allocate(0);
 const NULL_LENGTH = -1;
 
-/** The header of a received frame, valid only during the call of the handler. @source aeron-client/Header */
+/** The header of a received frame, valid only during the handler call. @source aeron-client/Header */
 export class Header {
   /** The `Image` that the frame was read from. */
   context: unknown;
@@ -31,15 +31,15 @@ export class Header {
   /** Start of the frame in `buffer`, in bytes. */
   offset = 0;
   buffer: AtomicBuffer = NO_BUFFER;
-  /** For an assembled message or a run: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
+  /** For an assembled message or a batch: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
   fragmentedFrameLength: number = NULL_LENGTH;
-  /** For a run of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollBatched`. @internal */
+  /** For a batch of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollBatched`. @internal */
   batchFragmentLength = 0;
   /**
-   * The term offset before which the messages of a `MessageRun` must begin. It is 0 outside `pollBatched`. @internal
+   * The term offset before which the messages of a `MessageBatch` must begin. It is 0 outside `pollBatched`. @internal
    */
   batchLimitOffset = 0;
-  /** The bytes after this frame that the handler has consumed as a `MessageRun`. @internal */
+  /** The bytes after this frame that the handler has consumed as a `MessageBatch`. @internal */
   consumedBatchLength = 0;
 
   /** @internal */
@@ -95,12 +95,12 @@ export class Header {
     return this.buffer.view.getUint8(this.offset + DATA_HEADER_FLAGS_OFFSET);
   }
 
-  /** The 64-bit value that the publisher has put into the header. Creates a BigInt, so read it only when needed. */
+  /** The 64-bit value that the publisher wrote into the header. Creates a BigInt, so read it only when needed. */
   get reservedValue(): bigint {
     return this.buffer.getBigInt64(this.offset + DATA_HEADER_RESERVED_VALUE_OFFSET);
   }
 
-  /** Text for logs, without the payload. @cold */
+  /** A description for logs, without the payload. @cold */
   toString(): string {
     if (this.buffer.bytes.length === 0) {
       return 'Header{no frame}'; // not in use yet, or the log is unmapped

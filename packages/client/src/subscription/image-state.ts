@@ -38,7 +38,7 @@ import type { WakeSource } from '../waiting/wait-schedule.ts';
 
 /** The `Subscription` of an image, without the members that read from it. */
 export interface ImageSubscription {
-  /** Id by which the driver knows the subscription. */
+  /** The id that identifies the subscription to the driver. */
   readonly registrationId: number;
   /** The channel as it was added. */
   readonly channel: string;
@@ -50,9 +50,9 @@ export interface ImageSubscription {
   readonly isConnected: boolean;
   /** Whether it was closed. */
   readonly isClosed: boolean;
-  /** @internal Is notified when there may be something new to read. */
+  /** @internal Notified when there may be something new to read. */
   readonly wakeSource: WakeSource;
-  /** Closes it, with all of its images. */
+  /** Closes the subscription and all its images. */
   close(): void;
 }
 
@@ -64,7 +64,7 @@ export interface ImageParameters {
   /** The values of all counters. */
   readonly counterValues: AtomicBuffer;
   readonly subscriberPositionId: number;
-  /** The log, which stays mapped for the linger time after the image has gone. */
+  /** The log, which stays mapped for the linger time after the image becomes unavailable. */
   readonly logBuffers: LogBuffers;
   /** Receives the errors that fragment handlers throw. If it throws, the poll throws. */
   readonly subscriberErrorHandler: ErrorHandler;
@@ -80,7 +80,7 @@ const NO_COUNTERS = AtomicBuffer.allocate(0);
 export abstract class ImageState {
   readonly subscription: ImageSubscription;
   readonly sessionId: number;
-  /** Id by which the driver knows this image. */
+  /** The id that identifies this image to the driver. */
   readonly correlationId: number;
   /** Address of the publisher as `ip:port`, or `aeron:ipc`. */
   readonly sourceIdentity: string;
@@ -89,7 +89,7 @@ export abstract class ImageState {
    * no key. For a local publisher, it identifies the client.
    */
   readonly identity: Identity;
-  /** Stream position at which this subscription has started to read. */
+  /** Stream position at which this subscription started reading. */
   readonly joinPosition: number;
   readonly initialTermId: number = 0;
   readonly termBufferLength: number = 0;
@@ -149,7 +149,7 @@ export abstract class ImageState {
     this.dataWatch = waits.watch(this.dataWaitQueue, 'persistent', this.subscription.wakeSource);
   }
 
-  /** Whether the image is gone, or its subscription or client was closed. Polls then return 0. */
+  /** Whether the image is unavailable, or its subscription or client was closed. Polls then return 0. */
   get isClosed(): boolean {
     return this.closed;
   }
@@ -249,7 +249,7 @@ export abstract class ImageState {
 /**
  * The number of bytes after `position` that can be read now, or as soon as their writers commit them.
  *
- * For a publication on this machine, the log's tail gives the answer. The log of an image that is received over the
+ * For a publication on this machine, the log's tail gives the result. The log of an image that is received over the
  * network has no tail, so its frames are walked up to the first gap.
  */
 function lagAt(logBuffers: LogBuffers, position: number): number {

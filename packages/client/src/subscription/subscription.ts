@@ -74,7 +74,7 @@ export class Subscription {
   readonly registrationId: number;
   readonly availableImageHandler: AvailableImageHandler | undefined;
   readonly unavailableImageHandler: UnavailableImageHandler | undefined;
-  /** @internal Is notified when there may be something new to read. */
+  /** @internal Notified when there may be something new to read. */
   readonly wakeSource: WakeSource;
 
   readonly #conductor: SubscriptionConductor;
@@ -319,12 +319,12 @@ export class Subscription {
     }
   }
 
-  /** As `close`, for `using`. */
+  /** Same as `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }
 
-  /** As `close`, for `await using`. */
+  /** Same as `close`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }

@@ -9,7 +9,7 @@ import type { WaitSchedule } from './wait-schedule.ts';
 
 /** Options of a call that waits. */
 export interface WaitOptions {
-  /** Ends the wait. The promise rejects with the signal's reason. */
+  /** Cancels the wait. The promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Ends the wait with a timeout error. Commands to the driver use `driverTimeoutMs` by default. */
   readonly timeoutMs?: Duration;
