@@ -240,7 +240,7 @@ export interface PreviousOwnerOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Resolves once it is claimed. @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason. */
+/** Waits to claim the file. @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason. */
 export async function awaitClaim(
   { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
   options: PreviousOwnerOptions,

@@ -52,9 +52,8 @@ export function boundOnce<Bound extends object>(load: () => Bound): () => Bound 
 }
 
 /**
- * Binds all native functions now. A worker thread calls this before it reports readiness. After that report, the
- * process may exit and kill the thread at any point. koffi aborts the process if that happens while it binds a
- * function.
+ * Binds all native functions now. A worker thread calls this before it reports readiness, after which a process exit
+ * may terminate the thread at any point. koffi aborts the process if that happens while it binds a function.
  */
 export function bindAllNow(): void {
   for (const get of bindings) {
