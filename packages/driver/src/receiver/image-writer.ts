@@ -77,8 +77,7 @@ export class ImageWriter {
     if (missing.tryFill(position, covered)) {
       insertFrames(term, termOffset, buffer, offset, length);
     } else if (missing.overlaps(position, covered)) {
-      // A retransmission, or another destination's packet, can be split at different frame boundaries than the
-      // original.
+      // A retransmission, or another destination's packet, can have different frame boundaries from the original.
       for (let at = 0; at < length; ) {
         const alignedLength = alignFrame(buffer.view.getInt32(offset + at + DATA_HEADER_FRAME_LENGTH_OFFSET, true));
         if (missing.tryFill(position, alignedLength)) {

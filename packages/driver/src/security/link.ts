@@ -55,9 +55,7 @@ export class Link {
   readonly initiations = new Map<PeerKey, number>();
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
-  /**
-   * Whether the address is expected to be unreachable at times. If so, a missing handshake response is not reported.
-   */
+  /** Whether the address may normally be unreachable. If so, a missing handshake response is not reported. */
   mayBeUnreachable = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
 
