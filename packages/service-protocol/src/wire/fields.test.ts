@@ -34,9 +34,9 @@ it.each<[doc: string, kind: Field, accepted: unknown[], rejected: unknown[]]>([
   ['a string of up to 2 characters', stringUpTo(2), ['', 'ab'], ['abc', ['a']]],
   ['digits', matching('digits', /^\d+$/), ['12'], ['a', 12, ['12']]],
   ['"a" or "b"', oneOf('a', 'b'), ['a', 'b'], ['c', ['a']]],
-  ['bytes or a whole number', either(BYTES, COUNT), [Buffer.alloc(0), 1], ['a']],
-  ['nil or a whole number', orNull(COUNT), [null, 1], [undefined, 'a']],
-  ['a list of up to 2 items, each a whole number', listOf(2, COUNT), [[], [1, 2]], [[1, 2, 3], [1, 'a'], Buffer.of(1)]],
+  ['bytes or an integer', either(BYTES, COUNT), [Buffer.alloc(0), 1], ['a']],
+  ['nil or an integer', orNull(COUNT), [null, 1], [undefined, 'a']],
+  ['a list of up to 2 items, each an integer', listOf(2, COUNT), [[], [1, 2]], [[1, 2, 3], [1, 'a'], Buffer.of(1)]],
   ['{ a, b }', mapOf(FIELDS), [{ a: 1, b: true }], [{ a: 1 }, { a: 1, b: 1 }, { a: 1, b: true, toString: 1 }, null]],
   [
     'a map with any of a, b',
@@ -70,7 +70,7 @@ it.each<[unknown, RegExp]>([
   [null, /must be a map: input=null$/],
   [[1], /must be a map: input=\[object Array]$/],
   [{ ['x'.repeat(100)]: 1 }, /unknown field: field=x{60}$/],
-  [{ a: 1 }, /field=b value=undefined\. Send true or false$/],
+  [{ a: 1 }, /field=b value=undefined\. Expected true or false$/],
   [{ a: { toString: 1 } }, /field=a value=\[object Object]/],
 ])('the problem with %j is told briefly', (input, problem) => {
   expect(fieldProblemOf(FIELDS, input)).toMatch(problem);

@@ -170,9 +170,7 @@ it('the timeout of a connect names what has happened at each gateway', async () 
   };
   const failure = openGatewayTransport({ open, urlCount: 3, host: fixture.host, timeoutMs: 2000 }).catch(String);
   await fixture.pass(2000);
-  expect(await failure).toMatch(
-    /=2000; ws:..a is down; ws:..b is down; no answer has come from the gateway at ws:..c$/,
-  );
+  expect(await failure).toMatch(/=2000; ws:..a is down; ws:..b is down; no response from the gateway at ws:..c$/);
 });
 
 it('a gateway is left only if it answers no ping, and then within 5 s each time', async () => {

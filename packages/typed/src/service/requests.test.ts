@@ -529,7 +529,7 @@ describe('a handler', () => {
 
 it.each([
   [() => defineService({ version: 0 }), 'version=0'],
-  [() => base.upgrade({ version: 1 }), 'above 1'],
+  [() => base.upgrade({ version: 1 }), 'greater than 1'],
   [() => defineService({ version: 1, errors: { TIMEOUT: v.void() } }), 'code=TIMEOUT'],
   [() => defineService({ version: 1, limits: { keyTtlMs: -1 } }), 'keyTtlMs=-1'],
   [() => defineService({ version: 1, events: { admin: v.void() } }), 'name=admin'],

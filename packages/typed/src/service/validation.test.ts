@@ -77,7 +77,7 @@ describe('a command', () => {
     const { service, ann } = start();
     const clientExpired = rejected('CLIENT_EXPIRED', 'clientId=1');
     expect(ann.validate(ann.command('steal'))).toMatchObject(
-      rejected('UNKNOWN_CALL', 'among the commands', 'not-logged'),
+      rejected('UNKNOWN_CALL', "not found in the service's commands", 'not-logged'),
     );
     expect(ann.validate(ann.command('order', 1, { secret: 1 }))).toMatchObject(clientExpired);
     expect(service.connect('eve').validate(ann.command('order'))).toMatchObject(clientExpired);
