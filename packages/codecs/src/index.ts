@@ -3,8 +3,9 @@
  * The public entry point: the flyweights and tables of the formats on the wire and in shared memory. The other
  * packages of this project use `./internal`.
  *
- * A flyweight checks no value that it writes: `undefined` and `NaN` become 0, and a large value loses its high bits.
- * Call `validate` before you read a message from outside. The code that `aeron-sbe` generates does check its values.
+ * A flyweight does not check the values that it writes: `undefined` and `NaN` become 0, and a large value loses its
+ * high bits. Call `validate` before you read an untrusted message. The code that `aeron-sbe` generates does check its
+ * values.
  */
 
 export type { DissectedFields, Flyweight, MessageLayout } from './base/flyweight.ts';

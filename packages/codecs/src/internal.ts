@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The entry point for sister packages; no promise of stability. */
+/** The entry point for the other packages of this project. Not a stable API. */
 
 export * from './base/field-types.ts';
 export * from './base/flyweight.ts';

@@ -52,7 +52,7 @@ export class Image extends ImageState {
   readonly #header: Header = NO_HEADER;
   #termBuffer: AtomicBuffer = NO_TERM;
   /**
-   * The stream position at which the term in `#termBuffer` begins. The initial value makes V8 store the field as a
+   * The stream position at which the term in `#termBuffer` starts. The initial value makes V8 store the field as a
    * double from the start.
    */
   #termBeginPosition = -0.5;
@@ -60,8 +60,8 @@ export class Image extends ImageState {
   #termBeginLow = 0;
   #termBeginHigh = 0;
   /**
-   * The id of the current term. A frame with another term id is not read. Such a frame appears if the publisher has
-   * left this untethered subscriber behind, and has reused the memory.
+   * The id of the current term. A frame with another term id is not read. Such a frame appears if the publisher
+   * overtook this untethered subscriber and reused the memory.
    */
   #termId = 0;
   /**
@@ -90,19 +90,19 @@ export class Image extends ImageState {
     return this.#readFragments(handler, this.termBufferLength, fragmentLimit);
   }
 
-  /** As `poll`, but stops before the first frame that starts at or after `limitPosition`. */
+  /** Like `poll`, but stops before the first frame that starts at or after `limitPosition`. */
   boundedPoll(handler: FragmentHandler, limitPosition: number | bigint, fragmentLimit: number): number {
     checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.#readFragments(handler, this.#offsetLimit(limitPosition), fragmentLimit);
   }
 
-  /** As `poll`, with a handler that controls the poll: see {@link ControlledAction}. */
+  /** Like `poll`, but with a handler that controls the poll: see {@link ControlledAction}. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
     checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.#readControlled(handler, this.termBufferLength, fragmentLimit, false);
   }
 
-  /** As `controlledPoll`, but stops before the first frame that starts at or after `limitPosition`. */
+  /** Like `controlledPoll`, but stops before the first frame that starts at or after `limitPosition`. */
   boundedControlledPoll(
     handler: ControlledFragmentHandler,
     limitPosition: number | bigint,
@@ -126,7 +126,7 @@ export class Image extends ImageState {
 
   /**
    * Passes the new frames of the current term to `handler` as one block with their headers, up to `blockLengthLimit`
-   * bytes. A block ends before padding, and padding is a block of its own. If the first frame is longer than the limit,
+   * bytes. A block ends before padding, and padding is a separate block. If the first frame is longer than the limit,
    * nothing is read.
    *
    * @returns the number of bytes read.
@@ -149,7 +149,7 @@ export class Image extends ImageState {
     return length;
   }
 
-  /** As `blockPoll`, and also passes the location of the block in the log file. @returns the number of bytes read. */
+  /** Like `blockPoll`, but also passes the location of the block in the log file. @returns the number of bytes read. */
   rawPoll(handler: RawBlockHandler, blockLengthLimit: number): number {
     checkPoll(handler, 'blockLengthLimit', blockLengthLimit);
     const offset = this.#unreadOffset();
@@ -225,7 +225,7 @@ export class Image extends ImageState {
     return this.#header;
   }
 
-  /** Counts everything before `position` as read. Never moves backwards. @internal */
+  /** Marks everything before `position` as read. Never moves backwards. @internal */
   advanceTo(position: number): void {
     const unreadOffset = this.#unreadOffset();
     const offset = position - this.#termBeginPosition;
@@ -351,7 +351,7 @@ export class Image extends ImageState {
     } catch (error) {
       this.#onError(error);
     } finally {
-      offset += header.consumedBatchLength; // the handler may have thrown after it consumed a run
+      offset += header.consumedBatchLength; // the handler may have thrown after it consumed a batch
       header.consumedBatchLength = 0;
       header.batchLimitOffset = 0;
       header.batchFragmentLength = 0;
@@ -364,7 +364,7 @@ export class Image extends ImageState {
   }
 
   /**
-   * Counts the fragments of a run, starting with the fragment at `frameOffset`. They all have the same length, follow
+   * Counts the fragments of a batch, starting with the fragment at `frameOffset`. They all have the same length, follow
    * each other without a gap, and do not end the message.
    */
   #countBatchFragments(frameOffset: number, frameLength: number, offsetLimit: number): number {

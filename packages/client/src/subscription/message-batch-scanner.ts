@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a handler of `Image.pollBatched` take the short messages that follow its message and begin with the same bytes.
- * So a reader decodes and checks that common prefix only once.
+ * Lets a handler of `Image.pollBatched` consume the small messages that follow its message and start with the same
+ * bytes. So a reader decodes and checks that common prefix only once.
  *
  * @hot
  */
@@ -12,14 +12,14 @@ import type { Header } from './header.ts';
 /** Second word of the header of an unfragmented message: version 0, both flags, type DATA. */
 export const WHOLE_MESSAGE = 0x0001c000;
 export const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
-/** The most messages in a run. */
+/** The maximum number of messages in a batch. */
 export const MAX_BATCH_MESSAGES = 256;
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 
 export class MessageBatchScanner {
   /**
-   * The offset in `header.buffer` and the length of each message that `scan` has found. Use these, and do not read a
+   * The offset in `header.buffer` and the length of each message that `scan` found. Use these, and do not read a
    * frame's length again, because a publisher can change the shared memory.
    */
   readonly offsets = new Int32Array(MAX_BATCH_MESSAGES + 1);
@@ -29,7 +29,7 @@ export class MessageBatchScanner {
 
   /**
    * @param prefixLength the number of leading bytes that must be equal; a multiple of 8.
-   * @param maxLength a longer message ends the run.
+   * @param maxLength a longer message ends the batch.
    * @cold
    */
   constructor(prefixLength: number, maxLength: number) {
@@ -38,10 +38,10 @@ export class MessageBatchScanner {
   }
 
   /**
-   * Finds the run after the handler's message. An assembled message has none.
+   * Finds the batch after the handler's message. An assembled message has none.
    *
    * @param length the length of the handler's message, at least the length of the prefix.
-   * @returns the number of messages in the run, without the handler's.
+   * @returns the number of messages in the batch, without the handler's.
    */
   scan(header: Header, length: number, maxCount = MAX_BATCH_MESSAGES): number {
     const { buffer, offset, batchLimitOffset } = header;
@@ -78,7 +78,7 @@ export class MessageBatchScanner {
     return count;
   }
 
-  /** Counts the first `count` messages of the last scan as read. The handler must not return ABORT afterwards. */
+  /** Marks the first `count` messages of the last scan as read. The handler must not return ABORT afterwards. */
   consume(header: Header, count: number): void {
     header.consumedBatchLength = (this.offsets[count] as number) - (this.offsets[0] as number);
   }

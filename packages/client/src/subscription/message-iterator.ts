@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `for await` over a subscription. The iterator pulls: it reads a message when the loop asks for it. Messages that were
- * not asked for stay unread in the log, so flow control limits the publisher and memory stays bounded.
+ * `for await` over a subscription. The iterator is pull-based: it reads a message when the loop asks for it. Other
+ * messages stay unread in the log, so flow control limits the publisher and memory stays bounded.
  *
- * Available messages are yielded within the current turn of the event loop for about a millisecond. Then other work of
- * the event loop gets its turn.
+ * Available messages are yielded within the current event loop iteration for about a millisecond. Then the iterator
+ * lets other event loop work run.
  */
 import { AeronError } from '@aeron/core';
 import {
@@ -31,16 +31,16 @@ export interface MessagesOptions {
    * Default false.
    */
   readonly copy?: boolean;
-  /** Assembles fragmented messages. If false, each fragment is yielded on its own. Default true. */
+  /** Assembles fragmented messages. If false, each fragment is yielded separately. Default true. */
   readonly assemble?: boolean;
-  /** Number of fragments that one image may deliver before the next image gets its turn. Default 64. */
+  /** Maximum number of fragments to read from one image before moving to the next. Default 64. */
   readonly fragmentLimit?: number;
   /** Ends the iteration, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /**
-   * Ends the iteration when all publishers have ended and everything was read. The iteration rejects with IMAGE_LOST if
-   * a publisher has gone without ending its stream. By default the iteration waits for new publishers and ends when the
-   * subscription or the client closes.
+   * Ends the iteration when all publishers have ended their streams and everything was read. The iteration rejects with
+   * IMAGE_LOST if a publisher disconnects without ending its stream. By default the iteration waits for new publishers
+   * and ends when the subscription or the client closes.
    */
   readonly endOnDisconnect?: boolean;
   /**
@@ -103,13 +103,13 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#endsOnDisconnect = options.endOnDisconnect ?? false;
   }
 
-  /** Bytes that are available in the log and were not yielded yet. */
+  /** Number of bytes that are available in the log and were not yielded yet. */
   get lag(): number {
     return this.#subscription.lag;
   }
 
   /**
-   * Waits for the next message. Several calls may be pending; they are answered in order.
+   * Waits for the next message. Several calls may be pending; they are resolved in order.
    *
    * @returns the message, or `done` at the end of the iteration.
    * @throws the signal's reason, or the error of a failed read.
@@ -143,7 +143,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this;
   }
 
-  /** As `return`, for `await using`. */
+  /** Same as `return`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#end();
   }
@@ -199,7 +199,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
   }
 
-  /** Answers pending requests while messages are available and the turn of the event loop is not over. */
+  /** Resolves pending requests while messages are available and the time slice is not over. */
   #serve(): void {
     try {
       while (this.#requests.length > 0) {
@@ -216,7 +216,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
   }
 
-  /** Tries to answer the first request. @returns whether to continue in this turn of the event loop. */
+  /** Tries to resolve the first request. @returns whether to continue in this event loop iteration. */
   #step(): boolean {
     if (this.#waiter.isSliceOver) {
       this.#waiter.yieldToEventLoop(this.#onScheduled);
@@ -242,7 +242,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this.#subscription.isClosed || this.#conductor.isClosed;
   }
 
-  /** @throws AeronError IMAGE_LOST if a publisher has gone without ending its stream. */
+  /** @throws AeronError IMAGE_LOST if a publisher disconnected without ending its stream. */
   #hasDisconnected(): boolean {
     if (!this.#endsOnDisconnect) {
       return false;
@@ -288,8 +288,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 }
 
-// `for await` over arrays of messages. The wait for a promise takes longer than reading a short message, so one wait
-// for many messages is much faster than one for each.
+// `for await` over arrays of messages. Awaiting a promise takes longer than reading a small message, so one wait for
+// many messages is much faster than one for each.
 
 const DEFAULT_MAX_MESSAGES = 256;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads single messages from a subscription. A message that is handed out as a view counts as read only when the next
- * one is requested or the reading ends. Until then the publisher cannot overwrite it.
+ * Reads single messages from a subscription. A message that is returned as a view counts as read only when the next one
+ * is requested or reading stops. Until then the publisher cannot overwrite it.
  *
  * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at
  * any point.
@@ -33,18 +33,15 @@ export interface ReadMode {
   readonly copy: boolean;
   /** Whether fragments are assembled. If not, each fragment is a message. */
   readonly assemble: boolean;
-  /**
-   * The most fragments that one image may deliver before the next image gets its turn. It is also the most fragments
-   * that one `read` may take.
-   */
+  /** The maximum number of fragments to read from one image before moving to the next, and also in one `read`. */
   readonly fragmentLimit: number;
 }
 
-/** Number of fragments that one image may add to a batch before the next one gets its turn. */
+/** Number of fragments that one image may add to a batch before the reader moves to the next image. */
 const FRAGMENTS_PER_IMAGE = 64;
 
 export class MessageReader {
-  /** Number of fragments that the last `read` has taken. 0 means that nothing was available. */
+  /** Number of fragments that the last `read` consumed. 0 means that nothing was available. */
   fragmentsRead = 0;
   readonly #source: MessageSource;
   readonly #builders = new WeakMap<Image, BufferBuilder>();
@@ -181,7 +178,7 @@ export class MessageReader {
     return undefined;
   }
 
-  /** Marks a message as read. A copy counts as read at once. A view counts as read only with the next `read`. */
+  /** Marks a message as read. A copy counts as read immediately. A view counts as read only with the next `read`. */
   #markRead(image: Image, position: number, isCopy: boolean): void {
     if (isCopy) {
       image.advanceTo(position);

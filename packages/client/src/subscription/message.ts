@@ -3,7 +3,7 @@
  * A message as an iteration yields it: the payload, and the values of its frame header. The header values stay valid
  * after the iteration has moved on. The payload stays valid only if it is a copy, not a view of the log.
  *
- * Creating a Buffer takes longer than reading a short message. So a message only notes where its payload is, until
+ * Creating a Buffer takes longer than reading a small message. So a message only records where its payload is, until
  * `data` is used.
  */
 import {
@@ -17,7 +17,7 @@ import type { Image } from './image.ts';
 
 const TWO_POW_32 = 4294967296;
 
-/** The class of Node's Buffers. Calling it takes 26 ns, and `Buffer.from` takes 87 ns. */
+/** Node's Buffer class. Calling it takes 26 ns, and `Buffer.from` takes 87 ns. */
 const BufferView = Reflect.get(Buffer, Symbol.species) as new (
   memory: ArrayBufferLike,
   offset: number,
@@ -62,8 +62,8 @@ export class Message {
   }
 
   /**
-   * The payload. With the option `copy` it belongs to the application. Otherwise it is a view, valid only until the
-   * next message is requested.
+   * The payload. With the option `copy` the application may keep it. Otherwise it is a view, valid only until the next
+   * message is requested.
    */
   get data(): Buffer {
     if (this.#data === undefined) {
@@ -76,7 +76,7 @@ export class Message {
     return this.#data;
   }
 
-  /** The 64-bit value that the publisher has put into the frame header. 0 by default. */
+  /** The 64-bit value that the publisher wrote into the frame header. 0 by default. */
   get reservedValue(): bigint {
     return (BigInt(this.#reservedHigh) << 32n) | BigInt(this.#reservedLow >>> 0);
   }
@@ -136,7 +136,7 @@ export class Message {
     return this.getUint32(offset) + this.getInt32(offset + 4) * TWO_POW_32;
   }
 
-  /** Text for logs, without the payload. */
+  /** A description for logs, without the payload. */
   toString(): string {
     const { sessionId, streamId, position, length } = this;
     return `Message{length=${length} sessionId=${sessionId} streamId=${streamId} position=${position}}`;
@@ -171,13 +171,13 @@ function copyPayloadBytes(buffer: AtomicBuffer, offset: number, length: number):
   return copy;
 }
 
-// Messages that own their payload. Short payloads share blocks of Node's buffer pool, so that a copy creates no object
-// of its own.
+// Messages that own their payload. Small payloads share blocks of Node's buffer pool, so that a copy creates no
+// separate buffer object.
 
 /**
- * The length of a block that several messages share. It is the most that Node allocates from its buffer pool. Pooled
- * memory can't be transferred to another thread, so transferring one message can't detach the block from the other
- * messages.
+ * The length of a block that several messages share. It is the largest size that Node allocates from its buffer pool.
+ * Pooled memory can't be transferred to another thread, so transferring one message can't detach the block from the
+ * other messages.
  */
 const BLOCK_LENGTH = 4088;
 const MAX_SHARED_LENGTH = 512;

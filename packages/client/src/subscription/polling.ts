@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls a subscription from the event loop, so that an application needs no loop of its own, which would block the
- * event loop.
+ * Polls a subscription from the event loop, so that an application needs no polling loop, which would block the event
+ * loop.
  */
 import type { IdleStrategy } from '@aeron/core/internal';
 import { checkArgument, checkOptions, checkSynchronous, Expect, ExpectObject, onAbort } from '@aeron/core/internal';
@@ -39,7 +39,7 @@ export interface Pollable {
 export class Polling {
   /**
    * Resolves when polling was stopped or the subscription was closed. Rejects when the client fails, and when a poll
-   * throws, that is, when the subscriber error handler throws. The client's error handler gets that error, too.
+   * throws, that is, when the subscriber error handler throws. The client's error handler receives that error, too.
    */
   readonly finished: Promise<void>;
   readonly #pollable: Pollable;
@@ -111,7 +111,7 @@ export class Polling {
     }
   }
 
-  /** As `stop`, for `using`. */
+  /** Same as `stop`, for `using`. */
   [Symbol.dispose](): void {
     this.stop();
   }

@@ -7,7 +7,7 @@ import { BufferBuilder } from './buffer-builder.ts';
 export class SessionBuilders {
   readonly #bySessionId = new Map<number, BufferBuilder>();
   readonly #initialBufferLength: number;
-  /** Caches the result of the last look-up, because the fragments of one session usually come in a row. */
+  /** Caches the result of the last look-up, because the fragments of one session usually arrive consecutively. */
   #last: BufferBuilder | undefined;
   #lastSessionId = 0;
 

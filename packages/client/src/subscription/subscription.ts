@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A subscription to a stream. Polls read its images in turn. The list of images is replaced, never modified, so a
+ * A subscription to a stream. Polls read its images round-robin. The list of images is replaced, never modified, so a
  * running poll keeps its list.
  *
  * Only the thread that connected the client may use a subscription.
@@ -35,11 +35,11 @@ export type AvailableImageHandler = (image: Image) => void;
 /** Called when an image was closed. Its properties still return their last values. */
 export type UnavailableImageHandler = (image: Image) => void;
 
-/** What a subscription needs of its client. */
+/** The client operations that a subscription uses. */
 export interface SubscriptionConductor extends ImageConductor {
   /**
    * Closes a subscription: calls `closeLocally`, calls the unavailable-image handler for each image, and sends
-   * REMOVE_SUBSCRIPTION without waiting for the answer. A no-op when it is closed already.
+   * REMOVE_SUBSCRIPTION without waiting for the response. A no-op when it is already closed.
    *
    * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
    */
@@ -70,7 +70,7 @@ const NO_IMAGE_ADVICE =
 export class Subscription {
   readonly channel: string;
   readonly streamId: number;
-  /** Id by which the driver knows this subscription. */
+  /** The id that identifies this subscription to the driver. */
   readonly registrationId: number;
   readonly availableImageHandler: AvailableImageHandler | undefined;
   readonly unavailableImageHandler: UnavailableImageHandler | undefined;
@@ -157,7 +157,7 @@ export class Subscription {
   }
 
   /**
-   * Passes up to `fragmentLimit` new fragments to `handler`. Each poll starts with another image.
+   * Passes up to `fragmentLimit` new fragments to `handler`. Each poll starts with a different image.
    *
    * @returns the number of fragments; 0 when there are none or the subscription is closed.
    */
@@ -175,7 +175,7 @@ export class Subscription {
     return fragmentsRead;
   }
 
-  /** As `poll`, with a handler that controls the poll. BREAK and ABORT only end the poll of the current image. */
+  /** Like `poll`, but with a handler that controls the poll. BREAK and ABORT only end the poll of the current image. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
     checkPoll(handler, 'fragmentLimit', fragmentLimit);
     const images = this.#images;
@@ -215,9 +215,9 @@ export class Subscription {
 
   /**
    * Iterates the messages of all images with `for await`. The iteration ends when the application closes the
-   * subscription or the client. If the client fails, as when its driver has gone, the iteration rejects with that
-   * error. Messages that were not yielded stay unread, and the next iteration or poll continues with them. Only one
-   * iteration can be active.
+   * subscription or the client. If the client fails, for example because its driver is lost, the iteration rejects with
+   * that error. Messages that were not yielded stay unread, and the next iteration or poll continues with them. Only
+   * one iteration can be active.
    *
    * @param options see {@link MessagesOptions}.
    * @example
@@ -232,10 +232,10 @@ export class Subscription {
   }
 
   /**
-   * As `messages`, but yields an array of the available messages each time, with at most `maxMessages`. For streams
-   * with many short messages this takes less than half the time. The messages are copies.
+   * Like `messages`, but yields an array of the available messages each time, with at most `maxMessages`. For streams
+   * with many small messages this takes less than half the time. The messages are copies.
    *
-   * @throws the signal's reason, or the error with which the client has failed, such as DriverTimeoutError.
+   * @throws the signal's reason, or the client's fatal error, such as DriverTimeoutError.
    * @example
    * for await (const batch of subscription.batches()) {
    *   for (const message of batch) {
@@ -270,7 +270,7 @@ export class Subscription {
   /**
    * Waits until at least one publisher is connected.
    *
-   * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it fires.
+   * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it aborts.
    * @cold
    */
   async waitForConnection(options?: EventWaitOptions): Promise<void> {
@@ -282,7 +282,7 @@ export class Subscription {
    * Waits for an open image.
    *
    * @param options with `sessionId`, waits for the image of this publication.
-   * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it fires.
+   * @throws AeronError CLOSED, TIMEOUT; the signal's reason when it aborts.
    * @cold
    */
   async waitForImage(options: EventWaitOptions & { readonly sessionId?: number } = {}): Promise<Image> {
@@ -312,7 +312,7 @@ export class Subscription {
     return this.#images.reduce((sum, image) => sum + image.lag, 0);
   }
 
-  /** Closes the subscription and its images at once, without waiting for the driver. Idempotent. */
+  /** Closes the subscription and its images immediately, without waiting for the driver. Idempotent. */
   close(): void {
     if (!this.#isClosed) {
       this.#conductor.releaseSubscription(this);
@@ -355,8 +355,8 @@ export class Subscription {
   }
 
   /**
-   * Replaces a wildcard port (`endpoint=host:0`) in the channel by the port that was bound, so that publishers can use
-   * the channel.
+   * Replaces a wildcard port (`endpoint=host:0`) in the channel with the port that was bound, so that publishers can
+   * use the channel.
    *
    * @returns the channel, unchanged if it has no wildcard port; undefined until the port is known.
    */
@@ -366,10 +366,11 @@ export class Subscription {
   }
 
   /**
-   * Adds a destination. The channel of the subscription needs `control-mode=manual`.
+   * Adds a destination. The subscription's channel must have `control-mode=manual`.
    *
    * @returns the registration id of the destination.
-   * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
+   * @throws RegistrationError when the driver rejects the command; DriverTimeoutError; AeronError CLOSED; the signal's
+   * reason.
    * @cold
    */
   async addDestination(channel: string, options?: WaitOptions): Promise<number> {
@@ -391,7 +392,7 @@ export class Subscription {
   }
 
   /**
-   * As `addDestination`, without waiting for the driver.
+   * Like `addDestination`, but without waiting for the driver.
    *
    * @returns the correlation id, for `aeron.isCommandActive`.
    * @cold
@@ -402,7 +403,7 @@ export class Subscription {
   }
 
   /**
-   * As `removeDestination`, without waiting for the driver.
+   * Like `removeDestination`, but without waiting for the driver.
    *
    * @returns the correlation id, for `aeron.isCommandActive`.
    * @cold
@@ -447,7 +448,7 @@ export class Subscription {
     return images;
   }
 
-  /** Text for logs: ids and state. @cold */
+  /** A description for logs: ids and state. @cold */
   toString(): string {
     return (
       `Subscription{registrationId=${this.registrationId} isClosed=${this.#isClosed} isConnected=${this.isConnected} ` +

@@ -10,7 +10,7 @@ const DEFAULT_LIMIT_MS = 60_000;
 export class ClientHarness {
   readonly driver: FakeDriver;
   readonly aeron: Aeron;
-  /** Errors that the error handler has received. */
+  /** Errors that the error handler received. */
   readonly errors: Error[];
   /** Whether the driver reads commands and writes its heartbeat while time passes. */
   isDriverAlive = true;
@@ -32,7 +32,7 @@ export class ClientHarness {
     return new ClientHarness(driver, aeron, errors);
   }
 
-  /** Advances the time in steps of 1 ms. In each step the driver answers commands and promises settle. */
+  /** Advances the time in steps of 1 ms. In each step the driver responds to commands, and promises settle. */
   async advance(durationMs: number): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs++) {
       this.tick();

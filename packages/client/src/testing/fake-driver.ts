@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * For tests: the driver's side of shared memory in a simulated world, without a driver. The test decides when commands
- * are read and whether they are answered, refused or ignored. It can also send any event, including invalid ones.
+ * are read and whether they are acknowledged, rejected or ignored. It can also send any event, including invalid ones.
  */
 
 import {
@@ -92,9 +92,9 @@ export class FakeDriver {
   /** All commands read so far. */
   readonly commands: ReceivedCommand[] = [];
   readonly streams = new Map<number, FakeStream>();
-  /** Commands of these names get no answer. */
+  /** Commands with these names get no response. */
   readonly ignoredCommands = new Set<CommandName>();
-  /** Commands of these names are refused with this code. */
+  /** Commands with these names are rejected with this code. */
   readonly rejectedCommands = new Map<CommandName, number>();
   #nextSessionId = 900;
 
@@ -143,7 +143,7 @@ export class FakeDriver {
     this.ring.putConsumerHeartbeatTimeMs(this.platform.clock.epochMs());
   }
 
-  /** Reads and answers the commands of all clients. @returns the commands of this call. */
+  /** Reads and responds to the commands of all clients. @returns the commands of this call. */
   readCommands(): ReceivedCommand[] {
     const received: ReceivedCommand[] = [];
     this.heartbeat();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * For tests: a subscription with images over logs in memory, and a conductor that records its calls. The test controls
- * the time and the turns of the event loop.
+ * the time and the event loop iterations.
  */
 
 import { AtomicBuffer } from '@aeron/core';
@@ -58,7 +58,7 @@ export class ManualLoop implements Scheduler, Clock {
     this.#nowNs += durationNs;
   }
 
-  /** Runs one turn of the event loop: the callbacks that are due, then the promises. */
+  /** Runs one event loop iteration: the callbacks that are due, then the promises. */
   async runIteration(advanceMs = 0): Promise<void> {
     this.#nowNs += advanceMs * 1_000_000;
     const due = [...this.#entries].filter(([, entry]) => entry.dueNs <= this.#nowNs);
@@ -143,7 +143,7 @@ export class SubscriptionFixture {
   /** Errors that handlers have thrown. */
   readonly errors: Error[] = [];
   readonly subscription: Subscription;
-  /** Receives errors of handlers. A test can replace it by one that throws. */
+  /** Receives errors from handlers. A test can replace it with one that throws. */
   errorHandler: (error: Error) => void = (error) => this.errors.push(error);
   #nextId = 1;
 

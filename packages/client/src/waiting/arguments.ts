@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The checks of arguments that several classes of the client share. `Expect` has the rule. */
+/** Argument checks that several classes of the client share. See `Expect` for the rule. */
 import { toMilliseconds } from '@aeron/core';
 import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 import type { WaitOptions } from './resource-conductor.ts';
@@ -12,7 +12,7 @@ export function timeoutOptionMs(options: WaitOptions): number | undefined {
 }
 
 /**
- * An id that the client or the driver has assigned. Such ids fit into a number, so a larger one finds nothing.
+ * An id that the client or the driver assigned. Such ids fit into a number, so a larger one matches nothing.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
@@ -22,7 +22,7 @@ export function checkedId(value: number | bigint, name: string): number {
 }
 
 /**
- * Checks the arguments of a poll. The usual ones pass a test that is short enough for V8 to inline.
+ * Checks the arguments of a poll. Typical arguments pass a test that is short enough for V8 to inline.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */

@@ -11,17 +11,17 @@ import { type MessageText, withFields } from '@aeron/core/internal';
 const CATEGORY_PREFIX = /^(?:FATAL|ERROR|WARN) - /;
 
 /**
- * The driver refused a command.
+ * The driver rejected a command.
  *
  * @source aeron-client/RegistrationException
  */
 export class RegistrationError extends AeronError {
   override readonly name = 'RegistrationError';
-  /** Correlation id of the refused command. */
+  /** Correlation id of the rejected command. */
   readonly correlationId: number;
   /**
-   * Name of the driver's error code, such as INVALID_CHANNEL. UNKNOWN_CODE_VALUE for a code that this version does not
-   * know.
+   * Name of the driver's error code, such as INVALID_CHANNEL. UNKNOWN_CODE_VALUE for a code that is unknown to this
+   * version.
    */
   readonly errorCode: string;
   /** Number of the driver's error code. */
@@ -45,24 +45,24 @@ export class RegistrationError extends AeronError {
 }
 
 /**
- * There is no media driver, it has stopped, or it did not answer in time.
+ * There is no media driver, it has stopped, or it did not respond in time.
  *
  * @source aeron-client/DriverTimeoutException
  */
 export class DriverTimeoutError extends AeronError {
   override readonly name = 'DriverTimeoutError';
 
-  /** @param message what was awaited, and for how long. */
+  /** @param message describes what timed out, and after how long. */
   constructor(message: MessageText, options: AeronErrorOptions = {}) {
     super('DRIVER_TIMEOUT', message, options);
   }
 }
 
-/** The driver has shut down in an orderly way, and has not crashed. */
+/** The driver shut down gracefully, as opposed to crashing. */
 export class DriverShutdownError extends DriverTimeoutError {}
 
 /**
- * The driver has removed this client, because it received no heartbeat for the client liveness timeout.
+ * The driver removed this client, because it received no heartbeat within the client liveness timeout.
  *
  * @source aeron-client/ClientTimeoutException
  */
@@ -76,7 +76,7 @@ export class ClientTimeoutError extends AeronError {
 }
 
 /**
- * The client could not run for longer than the client liveness timeout: the event loop was blocked or the process was
+ * The client was stalled for longer than the client liveness timeout: the event loop was blocked or the process was
  * suspended.
  *
  * @source aeron-client/ConductorServiceTimeoutException
@@ -91,7 +91,7 @@ export class ConductorServiceTimeoutError extends AeronError {
 }
 
 /**
- * A channel endpoint of the driver has failed.
+ * A channel endpoint of the driver failed.
  *
  * @source aeron-client/ChannelEndpointException
  */

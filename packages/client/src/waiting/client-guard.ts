@@ -9,7 +9,7 @@ import { type MessageText, withFields } from '@aeron/core/internal';
 
 export type ClientState = 'active' | 'terminating' | 'closed';
 
-/** The error of a call on something that is closed. @param cause the error that has closed the client, if any. */
+/** The error for a call on a closed object. @param cause the error that closed the client, if any. */
 export function closedError(problem: MessageText, cause: Error | undefined): AeronError {
   return cause === undefined
     ? new AeronError('CLOSED', problem)
@@ -18,7 +18,7 @@ export function closedError(problem: MessageText, cause: Error | undefined): Aer
 
 export class ClientGuard {
   state: ClientState = 'active';
-  /** The error that has closed the client, if any. */
+  /** The error that closed the client, if any. */
   closeReason: Error | undefined;
   readonly #reportError: (error: unknown) => void;
   #isInCallback = false;
@@ -62,7 +62,7 @@ export class ClientGuard {
   }
 
   /**
-   * Calls a handler of the application.
+   * Calls an application handler.
    *
    * @throws AeronError TERMINATED when the handler throws it to close the client. All other errors go to the error
    * handler.
@@ -73,7 +73,7 @@ export class ClientGuard {
     try {
       const result = handler();
       if (result instanceof Promise) {
-        // An async handler is not awaited, but its rejection must not end the process as an unhandled one.
+        // An async handler is not awaited, but its rejection must not crash the process as an unhandled rejection.
         result.catch(this.#reportError);
       }
     } catch (error) {

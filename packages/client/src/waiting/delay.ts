@@ -3,10 +3,10 @@ import type { Scheduler } from '@aeron/core/internal';
 import { onAbort } from '@aeron/core/internal';
 
 /**
- * Waits on the event loop and keeps the process alive meanwhile.
+ * Waits on the event loop and keeps the process alive in the meantime.
  *
- * @returns a promise that resolves after `delayMs`, or as soon as the signal fires. It never rejects: the caller checks
- * the signal.
+ * @returns a promise that resolves after `delayMs`, or as soon as the signal aborts. It never rejects: the caller
+ * checks the signal.
  */
 export function delay(scheduler: Scheduler, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

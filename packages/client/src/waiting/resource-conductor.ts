@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What publications, subscriptions and images may ask of their client. They see only these
- * interfaces, so tests can create them without a client.
+ * The client operations that publications, subscriptions and images use. They see only these interfaces, so tests can
+ * create them without a client.
  */
 
 import type { Clock, Duration, Scheduler } from '@aeron/core/internal';
@@ -11,7 +11,10 @@ import type { WaitSchedule } from './wait-schedule.ts';
 export interface WaitOptions {
   /** Cancels the wait. The promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Ends the wait with a timeout error. Commands to the driver use `driverTimeoutMs` by default. */
+  /**
+   * Timeout in ms, after which the call rejects with a timeout error. Commands to the driver use `driverTimeoutMs` by
+   * default.
+   */
   readonly timeoutMs?: Duration;
 }
 
@@ -25,11 +28,11 @@ export type DestinationChange = readonly [
   destination: string | number | bigint,
 ];
 
-/** What every resource may ask of its client. */
+/** The client operations that every resource uses. */
 export interface ResourceConductor {
   /** Whether the client is closed or closing. Then only `isClosed` and `reportError` may be used. */
   readonly isClosed: boolean;
-  /** The error that has closed the client. Undefined while it is open, and if the application has closed it. */
+  /** The error that closed the client. Undefined while it is open, and if the application closed it. */
   readonly closeReason?: Error | undefined;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -47,13 +50,13 @@ export interface ResourceConductor {
   /** @returns the correlation id, which is also the registration id of an added destination. */
   changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number>;
   /**
-   * As `changeDestination`, without waiting for the driver.
+   * Like `changeDestination`, but without waiting for the driver.
    * @returns the correlation id, for `aeron.isCommandActive`.
    */
   asyncChangeDestination(change: DestinationChange): number;
 }
 
-/** What an image needs of its client. */
+/** The client operations that an image uses. */
 export interface ImageConductor extends ResourceConductor {
   /** Makes the driver reject an image at `position`. */
   rejectImage(imageCorrelationId: number, position: number, reason: string, options?: WaitOptions): Promise<void>;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the `Schedule` of one client with one pass in each turn of the event loop
- * (docs/internals/transport.md#waiting-in-a-client). It needs one wake pipe, one immediate and one timer, however much
- * is awaited. The schedule has two stages:
+ * Runs the `Schedule` of one client with one pass per event loop iteration
+ * (docs/internals/transport.md#waiting-in-a-client). It needs one wake pipe, one immediate and one timer, regardless of
+ * the number of waiters. The schedule has two stages:
  *
  *     a wait queue is signalled ─▶ the job of its `WakeSource` ─▶ the job of each `Waiter` that sleeps on this source
  */
@@ -28,12 +28,12 @@ export type WaitPlatform = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<
 
 export class WaitSchedule {
   readonly platform: WaitPlatform;
-  /** Undefined if the driver wakes nobody. */
+  /** Undefined if the driver sends no wake-ups. */
   readonly file: WakeFile | undefined;
   readonly schedule: Schedule;
   /**
    * The wake source for everything in this client. It is notified by each event of the driver, by new data in any
-   * image, and by a new limit for any publication that has refused an offer.
+   * image, and by a new limit for any publication that has rejected an offer.
    */
   readonly anyEventSource: WakeSource;
   readonly yielder: EventLoopYielder;
@@ -48,7 +48,7 @@ export class WaitSchedule {
   /** The handle of the immediate (as in `setImmediate`) that runs the next pass. */
   #immediate: unknown;
   #isImmediateRefed = false;
-  /** Whether a job has asked, during this pass, that the process stay alive for the next pass. */
+  /** Whether a job requested during this pass that the process stay alive for the next pass. */
   #wantsRefedImmediate = false;
   /** The number of sleeping waiters that keep the process alive. */
   #keepAliveCount = 0;
@@ -56,7 +56,7 @@ export class WaitSchedule {
   #isStarted = false;
   #isInPass = false;
   #hasYielded = false;
-  /** Whether a listener of the application has cut the last pass short. */
+  /** Whether an application listener threw and interrupted the last pass. */
   #hasThrown = false;
 
   constructor(platform: WaitPlatform, file?: WakeFile) {
@@ -122,7 +122,7 @@ export class WaitSchedule {
     job.wake();
   }
 
-  /** Makes a job due after `delayMs`, which is a whole number of milliseconds. */
+  /** Makes a job due after `delayMs`, which is an integer number of milliseconds. */
   scheduleAfter(job: Job, delayMs: number): void {
     // Subtract half a millisecond, because a timer can fire early. With the exact time, the job would then have to wait
     // for a second timer.
@@ -142,7 +142,7 @@ export class WaitSchedule {
   }
 
   /**
-   * Offers the CPU core to other threads, at most once per pass. Otherwise 100 spinning loops would yield the core 100
+   * Yields the CPU core to other threads, at most once per pass. Otherwise 100 spinning loops would yield the core 100
    * times.
    */
   yieldCpu(): void {
@@ -209,8 +209,8 @@ export class WaitSchedule {
 
   #runPass(): void {
     this.#hasYielded = false;
-    // A pass after an exception only completes the pass that was cut short. Jobs that are due may need a further pass,
-    // so keep the process alive for that.
+    // A pass after an exception only completes the pass that was interrupted. Jobs that are due may need a further
+    // pass, so keep the process alive for that.
     this.#wantsRefedImmediate = this.#hasThrown;
     this.#hasThrown = true;
     this.#isInPass = true;
@@ -219,7 +219,7 @@ export class WaitSchedule {
       this.schedule.doWork();
       this.#hasThrown = false;
     } finally {
-      // If a listener of the application has thrown, some jobs have not run. Another turn is requested for them below.
+      // If an application listener threw, some jobs have not run. Another iteration is requested for them below.
       this.#isInPass = false;
       if ((this.#wantsRefedImmediate || this.#hasThrown) && this.schedule.isDue) {
         this.#requestImmediate(true);
@@ -229,7 +229,7 @@ export class WaitSchedule {
   }
 
   /**
-   * Arranges the next pass. Either that pass follows at once, or the thread sleeps until the next signal, with the
+   * Schedules the next pass. Either that pass follows immediately, or the thread sleeps until the next signal, with the
    * timer set for the next deadline.
    */
   #scheduleNextPass(): void {
@@ -284,7 +284,7 @@ interface SleepingWaiter {
 /**
  * Something that a `Waiter` can sleep on: a subscription, the window of a publication, or all events of a client. The
  * source's wait queues belong to one job. They are armed only while a waiter sleeps, so a producer pays nothing for a
- * consumer that is busy or polls by itself.
+ * consumer that is busy or polls on its own.
  */
 export class WakeSource {
   readonly waitSchedule: WaitSchedule;
@@ -322,8 +322,8 @@ export class WakeSource {
 
   /**
    * Makes the wait queues of this source wake `job`, which belongs to the agent that runs the client. The job that is
-   * set for `WaitSchedule.anything` is woken by the driver's events, and by the wait queues of all sources that have no
-   * job of their own.
+   * set for `WaitSchedule.anyEventSource` is woken by the driver's events, and by the wait queues of all sources that
+   * have no job of their own.
    */
   registerJob(job: Job | undefined): void {
     this.agentJob = job;
@@ -368,7 +368,7 @@ export class WakeSource {
   }
 
   /**
-   * Wakes the sleeping waiters and the agent's job. Call it after a change that no wait queue announces, such as a new
+   * Wakes the sleeping waiters and the agent's job. Call it after a change that no wait queue signals, such as a new
    * image.
    */
   notify(): void {

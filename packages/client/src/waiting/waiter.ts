@@ -27,16 +27,16 @@ import type { ResourceConductor } from './resource-conductor.ts';
 import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
 
 /**
- * The most polls in a row without a turn of the event loop. It limits strategies that never yield, such as busy
- * spinning.
+ * The maximum number of consecutive polls without yielding to the event loop. It limits strategies that never yield,
+ * such as busy spinning.
  */
 const MAX_IDLE_ROUNDS = 64;
 const MIN_POLL_DELAY_MS = 1;
 const NO_VERSION = -1;
 
 /**
- * The backoff that is used if a producer sends no wake-ups. It polls again directly a few times, then once per turn of
- * the event loop for about a millisecond, and then once per millisecond.
+ * The backoff that is used if a producer sends no wake-ups. It polls again immediately a few times, then once per event
+ * loop iteration for about a millisecond, and then once per millisecond.
  */
 const DEFAULT_LIMITS = {
   maxSpins: 10,
@@ -46,23 +46,23 @@ const DEFAULT_LIMITS = {
 } as const;
 
 export interface WaiterOptions {
-  /** If given, the loop polls as this strategy says, and does not wait to be woken. */
+  /** If given, the loop polls according to this strategy, and does not wait to be woken. */
   readonly idleStrategy?: IdleStrategy | undefined;
   /** Whether a scheduled callback keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
   /**
-   * If the loop can't be woken, it polls once per turn of the event loop for this many turns, and then once per
+   * If the loop can't be woken, it polls once per event loop iteration for this many iterations, and then once per
    * millisecond. Default 1000.
    */
   readonly eagerPolls?: number;
-  /** Whether the loop also waits for something that nobody signals. Default false. */
+  /** Whether the loop also waits for an unsignalled condition. Default false. */
   readonly mustPoll?: boolean | undefined;
 }
 
 /**
- * Decides when one polling loop polls next. A busy loop may poll without a break for about a millisecond. Then other
- * work of the event loop gets its turn. An idle loop spins briefly, and then sleeps until its source is notified. The
- * owner must call `cancel` when the loop ends.
+ * Decides when one polling loop polls next. A busy loop may poll continuously for about a millisecond. Then it yields
+ * to the event loop. An idle loop spins briefly, and then sleeps until its source is notified. The owner must call
+ * `cancel` when the loop ends.
  */
 export class Waiter {
   readonly #clock: Clock;
@@ -81,9 +81,9 @@ export class Waiter {
   #state: 'due' | 'sleeping' | 'polling' = 'due';
   #keepAlive: boolean;
   /**
-   * The value of `keepAlive` at the start of this turn. If it was true, the loop spins and keeps the process alive for
-   * the rest of the turn, even after `keepAlive` is cleared. The reason is that a caller that has just got its answer
-   * often calls again at once.
+   * The value of `keepAlive` at the start of this time slice. If it was true, the loop spins and keeps the process
+   * alive for the rest of the slice, even after `keepAlive` is cleared. The reason is that a caller that just received
+   * its response often calls again immediately.
    */
   #wasKeptAlive = false;
   #idleRounds = 0;
@@ -134,7 +134,7 @@ export class Waiter {
     }
   }
 
-  /** Whether other work of the event loop should run before the next poll. */
+  /** Whether other event loop work should run before the next poll. */
   get isSliceOver(): boolean {
     return this.#isSliceOver;
   }
@@ -162,7 +162,7 @@ export class Waiter {
   /**
    * Call this after a poll that found nothing.
    *
-   * @param mustPoll whether the caller also waits for something that nobody signals.
+   * @param mustPoll whether the caller also waits for an unsignalled condition.
    * @returns true: poll again now. false: `callback` is scheduled for the next poll; `cancel` prevents it.
    */
   onIdle(callback: () => void, mustPoll = this.#mustPoll): boolean {
@@ -171,7 +171,7 @@ export class Waiter {
       return this.#followStrategy(callback);
     }
     if (source.hasUnsignalledProducer) {
-      // Keep trying to arm the wait queues, to find out when the silent producer has gone.
+      // Keep trying to arm the wait queues, to find out when the unsignalled producer is gone.
       source.expectSignal(MIN_POLL_DELAY_MS);
       return this.#followStrategy(callback);
     }
@@ -183,9 +183,9 @@ export class Waiter {
   }
 
   /**
-   * As `onIdle`, but sleeps at once, without a spin or an idle strategy. Call it only if the client can be woken.
+   * Like `onIdle`, but sleeps immediately, without a spin or an idle strategy. Call it only if the client can be woken.
    *
-   * @param pollIntervalMs the longest sleep if a producer sends no wake-ups.
+   * @param pollIntervalMs the maximum sleep time if a producer sends no wake-ups.
    */
   sleep(callback: () => void, pollIntervalMs = MIN_POLL_DELAY_MS): boolean {
     const source = this.#source;
@@ -207,14 +207,14 @@ export class Waiter {
     this.#source.waitSchedule.scheduleAfter(this.#suspend(callback, 'polling'), delayMs);
   }
 
-  /** Schedules `callback` for the next turn of the event loop; `cancel` prevents it. */
+  /** Schedules `callback` for the next event loop iteration; `cancel` prevents it. */
   yieldToEventLoop(callback: () => void, keepAlive = this.#keepAlive || this.#wasKeptAlive): void {
     this.#source.waitSchedule.scheduleNow(this.#job ?? this.#addJob(), keepAlive);
     this.#endSleep();
     this.#callback = callback;
   }
 
-  /** Waits until the next poll is due. @param workCount what the last poll has found. */
+  /** Waits until the next poll is due. @param workCount the work count of the last poll. */
   async untilNextPoll(workCount: number): Promise<void> {
     if (workCount > 0) {
       this.recordWork(workCount);
@@ -237,7 +237,7 @@ export class Waiter {
     }
   }
 
-  /** Ends a sleep at this time. Only the earliest time is kept, so ask again before each sleep. */
+  /** Ends a sleep at this time. Only the earliest time is kept, so call it again before each sleep. */
   wakeAt(deadlineNs: number): void {
     (this.#job ?? this.#addJob()).wakeAt(deadlineNs);
   }
@@ -278,7 +278,7 @@ export class Waiter {
     }
   }
 
-  /** Called by the schedule. It begins a new turn of the loop, and runs the scheduled callback. */
+  /** Called by the schedule. It starts a new time slice of the loop, and runs the scheduled callback. */
   doWork(): number {
     const callback = this.#callback;
     if (callback !== undefined) {
@@ -292,7 +292,7 @@ export class Waiter {
       this.#sliceStartNs = this.#lastReadNs = this.#clock.nanoTime();
       callback();
     }
-    return 0; // Report no work, because the callback itself has scheduled the next visit if it needs one.
+    return 0; // Report no work, because the callback itself schedules the next run if it needs one.
   }
 
   #followStrategy(callback: () => void): boolean {
@@ -337,7 +337,7 @@ export class Waiter {
   }
 }
 
-/** What ends a wait early. */
+/** The limits that end a wait early. */
 export interface WaitBounds {
   readonly signal?: AbortSignal | undefined;
   /** The wait fails with `error()` if a probe at or after `deadlineNs` finds nothing. */
@@ -345,11 +345,10 @@ export interface WaitBounds {
 }
 
 /**
- * Calls `probe` now, and again whenever `waiter` says so, until it returns something other than undefined.
+ * Calls `probe` now, and again whenever `waiter` wakes up, until it returns something other than undefined.
  *
  * @param waiter is cancelled at the end.
- * @returns the result of the probe. Rejects with what the probe throws, the reason of the signal, or the error of the
- * timeout.
+ * @returns the result of the probe. Rejects with the probe's error, the signal's reason, or the timeout error.
  */
 export function waitUntil<T>(
   waiter: Pick<Waiter, 'onIdle' | 'wakeAt' | 'cancel'>,
@@ -369,7 +368,7 @@ export function waitUntil<T>(
       try {
         const found = hasEnded ? undefined : probe();
         if (hasEnded) {
-          return; // the signal has fired, possibly during the probe
+          return; // the signal aborted, possibly during the probe
         }
         if (found !== undefined) {
           end(resolve, found);
@@ -397,15 +396,15 @@ export function waitUntil<T>(
 
 /** Options of a wait. */
 export interface EventWaitOptions {
-  /** Ends the wait; the promise rejects with the signal's reason. */
+  /** Cancels the wait; the promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Ends the wait after this time with an error of code TIMEOUT. By default it waits without limit. */
+  /** Timeout in ms, after which the promise rejects with TIMEOUT. Default: no timeout. */
   readonly timeoutMs?: Duration;
 }
 
 /** The awaited event. */
 export interface AwaitedEvent {
-  /** Is notified when the condition may have changed. */
+  /** Notified when the condition may have changed. */
   readonly wakeSource: WakeSource;
   /** For error messages. */
   readonly what: MessageText;

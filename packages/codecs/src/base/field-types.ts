@@ -5,7 +5,9 @@
  */
 import { type ArgumentKind, checkArgument, Expect } from '@aeron/core/internal';
 
-/** The end of a stream with the longest terms. Positions are multiples of 32, so a number holds them beyond 2^53. */
+/**
+ * The end of a stream with the maximum term length. Positions are multiples of 32, so a number holds them beyond 2^53.
+ */
 export const MAX_POSITION = 2 ** 61;
 
 const FIELD_KINDS = {
@@ -28,7 +30,7 @@ export type FieldTypes = Readonly<Record<string, FieldType>>;
 /**
  * Checks each field of a request.
  *
- * @param ownNames the fields that the client fills in, and that are therefore left out.
+ * @param ownNames the fields that the client fills in, and that are therefore skipped.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkFields(types: FieldTypes, fields: object, ownNames: readonly string[] = []): void {
@@ -41,8 +43,8 @@ export function checkFields(types: FieldTypes, fields: object, ownNames: readonl
 }
 
 /**
- * Replaces each character that is not ASCII with `?`, as Java Aeron does. Use it only for a text that is read by
- * people, or that a peer has sent.
+ * Replaces each character that is not ASCII with `?`, as Java Aeron does. Use it only for a string that is meant for
+ * humans, or that a peer sent.
  */
 export function toAscii(text: string): string {
   return text.replace(/[\u0080-\uffff]/g, '?');

@@ -23,11 +23,11 @@ export interface Flyweight {
   /** Sets the location of the message. Reads and checks nothing. @param offset in bytes. */
   wrap(buffer: AtomicBuffer, offset: number): this;
   /**
-   * Checks that the received message has room for all of its fields, including those of variable length. Call it before
-   * reading any field of a message from another process.
+   * Checks that the received message is long enough for all of its fields, including those of variable length. Call it
+   * before reading any field of a message from another process.
    *
    * @param length of the received message in bytes.
-   * @returns the problem in Java Aeron's words, or undefined.
+   * @returns the problem in Java Aeron's wording, or undefined.
    */
   validate(length: number): string | undefined;
   /** Length of the message in bytes, computed from its content. */
@@ -94,12 +94,12 @@ export function putFixedBytes(buffer: AtomicBuffer, offset: number, length: numb
   buffer.setMemory(offset + value.length, length - value.length, 0);
 }
 
-/** The problem of a message that ends inside its fixed fields, or exceeds the buffer. */
+/** The error message for a message that ends inside its fixed fields, or exceeds the buffer. */
 export function tooShortError(length: number): string {
   return `too short: length=${length}`;
 }
 
-/** The problem of a message that ends inside the named field. */
+/** The error message for a message that ends inside the named field. */
 export function fieldTooShortError(field: string, length: number): string {
   return `too short for ${field}: length=${length}`;
 }

@@ -44,8 +44,8 @@ const SPACE_TO_TERM_RATIO = 64;
 const MIN_SCALED_TERM_LENGTH = 64 * 1024;
 
 /**
- * The default term length for logs that must fit as a whole into little memory, such as the 64 MiB of `/dev/shm` in a
- * container.
+ * The default term length for logs that must fit entirely into a small amount of memory, such as the 64 MiB of
+ * `/dev/shm` in a container.
  *
  * @param totalSpace the result of `allowedSpace`.
  * @returns bytes; undefined if there is enough memory for the usual defaults.
@@ -56,10 +56,10 @@ export function scaledTermLength(totalSpace: number): number | undefined {
     : Math.max(MIN_SCALED_TERM_LENGTH, 2 ** Math.floor(Math.log2(totalSpace / SPACE_TO_TERM_RATIO)));
 }
 
-/** The calls that tell how much space the driver's directory has. */
+/** The calls that report how much space the driver's directory has. */
 export type SpaceSource = Pick<Files, 'totalSpace' | 'memoryLimit'>;
 
-/** The bytes that the files of the driver's directory may take, by its file system and by a memory limit. */
+/** The bytes available to the files in the driver's directory, given its file system and any memory limit. */
 export function allowedSpace(files: SpaceSource, aeronDirectory: string): number {
   const allowedBytes = files.memoryLimit(aeronDirectory)?.allowedBytes ?? Number.POSITIVE_INFINITY;
   return Math.min(files.totalSpace(aeronDirectory), allowedBytes);

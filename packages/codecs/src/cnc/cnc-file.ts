@@ -122,8 +122,8 @@ export class CncFile {
   }
 
   /**
-   * Frees the pages that hold only zeros. It is for a driver that has ended. The content does not change, so tools can
-   * still read the file.
+   * Frees the pages that hold only zeros. It is for a driver that has stopped. The content does not change, so tools
+   * can still read the file.
    */
   discardEmptyPages(pageSize: number): void {
     const mapped = this.#mapped;
@@ -189,8 +189,8 @@ export function mapCncFile(
 }
 
 /**
- * Reads which process has created a CnC file, even if the file is not ready yet. `pid` is 0 until the driver has
- * written it.
+ * Reads which process created a CnC file, even if the file is not ready yet. `pid` is 0 until the driver has written
+ * it.
  */
 export function readCncCreator(
   mapper: FileMapper,

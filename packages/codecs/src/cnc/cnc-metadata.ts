@@ -71,12 +71,12 @@ export interface CncSections {
   readonly minFileLength: number;
 }
 
-/** Loads the version with acquire order. 0 until the driver is ready; after that every other field is valid. */
+/** Loads the version with acquire ordering. 0 until the driver is ready; after that every other field is valid. */
 export function cncVersionVolatile(buffer: AtomicBuffer): number {
   return buffer.getInt32Volatile(CNC_VERSION_OFFSET);
 }
 
-/** Stores the version with release order, which tells clients that the file is ready. */
+/** Stores the version with release ordering, which tells clients that the file is ready. */
 export function signalCncReady(buffer: AtomicBuffer): void {
   buffer.putInt32Release(CNC_VERSION_OFFSET, CNC_VERSION);
 }

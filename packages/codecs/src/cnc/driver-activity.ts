@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Checks whether a driver is running in a directory, and asks it to shut down. As in Java Aeron, the heartbeat in the
- * CnC file decides whether the driver is running. But if the driver's process has provably ended, there is no need to
+ * CnC file decides whether the driver is running. But if the driver's process has provably exited, there is no need to
  * wait until the heartbeat is too old.
  */
 import {
@@ -21,10 +21,10 @@ import { CNC_BLOCK_LENGTH } from './generated/cnc-metadata.ts';
 
 /** Maximum age of the heartbeat of a running driver. The default of clients, drivers and tools. */
 export const DRIVER_TIMEOUT_MS = 10_000;
-/** Time between two checks of the file of a driver that is starting. */
+/** Interval between two checks of the file of a driver that is starting. */
 const POLL_INTERVAL_MS = 1;
 
-/** Correlation id for a command without an answer. */
+/** Correlation id for a command without a response. */
 const NO_RESPONSE = -1;
 
 /** The parts of the platform that these functions need. */
@@ -32,17 +32,17 @@ export type DriverActivityPlatform = Pick<Platform, 'clock' | 'files' | 'host' |
 
 /** Options for finding a driver. */
 export interface DriverCheckOptions {
-  /** Receives messages about what was found, with Java Aeron's wording. */
+  /** Receives diagnostic messages, with Java Aeron's wording. */
   readonly log?: ((text: string) => void) | undefined;
-  /** Ends the wait for a driver that is starting. */
+  /** Cancels the wait for a driver that is starting. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
  * Whether a driver is running in the directory: see `isDriverRunning`. Without a CnC file there is no driver.
  *
- * @throws AeronError DRIVER_TIMEOUT when a living process has created the file and is not ready within
- * `driverTimeoutMs`; CNC_VERSION; CNC_CORRUPT; the signal's reason.
+ * @throws AeronError DRIVER_TIMEOUT when a running process created the file and is not ready within `driverTimeoutMs`;
+ * CNC_VERSION; CNC_CORRUPT; the signal's reason.
  * @source aeron-client/CommonContext
  */
 export async function isDriverActive(
@@ -62,8 +62,7 @@ export async function isDriverActive(
 /**
  * Maps the CnC file of a directory. Waits while a driver is still creating it.
  *
- * @returns the file, which the caller closes; undefined when there is none, or its driver has ended before it was
- * ready.
+ * @returns the file, which the caller closes; undefined when there is none, or its driver exited before it was ready.
  * @throws AeronError as `isDriverActive`.
  */
 export async function mapExistingCncFile(
@@ -90,12 +89,12 @@ export async function mapExistingCncFile(
       }
     }
     const { pid, startTimestampMs, state } = findCreator(platform, path);
-    // Another driver may have replaced the file meanwhile. The timeout then starts again for the new driver.
+    // Another driver may have replaced the file in the meantime. The timeout then restarts for the new driver.
     if (awaited?.startTimestampMs !== startTimestampMs) {
       awaited = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
     }
     const isOverdue = platform.clock.nanoTime() > awaited.deadlineNs;
-    // A process whose state is unknown counts as ended once the timeout has passed. The same rule applies to a driver
+    // A process whose state is unknown counts as exited once the timeout has passed. The same rule applies to a driver
     // whose heartbeat is too old.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;
@@ -112,9 +111,9 @@ export async function mapExistingCncFile(
 }
 
 /**
- * Finds the process that has created a CnC file which is not ready yet, and tells whether it is alive. If the file
- * names our own process id, the state is unknown. Containers reuse process ids, so the creator may be an earlier
- * process with the same id.
+ * Finds the process that created a CnC file which is not ready yet, and reports whether it is alive. If the file names
+ * our own process id, the state is unknown. Containers reuse process ids, so the creator may be an earlier process with
+ * the same id.
  */
 function findCreator(
   { files, host, mapper }: DriverActivityPlatform,
@@ -146,7 +145,7 @@ export function heartbeatAgeMs(heartbeatTimestampMs: number, nowMs: number): num
 }
 
 /**
- * Whether the process of a driver has ended. False also if that is unknown: the process can be in another PID
+ * Whether the process of a driver has exited. Also false if that is unknown: the process can be in another PID
  * namespace, and Java Aeron does not store the namespace.
  */
 export function hasDriverProcessExited(
@@ -156,7 +155,7 @@ export function hasDriverProcessExited(
   return pidNamespace === host.pidNamespace && !host.isProcessAlive(pid);
 }
 
-/** Whether the last heartbeat of the driver is at most `driverTimeoutMs` old, and its process has not ended since. */
+/** Whether the last heartbeat of the driver is at most `driverTimeoutMs` old, and its process has not exited since. */
 export function isDriverRunning(
   platform: Pick<Platform, 'clock' | 'host'>,
   cnc: CncFile,
@@ -169,8 +168,8 @@ export function isDriverRunning(
 }
 
 /**
- * Asks the driver of a directory to shut down. Its termination validator decides whether it does. The driver sends no
- * answer.
+ * Asks the driver in a directory to shut down. Its termination validator decides whether it does. The driver sends no
+ * response.
  *
  * @param token passed to the validator.
  * @returns false when there is no CnC file, or the driver's command buffer is full.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a loss report, also while a driver writes to it. Validates all lengths: an entry that does not fit ends the
+ * Reads a loss report, even while a driver writes to it. Validates all lengths: an entry that does not fit ends the
  * report.
  *
  * @source aeron-driver/LossReportReader

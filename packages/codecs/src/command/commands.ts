@@ -18,13 +18,13 @@ import { REMOVE_PUBLICATION_LAYOUT } from './generated/remove-publication.ts';
 import { REMOVE_SUBSCRIPTION_LAYOUT } from './generated/remove-subscription.ts';
 import { TERMINATE_DRIVER_LAYOUT } from './generated/terminate-driver.ts';
 
-/** A command of a client to the driver. */
+/** A command from a client to the driver. */
 export interface CommandRow {
   /** Message type id in the to-driver ring. */
   readonly id: number;
   readonly name: string;
   readonly layout: MessageLayout;
-  /** The event that confirms the command. `none` if the command has no answer. A refusal is always an ON_ERROR. */
+  /** The event that confirms the command. `none` if the command has no response. A rejection is always an ON_ERROR. */
   readonly reply: EventName | 'none';
 }
 
@@ -106,7 +106,7 @@ const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
 
 /**
  * Checks whether a driver understands REJECT_IMAGE and REMOVE_DESTINATION_BY_ID. Drivers before 1.47.0 mistake
- * REJECT_IMAGE for the removal of a destination, and do not answer REMOVE_DESTINATION_BY_ID.
+ * REJECT_IMAGE for the removal of a destination, and do not respond to REMOVE_DESTINATION_BY_ID.
  *
  * @returns the problem, or undefined.
  */

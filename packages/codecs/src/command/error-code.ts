@@ -11,7 +11,7 @@ export interface ErrorCodeRow {
 }
 
 /**
- * The reasons for which a driver refuses a command, or a receiver rejects a stream.
+ * The reasons for which a driver rejects a command, or a receiver rejects a stream.
  *
  * @source aeron-client/ErrorCode
  */

@@ -4,7 +4,7 @@
  * indefinite length, and a flag for missing fields. Numbers have their shortest form.
  *
  * The length of a record is limited. A field that does not fit is truncated if its table row allows it. Otherwise it
- * and all later fields are left out. The writer never throws because of a value.
+ * and all later fields are omitted. The writer never throws because of a value.
  *
  * @source aeron-client/CborEncode
  */
@@ -168,7 +168,7 @@ export class CborWriter {
     return !this.#isFull;
   }
 
-  /** @returns how many of `length` bytes fit, or -1 to leave the field out. */
+  /** @returns how many of `length` bytes fit, or -1 to omit the field. */
   #fit({ key, mayTruncate }: CompiledField, tag: number, length: number, minLength: number): number {
     const head = key.length + (tag === NO_TAG ? 0 : lengthOfNumber(tag)) + lengthOfHead(length);
     const room = MAX_EVENT_RECORD_LENGTH - FOOTER_LENGTH - this.#position - head;

@@ -18,7 +18,7 @@ import {
 } from '@aeron/core/internal';
 import { MAX_EVENT_ID } from './event-table.ts';
 
-/** Name under which a process offers the memory to its threads. */
+/** Name under which a process exposes the memory to its threads. */
 export const EVENT_MEMORY_NAME = 'aeron.events';
 
 const MAGIC = 0x4c564541; // AEVL
@@ -46,8 +46,8 @@ const DIRECTORY_PATH_OFFSET = 16;
 /** Maximum length of a directory path in bytes. */
 const MAX_EVENT_DIRECTORY_LENGTH = DIRECTORY_LENGTH - DIRECTORY_PATH_OFFSET;
 /**
- * The most driver directories that one process can register. A further driver still logs events, but does not receive
- * requests to switch events on or off.
+ * The maximum number of driver directories that one process can register. An additional driver still logs events, but
+ * does not receive requests to switch events on or off.
  */
 const MAX_EVENT_DIRECTORIES = 16;
 const RING_OFFSET = DIRECTORIES_OFFSET + MAX_EVENT_DIRECTORIES * DIRECTORY_LENGTH;
@@ -159,7 +159,7 @@ export class EventMemory {
     this.#words.getAndAddInt64(FAILED_OFFSET, 1);
   }
 
-  /** Registers the directory of a new driver. @returns a handle for `closeDirectory`; -1 if there is no room. */
+  /** Registers the directory of a new driver. @returns a handle for `closeDirectory`; -1 if all slots are in use. */
   openDirectory(path: string): number {
     const bytes = Buffer.from(path, 'utf8');
     if (bytes.length > MAX_EVENT_DIRECTORY_LENGTH) {
@@ -214,7 +214,7 @@ export class EventMemory {
     return this.#words.getInt32Volatile(WAKE_OFFSET);
   }
 
-  /** Blocks the calling thread until the count has changed or the timeout is over. */
+  /** Blocks the calling thread until the count has changed or the timeout expires. */
   waitForWake(wakeCount: number, timeoutMs: number): void {
     Atomics.wait(this.#words.int32, WAKE_OFFSET >> 2, wakeCount, timeoutMs);
   }

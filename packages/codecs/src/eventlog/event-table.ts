@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tables of log events, one row per event. The encoder, the decoder, all text formats, types and documentation follow
- * from the rows. Ids are permanent: a retired id is never used again.
+ * Tables of log events, one row per event. The encoder, the decoder, all text formats, types and documentation are
+ * derived from the rows. Ids are permanent: a retired id is never reused.
  *
  * @source aeron-client/EventCode
  */
@@ -28,7 +28,7 @@ export type FieldKind =
   | 'command'
   | 'sbe';
 
-/** The types of field values in calls of `log`. Addresses are numeric text. */
+/** The types of field values in calls of `log`. Addresses are numeric strings. */
 interface FieldValues {
   readonly i8: number;
   readonly i32: number;
@@ -66,7 +66,7 @@ export interface LogEventRow<F extends EventFields = EventFields> {
   /** In the order of the record. */
   readonly fields: F;
   readonly classic: ClassicForm;
-  /** The fields that are truncated if they don't fit into the record. Any other field that doesn't fit is left out. */
+  /** The fields that are truncated if they don't fit into the record. Any other field that doesn't fit is omitted. */
   readonly truncatable: readonly string[];
   readonly doc: string;
 }
@@ -112,7 +112,7 @@ interface RowOptions {
 
 /**
  * Defines a row of an event table. By default the options `body` and `text` contain all fields in order.
- * @param doc a text that says when the event is logged.
+ * @param doc describes when the event is logged.
  */
 export function event<const F extends EventFields>(
   id: number,

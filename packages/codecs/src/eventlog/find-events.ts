@@ -21,7 +21,7 @@ function findEventMemory({ host }: Pick<Platform, 'host'>): EventMemory | undefi
 /**
  * Returns the event source with which the agents of this thread log the events of a table.
  *
- * @throws AeronError INVALID_ARGUMENT if another version of `@aeron/agent` made the memory.
+ * @throws AeronError INVALID_ARGUMENT if another version of `@aeron/agent` created the memory.
  */
 export function findEvents<R extends EventRows>(
   table: EventTable<R>,
@@ -30,7 +30,7 @@ export function findEvents<R extends EventRows>(
   return new EventSource(table, findEventMemory(platform), platform.clock);
 }
 
-/** @returns one line for the start of a component if the settings select its events but no agent is loaded. */
+/** @returns a line to log at a component's startup if the settings select its events but no agent is loaded. */
 export function missingAgentNotices(
   { property }: Pick<EventTable, 'property'>,
   { environment, properties }: Pick<SettingsSources<unknown>, 'environment' | 'properties'>,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps credentials and tokens out of the event log, by overwriting them with zeros in the record. Schema id and
- * template id of an SBE message tell which field contains them. If a message can't be parsed, everything up to its end
- * is overwritten. Later fragments of a message are always overwritten, because they have no SBE header.
+ * template id of an SBE message determine which field contains them. If a message can't be parsed, everything up to its
+ * end is overwritten. Later fragments of a message are always overwritten, because they have no SBE header.
  */
 
 import type { AtomicBuffer } from '@aeron/core/internal';
@@ -35,7 +35,7 @@ const CREDENTIALS: ReadonlyMap<number, number> = new Map(
     { schema: CLUSTER_SCHEMA, template: 8, field: 0 }, // ChallengeResponse
     { schema: CLUSTER_SCHEMA, template: 77, field: 1 }, // BackupQuery
     { schema: CLUSTER_SCHEMA, template: 79, field: 1 }, // HeartbeatRequest
-    { schema: CLUSTER_SCHEMA, template: 81, field: ALL_VAR_DATA }, // StandbySnapshot, behind a group
+    { schema: CLUSTER_SCHEMA, template: 81, field: ALL_VAR_DATA }, // StandbySnapshot, after a group
   ].map(({ schema, template, field }) => [schemaTemplateKey(schema, template), field]),
 );
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The texts of key file and peers file. Pure. No message repeats what a file contains, because that could be a private
- * key.
+ * The formats of the key file and the peers file. Pure functions. No message quotes a file's content, because it could
+ * be a private key.
  *
  *     key file      aeron-private-key:<base64> [cluster=<name>]
  *     peers file    <member|replica|client> <base64 of the public key> <name> [cluster=<name>] [<address> …]  # comment
@@ -13,7 +13,7 @@ import { parseIpAddress } from '../protocol/ip-address.ts';
 export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
 /**
  * Matches a key of 32 bytes in base64. The last digit has two unused bits. They must be 0, so that each key has exactly
- * one text.
+ * one encoding.
  */
 const KEY_TEXT = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 const NAME = /^[\w.@-]{1,40}$/;
@@ -47,7 +47,7 @@ export function decodeKey(text: string): Uint8Array {
   return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
-/** Returns the fingerprint that identifies a public key in messages for people. */
+/** Returns the fingerprint that identifies a public key in human-readable messages. */
 export function fingerprintOf(crypto: Cryptography, publicKey: Uint8Array): string {
   return Array.from(crypto.sha256(publicKey).subarray(0, 6), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
@@ -56,7 +56,7 @@ export function formatPrivateKey(key: Uint8Array, cluster = ''): string {
   return `${[PRIVATE_KEY_PREFIX + encodeKey(key), ...clusterWords(cluster)].join(' ')}\n`;
 }
 
-/** @returns undefined if the text is no key file. */
+/** @returns undefined if the text is not a key file. */
 export function parsePrivateKey(text: string): KeyFile | undefined {
   const [word = '', ...rest] = text.trim().split(/\s+/);
   const privateKey = word.slice(PRIVATE_KEY_PREFIX.length);
@@ -69,12 +69,12 @@ export function formatPeer({ role, key, name, cluster, addresses }: PeerEntry): 
   return [role, key, name, ...clusterWords(cluster), ...addresses].join(' ');
 }
 
-/** As `formatPeer`, for people: with the fingerprint in place of the key. */
+/** Like `formatPeer`, but human-readable, with the fingerprint in place of the key. */
 export function describePeer(crypto: Cryptography, entry: PeerEntry): string {
   return formatPeer({ ...entry, key: fingerprintOf(crypto, decodeKey(entry.key)) });
 }
 
-/** Writes the name of a cluster for a message. */
+/** Formats a cluster name for a message. */
 export function describeCluster(cluster: string): string {
   return cluster || '(unnamed)';
 }
@@ -93,10 +93,7 @@ function parseCluster(word: string): string | undefined {
   return word.startsWith(CLUSTER_PREFIX) && NAME.test(name) ? name : undefined;
 }
 
-/**
- * Parses a peers file, and leaves out the lines with problems. If a key is on several lines, all of those lines are
- * left out.
- */
+/** Parses a peers file, and skips invalid lines. If a key is on several lines, all of those lines are skipped. */
 export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonly problems: string[] } {
   checkFormatVersion(FORMATS.peers, parseFormatVersion(FORMATS.peers, text));
   const byKey = new Map<string, PeerEntry | undefined>();

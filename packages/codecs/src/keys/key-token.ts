@@ -14,8 +14,8 @@ export function audienceOf(cluster: string): string {
 
 const PRIME = 2n ** 255n - 19n;
 /**
- * The public keys that are refused, because they are curve points of small order. No handshake succeeds with such a
- * key, but anybody could forge the signature of a token for it.
+ * The public keys that are rejected, because they are curve points of small order. No handshake succeeds with such a
+ * key, but an attacker could forge the signature of a token for it.
  */
 const WEAK_KEYS = [
   0n,

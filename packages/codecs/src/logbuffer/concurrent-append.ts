@@ -62,14 +62,14 @@ export function seekTail(log: PublicationLog): number {
   return 0;
 }
 
-/** Stream position of the tail that `seekTail` has found. The caller compares it with the publisher limit. */
+/** Stream position of the tail that `seekTail` found. The caller compares it with the publisher limit. */
 export function tailPosition(log: PublicationLog): number {
   return ((log.termId - log.initialTermId) | 0) * log.termLength + log.tailOffset;
 }
 
 /**
- * Claims `alignedLength` bytes in the term that `seekTail` has found. On success, the fields `termId`, `frameOffset`
- * and `endOffset` of `log` describe the claim.
+ * Claims `alignedLength` bytes in the term that `seekTail` found. On success, the fields `termId`, `frameOffset` and
+ * `endOffset` of `log` describe the claim.
  *
  * @returns APPENDED. If the term is full: ADMIN_ACTION or MAX_POSITION_EXCEEDED, after padding it and rotating the log.
  */
@@ -101,7 +101,7 @@ export function handleEndOfTerm(log: PublicationLog, low: number, termId: number
     log.termId = termId;
     writePadding(log, termOffset, termLength - termOffset);
   } else if (termId !== log.termId) {
-    return ADMIN_ACTION; // another writer has rotated the log meanwhile, and the partition holds a newer term
+    return ADMIN_ACTION; // another writer rotated the log in the meantime, and the partition holds a newer term
   }
   const termCount = (termId - log.initialTermId) | 0;
   if (termCount * termLength + termOffset + alignedLength >= log.maxPossiblePosition) {
@@ -112,7 +112,7 @@ export function handleEndOfTerm(log: PublicationLog, low: number, termId: number
 }
 
 /**
- * Appends one message of `length` bytes, as one frame or as fragments, to the term that `seekTail` has found.
+ * Appends one message of `length` bytes, as one frame or as fragments, to the term that `seekTail` found.
  *
  * @param supplier returns the reserved value of each frame.
  * @returns APPENDED, or a negative result.
@@ -137,7 +137,7 @@ export function tryAppendMessage(
 }
 
 /**
- * As `tryAppendMessage`, for a message in parts.
+ * Like `tryAppendMessage`, for a message in parts.
  *
  * @param length total length of the parts, from `checkedPartsLength`.
  */
@@ -160,7 +160,7 @@ export function tryAppendParts(
 /**
  * Claims one frame for a payload of `length` bytes. Before this call, the caller must check the length with
  * `checkPayloadLength`. After it, the caller writes the payload at `frameOffset` of `termBuffer`, and commits by
- * storing the frame length with release order.
+ * storing the frame length with release ordering.
  *
  * @returns APPENDED, or a negative result.
  */

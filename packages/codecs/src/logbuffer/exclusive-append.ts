@@ -3,7 +3,7 @@
  * Appends to a log with a single writer. The writer keeps its state in the log object (`termId`, `termOffset`,
  * `termBeginPosition`), and publishes the tail for observers.
  *
- * On success each function returns the stream position after what it has appended, or APPENDED if its name starts with
+ * On success each function returns the stream position after the appended data, or APPENDED if its name starts with
  * `try`. When the term is full, it pads the rest of the term, rotates the log, and returns ADMIN_ACTION or
  * MAX_POSITION_EXCEEDED.
  *
@@ -65,7 +65,7 @@ export function exclusivePosition(log: PublicationLog): number {
  * The tail is published before the bytes are written, so that the driver can repair the log if the writer dies. Storing
  * the low word is enough, because the high word is constant within a term.
  *
- * The store is a plain one, which saves a quarter of the time of a short message. That is safe because readers check
+ * The store is a plain one, which saves a quarter of the time of a small message. That is safe because readers check
  * frame lengths, and the release store that commits the frame also publishes the tail. An observer that reads only the
  * tail may see it a moment later.
  */
@@ -134,7 +134,7 @@ export function tryAppendMessageExclusive(
   return result;
 }
 
-/** As `tryAppendMessageExclusive`, for a message in parts. @param length total length, from `checkedPartsLength`. */
+/** Like `tryAppendMessageExclusive`, for a message in parts. @param length total length, from `checkedPartsLength`. */
 export function tryAppendPartsExclusive(
   log: PublicationLog,
   parts: readonly MessagePart[],
@@ -177,7 +177,7 @@ export function appendPaddingExclusive(log: PublicationLog, length: number): num
 
 /**
  * Moves on to the next term if the current term is exactly full. Call it before appending a block, which does not
- * change terms by itself.
+ * change terms automatically.
  */
 export function prepareBlockExclusive(log: PublicationLog): void {
   if (log.termOffset >= log.termLength && log.termBeginPosition + log.termLength < log.maxPossiblePosition) {

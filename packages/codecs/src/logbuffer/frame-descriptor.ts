@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Frames in a term: flags, lengths, alignment and access to the header. A writer stores the frame length last, with
- * release order. A reader loads it first, with acquire order. The length is 0 before a frame is written and negative
- * while it is being written.
+ * release ordering. A reader loads it first, with acquire ordering. The length is 0 before a frame is written and
+ * negative while it is being written.
  *
  * ```
  *   0        4        5        6        8            12          16         20        24              32
@@ -60,7 +60,7 @@ export function computeFragmentedFrameLength(length: number, maxPayloadLength: n
   return fullCount * (maxPayloadLength + DATA_HEADER_LENGTH) + lastLength;
 }
 
-/** Loads the frame length with acquire order. If it is positive, the whole frame is visible. */
+/** Loads the frame length with acquire ordering. If it is positive, the whole frame is visible. */
 export function frameLengthVolatile(termBuffer: AtomicBuffer, offset: number): number {
   return termBuffer.getInt32Volatile(offset);
 }

@@ -33,7 +33,7 @@ import {
 import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
 import { TERM_MAX_LENGTH, TERM_MIN_LENGTH } from './log-buffer-descriptor.ts';
 
-// Further checks of the values in a received frame, after `isFrameValid`. They protect streams from forged and damaged
+// Further checks of the values in a received frame, after `isFrameValid`. They protect streams from forged and corrupt
 // frames. Must not allocate.
 
 const FRAME_ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;

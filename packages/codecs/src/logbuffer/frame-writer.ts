@@ -5,11 +5,11 @@
  *
  * 1. first word: the negative length, which means "being written"
  * 2. the rest of the header, the payload, the flags, the reserved value
- * 3. first word: the length, with release order; from now on readers see the frame
+ * 3. first word: the length, with release ordering; from now on readers see the frame
  *
  * Step 1 is for the driver: if the process dies in step 2, the driver finds the length of the claim seconds later.
- * Readers treat zero and negative lengths alike, so this store needs no memory order. The reserved value stays 0, as it
- * is in a cleaned term, unless the application supplies a value.
+ * Readers treat zero and negative lengths alike, so this store needs no memory ordering. The reserved value stays 0, as
+ * it is in a cleaned term, unless the application supplies a value.
  *
  * @hot
  */
@@ -171,7 +171,7 @@ function supplyReservedValue(
   }
 }
 
-// Writes the fragments of a long message in groups. The first frame of a group is committed last, so that subscribers
+// Writes the fragments of a large message in groups. The first frame of a group is committed last, so that subscribers
 // do not read cache lines that are still being written. Until then, the negative length of that frame covers the whole
 // rest of the claim. So if the process dies, the driver pads all of that rest.
 

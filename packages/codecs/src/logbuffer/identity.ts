@@ -8,7 +8,7 @@ import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } fro
 
 /**
  * The roles of security keys. A member may do everything. A replica may read the data of members. A client may use only
- * what has been opened to clients.
+ * what is exposed to clients.
  */
 export const KEY_ROLES = ['member', 'replica', 'client'] as const;
 
@@ -16,10 +16,10 @@ export const KEY_ROLES = ['member', 'replica', 'client'] as const;
 export type KeyRole = (typeof KEY_ROLES)[number];
 
 /**
- * The identity of a stream's publisher. Equal texts mean the same party, so an identity can be the key of a map.
+ * The identity of a stream's publisher. Equal strings mean the same party, so an identity can be the key of a map.
  *
  * - `member:node0`, `replica:backup`, `client:shop`: the role and the name of its security key in the peers file.
- * - `address:10.0.0.7`: its IP address, on a channel without security keys. Others on the network can forge that.
+ * - `address:10.0.0.7`: its IP address, on a channel without security keys. An attacker on the network can spoof it.
  * - `local:17`: the id of a client of the same driver, for IPC and spies.
  */
 export type Identity = `${KeyRole | 'address' | 'local'}:${string}`;
@@ -49,7 +49,7 @@ export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {
 }
 
 /**
- * Returns the identity of an image's publisher. A Java or C driver stores no identity, and does not say which client
+ * Returns the identity of an image's publisher. A Java or C driver stores no identity, and does not report which client
  * publishes. With such a driver, each local publication counts as a separate party.
  */
 export function identityOfImage(metadata: AtomicBuffer, sourceIdentity: string, correlationId: number): Identity {

@@ -85,9 +85,9 @@ export class LogBuffers {
   }
 
   /**
-   * Maps a log file that the driver has created.
+   * Maps a log file that the driver created.
    *
-   * @throws AeronError LOG_BUFFER_CORRUPT, or what the mapper throws.
+   * @throws AeronError LOG_BUFFER_CORRUPT, or any error from the mapper.
    * @internal
    */
   static map(mapper: FileMapper, path: string, access: 'read-write' | 'read-only' = 'read-write'): LogBuffers {
@@ -192,7 +192,7 @@ function checkMetadata(path: string, length: number, metadata: AtomicBuffer): vo
   checkActiveTerm(path, metadata);
 }
 
-// Checks that the active tail matches the active term count. An image is exempt: its tails stay 0, because nobody
+// Checks that the active tail matches the active term count. An image is exempt: its tails stay 0, because no publisher
 // appends to it.
 function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   const termCount = activeTermCount(metadata);

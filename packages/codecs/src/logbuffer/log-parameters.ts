@@ -79,8 +79,8 @@ const BOOLEAN_FIELDS = [
 ] as const;
 
 /**
- * Initialises the metadata of a new, zeroed log. The end-of-stream position is written last, with release order: when
- * it is not 0, all other fields are valid.
+ * Initialises the metadata of a new, zeroed log. The end-of-stream position is written last, with release ordering:
+ * when it is not 0, all other fields are valid.
  */
 export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters): void {
   for (const [field, offset] of INT32_FIELDS) {
@@ -102,9 +102,7 @@ export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters)
   putEndOfStreamPosition(metadata, INT64_MAX_AS_NUMBER);
 }
 
-/**
- * Reads the parameters that `initialiseLog` has written. `termId` and `termOffset` come from the default frame header.
- */
+/** Reads the parameters that `initialiseLog` wrote. `termId` and `termOffset` come from the default frame header. */
 export function readLogParameters(metadata: AtomicBuffer): Required<LogParameters> {
   const header = offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET;
   const fields: Record<string, number | boolean> = {};

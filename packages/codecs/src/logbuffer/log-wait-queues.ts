@@ -14,7 +14,7 @@ import {
 /**
  * The kinds of wait queues, by what they signal. `data`: there are new frames, or the stream has ended. `window`: the
  * publisher limit or the connection status has changed. `consumed`: a subscriber has advanced by a step (see
- * `consumedStepLength`), or a publisher has met its limit. `Publication.offer` relies on `data` being the first.
+ * `consumedStepLength`), or a publisher has reached its limit. `Publication.offer` relies on `data` being the first.
  */
 const KINDS = ['data', 'window', 'consumed'] as const;
 

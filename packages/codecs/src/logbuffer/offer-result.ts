@@ -3,9 +3,9 @@
 
 /** No subscriber is connected. */
 export const NOT_CONNECTED = -1;
-/** Flow control does not allow publishing, because a subscriber is too far behind. Try again later. */
+/** Flow control does not allow publishing, because a subscriber is too far behind. Retry later. */
 export const BACK_PRESSURED = -2;
-/** The log has moved on to the next term. Try again at once. */
+/** The log rotated to the next term. Retry immediately. */
 export const ADMIN_ACTION = -3;
 /** The publication is closed. */
 export const CLOSED = -4;

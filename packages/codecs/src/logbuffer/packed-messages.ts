@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A batch of messages that have the same length and follow each other in one buffer. Readers and the driver see it as
- * any other batch. Types and ranges are checked once, not per message.
+ * A batch of messages that have the same length and are contiguous in one buffer. Readers and the driver see it as any
+ * other batch. Types and ranges are checked once, not per message.
  *
  * @hot
  */
@@ -47,7 +47,9 @@ export function tryAppendPacked(
   return fitting;
 }
 
-/** As `tryAppendPacked`, for a log with a single writer. @returns the number of appended messages, or USE_SLOW_PATH. */
+/**
+ * Like `tryAppendPacked`, for a log with a single writer. @returns the number of appended messages, or USE_SLOW_PATH.
+ */
 export function tryAppendPackedExclusive(
   log: PublicationLog,
   source: AtomicBuffer,
@@ -114,7 +116,7 @@ function writePacked(
   }
 }
 
-// Appends several messages with one claim and one commit. Each message is a frame of its own, as if it had been offered
+// Appends several messages with one claim and one commit. Each message is a separate frame, as if it had been offered
 // alone.
 //
 // The first frame is committed last, when all other frames are complete. Readers go from frame to frame, so the whole
@@ -135,7 +137,7 @@ const MAX_BATCH_LENGTH = 64 * 1024;
 const NO_SOURCE = AtomicBuffer.allocate(0);
 
 /**
- * Appends messages from index `from` on to a log with several writers.
+ * Appends messages, starting at index `from`, to a log with several writers.
  *
  * @returns the number of appended messages, USE_SLOW_PATH, or a negative result.
  */
@@ -168,7 +170,7 @@ export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[]
 }
 
 /**
- * As `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only
+ * Like `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only
  * when all frames are written.
  *
  * @returns the number of appended messages, or USE_SLOW_PATH.
@@ -184,7 +186,7 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
     count = writeBatch(log, messages as readonly BatchMessage[], from, termId, startOffset, startOffset + length);
   } finally {
     if (count === 0) {
-      // Writing has failed. Erase the frames, or readers would find them after the next message.
+      // Writing failed. Erase the frames, or readers would find them after the next message.
       termBuffer.setMemory(startOffset, length, 0);
     }
   }

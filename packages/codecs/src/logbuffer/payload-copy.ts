@@ -3,7 +3,7 @@
  * Copies the bytes of a message into a term, without allocating. The source is an AtomicBuffer, a Uint8Array or a
  * Buffer.
  *
- * The fastest way depends on the length and the type (measured by bench/micro/payload-copy.ts): word by word for short
+ * The fastest way depends on the length and the type (measured by bench/micro/payload-copy.ts): word by word for small
  * messages, one `set` for a whole array, and a block copy for the rest.
  *
  * @hot
@@ -19,7 +19,9 @@ import {
 /** The types that can hold a message. */
 export type PayloadSource = AtomicBuffer | Uint8Array;
 
-/** From this length on, a whole array is copied by `set`. For shorter arrays, the fixed cost of `set` is too high. */
+/**
+ * At or above this length, a whole array is copied by `set`. For shorter arrays, the fixed cost of `set` is too high.
+ */
 const BULK_COPY_MIN_BYTES = 32;
 /** Up to this length, bytes are combined into words. Beyond it a block copy is cheaper. */
 const GATHER_MAX_BYTES = 96;

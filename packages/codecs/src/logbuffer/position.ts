@@ -16,7 +16,7 @@ export function positionBitsToShift(termLength: number): number {
   return 31 - Math.clz32(termLength);
 }
 
-/** Number of terms between the initial term and `termId`, also after term ids have wrapped around. */
+/** Number of terms between the initial term and `termId`, even after term ids have wrapped around. */
 export function computeTermCount(termId: number, initialTermId: number): number {
   return (termId - initialTermId) | 0;
 }

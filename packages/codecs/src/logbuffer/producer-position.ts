@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the position up to which the writers of a log have claimed. Made for frequent calls that mostly find no
+ * Tracks the position up to which the writers of a log have claimed. Optimised for frequent calls that mostly find no
  * change: then two plain loads are enough. The full tail is read only after a change.
  *
  * @hot

@@ -86,7 +86,7 @@ export class PublicationLog {
   /** A message may start before this term offset. Negative while the window is closed. */
   windowOffset = -1;
 
-  /** @throws AeronError LOG_BUFFER_CORRUPT when the log's MTU leaves no room for a payload. */
+  /** @throws AeronError LOG_BUFFER_CORRUPT when the log's MTU leaves no space for a payload. */
   constructor({ terms, metadata }: LogMemory) {
     const termBuffer = terms[0];
     const mtu = mtuLength(metadata);

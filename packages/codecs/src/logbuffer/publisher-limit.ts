@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a publisher may write: a message must begin below the publisher limit, and end within the memory that
- * the driver has booked. A publisher that is refused wakes the driver's conductor, which may have to book more. Nothing
- * else would tell the conductor how far the publisher of an IPC stream is.
+ * Decides whether a publisher may write: a message must start below the publisher limit, and end within the memory that
+ * the driver has reserved. A publisher that is back pressured wakes the driver's conductor, which may have to reserve
+ * more. Nothing else would tell the conductor the position of an IPC publisher.
  *
  * @hot
  */
@@ -13,7 +13,7 @@ import { SharedReservation } from './shared-reservation.ts';
 export class PublisherLimit {
   /**
    * The caller stores the publisher limit in element 0, and its own position in element 0 of `position`. They are
-   * arrays, because V8 would allocate a large number that passes a call.
+   * arrays, because V8 would allocate a large number that is passed to a call.
    */
   readonly value = new Float64Array(1);
   readonly position = new Float64Array(1);
@@ -29,9 +29,10 @@ export class PublisherLimit {
   }
 
   /**
-   * Whether a message may be appended now. One frame always fits, because the driver books that much beyond the limit.
+   * Whether a message may be appended now. One frame always fits, because the driver reserves that much beyond the
+   * limit.
    *
-   * @param maxLength a longer message needs no memory, because the append will refuse it.
+   * @param maxLength a longer message needs no memory, because the append will reject it.
    */
   admits(length: number, maxLength: number): boolean {
     if ((this.position[0] as number) >= (this.value[0] as number)) {

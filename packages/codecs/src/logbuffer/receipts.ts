@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a publisher learn how much of its stream the receivers have got. The publisher asks the driver's sender, and the
- * sender answers with a position. The fields for this are in a part of the log's metadata that Java Aeron does not use.
- * See docs/internals/transport.md#delivery-at-close.
+ * Lets a publisher find out how much of its stream was received. The publisher queries the driver's sender, which
+ * responds with a position. The fields for this are in a part of the log's metadata that Java Aeron does not use. See
+ * docs/internals/transport.md#delivery-at-close.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
@@ -14,8 +14,8 @@ import {
 } from './generated/log-metadata.ts';
 
 /**
- * Whether the receivers have got the stream up to a position. `abandoned` means that a receiver fell silent before it
- * confirmed that position.
+ * Whether the receivers have received the stream up to a position. `abandoned` means that a receiver became unreachable
+ * before it acknowledged that position.
  */
 export type DeliveryState = 'pending' | 'delivered' | 'abandoned';
 
@@ -33,7 +33,7 @@ export class Receipts {
 
   /**
    * Whether closing waits until the stream is delivered. The client writes this flag. The driver's sender clears it
-   * when it can no longer answer.
+   * when it can no longer respond.
    */
   get isDeliveredAtClose(): boolean {
     return this.#metadata.getInt32Volatile(LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET) === 1;
@@ -51,8 +51,8 @@ export class Receipts {
   }
 
   /**
-   * Makes the sender ask the receivers to confirm everything that has been published so far. Signal the log's `data`
-   * wait queue after this call.
+   * Makes the sender ask the receivers to acknowledge everything that has been published so far. Signal the log's
+   * `data` wait queue after this call.
    */
   request(): void {
     this.#metadata.getAndAddInt32(LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET, 1);

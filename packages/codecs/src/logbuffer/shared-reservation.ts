@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the publishers of a log how far the driver has booked memory, and lets them ask for more. The fields for this
+ * Tells the publishers of a log how far the driver has reserved memory, and lets them request more. The fields for this
  * are in a part of the log's metadata that Java Aeron does not use. See docs/internals/transport.md#memory-of-logs.
  *
  * @hot
@@ -16,14 +16,17 @@ const MAX_AVAILABLE_BYTES = 2 ** 30;
 
 export class SharedReservation {
   readonly #metadata: AtomicBuffer;
-  /** It is an array, because V8 would allocate a large number that a call returns. */
+  /** An array, because V8 would allocate a large number that a call returns. */
   readonly #end = new Float64Array(1);
 
   constructor(metadata: AtomicBuffer) {
     this.#metadata = metadata;
   }
 
-  /** Whether the log may be written only as far as it is booked. False with a Java or C driver, and for a whole log. */
+  /**
+   * Whether the log may be written only as far as it is reserved. False with a Java or C driver, and for a fully
+   * allocated log.
+   */
   get isLimiting(): boolean {
     return this.#metadata.getInt64Volatile(LOG_METADATA_RESERVED_POSITION_OFFSET) > 0;
   }
@@ -33,7 +36,7 @@ export class SharedReservation {
     return this.#metadata.getInt32Volatile(LOG_METADATA_IS_MEMORY_STARVED_OFFSET) === 1;
   }
 
-  /** The bytes that a publisher waits to write, or 0. */
+  /** The bytes that a publisher is waiting to write, or 0. */
   get requestedLength(): number {
     return this.#metadata.getInt32Volatile(LOG_METADATA_REQUESTED_LENGTH_OFFSET);
   }
@@ -48,8 +51,8 @@ export class SharedReservation {
   }
 
   /**
-   * Asks for the memory of `length` bytes, unless another request waits. The driver signals the log's `window` wait
-   * queue when it has ended a request.
+   * Requests `length` bytes of memory, unless another request is pending. The driver signals the log's `window` wait
+   * queue when it completes a request.
    *
    * @returns whether the caller must signal the log's `consumed` wait queue, which wakes the driver.
    */
@@ -62,7 +65,7 @@ export class SharedReservation {
     this.#metadata.compareAndSetInt32(LOG_METADATA_REQUESTED_LENGTH_OFFSET, length, 0);
   }
 
-  /** @cold The driver calls it whenever the booking has changed. */
+  /** @cold The driver calls it whenever the reservation changes. */
   publish(end: number, isStarved: boolean): void {
     this.#metadata.putInt64Release(LOG_METADATA_RESERVED_POSITION_OFFSET, end);
     this.#metadata.putInt32Release(LOG_METADATA_IS_MEMORY_STARVED_OFFSET, isStarved ? 1 : 0);

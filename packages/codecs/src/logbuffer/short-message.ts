@@ -60,7 +60,7 @@ export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset
   return APPENDED;
 }
 
-/** As `tryAppendShort`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
+/** Like `tryAppendShort`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendShortExclusive(
   log: PublicationLog,
   source: AtomicBuffer,
@@ -101,7 +101,7 @@ export function tryAppendArray(log: PublicationLog, source: Uint8Array): number 
   return result;
 }
 
-/** As `tryAppendArray`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
+/** Like `tryAppendArray`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendArrayExclusive(log: PublicationLog, source: Uint8Array): number {
   const { length } = source;
   const result = length <= log.maxPayloadLength ? tryClaimShortExclusive(log, length) : USE_SLOW_PATH;
@@ -129,7 +129,7 @@ export function tryAppendFrame(log: PublicationLog, source: PayloadSource, offse
   return result;
 }
 
-/** As `tryAppendFrame`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
+/** Like `tryAppendFrame`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendFrameExclusive(
   log: PublicationLog,
   source: PayloadSource,
@@ -162,7 +162,7 @@ export function tryAppendShortParts(log: PublicationLog, parts: readonly Message
   return result;
 }
 
-/** As `tryAppendShortParts`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
+/** Like `tryAppendShortParts`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryAppendShortPartsExclusive(
   log: PublicationLog,
   parts: readonly MessagePart[],
@@ -205,7 +205,7 @@ export function tryClaimShort(log: PublicationLog, length: number): number {
   return APPENDED;
 }
 
-/** As `tryClaimShort`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
+/** Like `tryClaimShort`, for a log with a single writer. @returns APPENDED or USE_SLOW_PATH. */
 export function tryClaimShortExclusive(log: PublicationLog, length: number): number {
   const { termOffset, termId } = log;
   const frameLength = length + DATA_HEADER_LENGTH;

@@ -4,7 +4,7 @@
  * the next term.
  *
  * A tail is an int64: the term id in the high word, the offset in the low word. The low word can exceed the term
- * length, by one message for each writer that has found the term full.
+ * length, by one message for each writer that found the term full.
  *
  * Claiming is in concurrent-append.ts and exclusive-append.ts. This file has the rotation, and the reads for observers.
  */
@@ -121,7 +121,7 @@ export function initialiseTails(
  * Rotates the log after a full term. Any number of threads and processes may call this for the same term; only the
  * first call has an effect.
  *
- * @returns whether this call has incremented the active term count.
+ * @returns whether this call incremented the active term count.
  * @source aeron-client/LogBufferDescriptor
  */
 export function rotateLog(metadata: AtomicBuffer, termCount: number, termId: number): boolean {

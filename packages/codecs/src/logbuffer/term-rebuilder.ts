@@ -22,7 +22,7 @@ export function insertFrames(
   length: number,
 ): void {
   termBuffer.boundsCheck(termOffset, length);
-  // The copy begins at a multiple of 8, so that it can take whole words.
+  // The copy starts at a multiple of 8, so that it can use whole words.
   copyPayload(termBuffer, termOffset + 8, source, offset + 8, length - 8);
   termBuffer.putInt32(termOffset + 4, readInt32(source, offset + 4));
   termBuffer.putInt32Release(termOffset, readInt32(source, offset));

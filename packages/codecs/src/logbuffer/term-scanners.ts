@@ -73,8 +73,8 @@ export class TermScanner {
 // @source aeron-client/TermBlockScanner
 
 /**
- * Finds the end of a block. A block ends before a padding frame. If the first frame is padding, that frame is a block
- * of its own, and may exceed the limit.
+ * Finds the end of a block. A block ends before a padding frame. If the first frame is padding, that frame is a
+ * separate block, and may exceed the limit.
  *
  * @param limitOffset at most the term length.
  * @returns the end of the block; `termOffset` when there is no committed frame, or the first frame exceeds the limit.
@@ -89,8 +89,8 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
     if (frameLength <= 0 || frameLength > capacity - offset) {
       break;
     }
-    // `step` is updated in a branch for speed. While all frames have the same length, the processor predicts the
-    // branch, and need not wait for the load of each length.
+    // `step` is updated in a branch for speed. While all frames have the same length, the CPU predicts the branch, and
+    // need not wait for the load of each length.
     if (frameLength > step || frameLength <= step - FRAME_ALIGNMENT) {
       step = alignFrame(frameLength);
     }
@@ -113,7 +113,7 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
  * @source aeron-client/TermGapScanner
  */
 export class TermGapScanner {
-  /** Length of the gap that the last `scan` has found, in bytes, a multiple of 32. 0 if there is none. */
+  /** Length of the gap that the last `scan` found, in bytes, a multiple of 32. 0 if there is none. */
   gapLength = 0;
 
   /**

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Unblocks a log after a writer has died between claiming and committing. For drivers. They call this when nothing has
+ * Unblocks a log after a writer died between claiming and committing. For drivers. They call this when nothing has
  * changed for the unblock timeout, which is longer than any running writer needs.
  *
- * What the dead writer has left at the blocked offset, and how it is repaired:
+ * What the dead writer left at the blocked offset, and how it is repaired:
  *
  * ```
  *   length < 0   header started                       ──► padding of that length
@@ -135,7 +135,7 @@ export function unblockLog(
 }
 
 /**
- * As `unblockLog`, for a log that will never be written to again. Claims without a header are padded up to the tail,
+ * Like `unblockLog`, for a log that will never be written to again. Claims without a header are padded up to the tail,
  * even if no frame follows.
  */
 export function unblockAbandonedLog(

@@ -19,7 +19,7 @@ export interface CustomMetric {
   readonly name: string;
   /** Description of the metric. */
   readonly help?: string;
-  /** `count` for a counter that only grows. Default `gauge`. */
+  /** `count` for a counter that only increases. Default `gauge`. */
   readonly kind?: CounterKind;
 }
 
@@ -66,7 +66,7 @@ function createFamily({ name, kind, unit, isHistogram = false, doc }: FamilyInfo
   };
 }
 
-/** 1 while the driver runs. The only metric that is always there. */
+/** 1 while the driver runs. The only metric that is always present. */
 export const UP_FAMILY: CounterFamily = createFamily({
   name: 'UP',
   kind: 'gauge',
@@ -81,14 +81,14 @@ export const HEARTBEAT_AGE_FAMILY: CounterFamily = createFamily({
   doc: "Time since the driver's last heartbeat.",
 });
 
-/** Follows from the state of the consensus module. */
+/** Derived from the state of the consensus module. */
 export const CLUSTER_UP_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_UP',
   kind: 'gauge',
   doc: '1 if the member is running.',
 });
 
-/** Follows from the states of the consensus module and of the election, and from the member's problems. */
+/** Derived from the states of the consensus module and of the election, and from the member's problems. */
 export const CLUSTER_READY_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_READY',
   kind: 'gauge',
@@ -110,7 +110,7 @@ interface NamedFamily {
 
 const NAMED_FAMILIES: readonly NamedFamily[] = [
   ...Object.entries<CounterRow>(DRIVER_COUNTERS),
-  // Drop the prefix `TOTAL_`, because the name of a metric that only grows ends with `total` anyway.
+  // Drop the prefix `TOTAL_`, because the name of a metric that only increases ends with `total` anyway.
   ...Object.entries<CounterRow>(ARCHIVE_COUNTERS).map(
     ([name, row]) => [`ARCHIVE_${name.replace(/^TOTAL_/, '')}`, row] as const,
   ),
@@ -120,7 +120,7 @@ const NAMED_FAMILIES: readonly NamedFamily[] = [
   }),
 ].map(([name, row]) => ({ row, family: createFamily({ name, ...row }) }));
 
-/** The family for all counters that have no family of their own. Each counter's label says what it counts. */
+/** The family for all counters that have no dedicated family. Each counter's label says what it counts. */
 const OTHER_FAMILY: CounterFamily = createFamily({
   name: 'COUNTER',
   kind: 'gauge',
@@ -162,7 +162,7 @@ export interface FoundFamily {
   readonly row: CounterRow | undefined;
 }
 
-/** The family of a counter. @param label decides between rows with the same type id. */
+/** The family of a counter. @param label distinguishes rows with the same type id. */
 export function findFamily(typeId: number, counterId: number, label: string, own: CustomFamilies): FoundFamily {
   const family = own.get(typeId) ?? (typeId === SYSTEM_COUNTER_TYPE_ID ? SYSTEM_FAMILIES[counterId] : undefined);
   if (family !== undefined) {
