@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The layout tables there are. A new table is one import and one row here. */
+/** All layout tables. To add a table, add one import and one row here. */
 
 import type { TableSource } from './generate.ts';
 import * as archiveCommon from './tables/archive/common.layout.ts';

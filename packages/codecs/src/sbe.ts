@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The public entry point for SBE messages: what generated code imports, and the router for received messages. It needs
- * nothing of Node.
+ * The public entry point for SBE messages: what generated code imports, and the router for received messages. It does
+ * not depend on Node.
  */
 export { AtomicBuffer } from '@aeron/core/internal-portable';
 export {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public entry point: the generator as a function. The program aeron-sbe does the same with files. */
+/** The public entry point: the generator as a function. The aeron-sbe command does the same with files. */
 
 export { type GenerateOptions, generateSbe } from './commands/generate.ts';
 export type { EmittedFile } from './emit/files.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The frame of the page: tabs, tools, findings, and the chosen tab. */
+/** The page layout: tabs, tools, findings, and the selected tab. */
 import type { Finding } from '@aeron/driver/internal-findings';
 import { useMemo, useState } from 'preact/hooks';
 import { MINUTES_MS } from '../src/snapshot/snapshot.ts';

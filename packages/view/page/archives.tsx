@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tab of archives: disk, recordings and replays. */
+/** The archives tab: disk, recordings and replays. */
 import {
   type ArchiveState,
   backlogOf,

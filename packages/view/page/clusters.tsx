@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tab of clusters: members, their timeline, and sessions. */
+/** The clusters tab: members, their timeline, and sessions. */
 import {
   clusterText,
   type DriverState,
@@ -24,8 +24,8 @@ const PHASE_COLORS: Readonly<Record<Phase, string>> = {
 const spanClusterKey = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
 
 /**
- * Returns the keys of all clusters, including those that have gone. A new member briefly has no incarnation id, and so
- * a shorter key. That key must not show up as a separate cluster that has gone.
+ * Returns the keys of all clusters, including those that no longer run. A new member briefly has no incarnation id, and
+ * so a shorter key. That key must not show up as a separate, stopped cluster.
  */
 export function clusterKeysOf({ clusters, timeline }: ViewModel): string[] {
   const present = clusters.map(({ key }) => key);
@@ -102,7 +102,7 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
   );
 }
 
-/** What keeps a cluster with a leader from being healthy, if anything does. */
+/** The reason why a cluster that has a leader is degraded, if any. */
 function degradationOf(leader: MemberState, downIds: readonly number[]): string | undefined {
   const missingCount = new Set([...downIds, ...unreachableFollowers(leader).map(({ memberId }) => memberId)]).size;
   if (leader.problems.length > 0) {

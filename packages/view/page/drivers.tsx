@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tab of drivers: network, loss, memory, duty cycles and errors. */
+/** The drivers tab: network, loss, memory, duty cycles and errors. */
 import { type DriverState, describeDriver, formatBytes, formatDuration } from '@aeron/driver/internal-findings';
 import {
   Card,

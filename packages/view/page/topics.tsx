@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The tab of topics: rates, lag, and why consumers wait. It shows only counters, which contain no message payloads and
- * no message keys.
+ * The topics tab: rates, lag, and why consumers are stuck. It shows only counters, which contain no message payloads
+ * and no message keys.
  */
 import {
   type ConsumerStatus,
@@ -16,7 +16,7 @@ import { Card, Empty, formatFrequency, formatNumber, Table, useTruncatedList } f
 import { Plot } from './plot.tsx';
 import type { ViewModel } from './view-model.ts';
 
-/** The tone for each state of a consumer, the most urgent state first. */
+/** The colour for each state of a consumer, the most urgent state first. */
 const STATE_COLORS: Readonly<Record<ConsumerStatus['state'], string>> = {
   stuck: 'critical',
   behind: 'warning',
@@ -24,7 +24,7 @@ const STATE_COLORS: Readonly<Record<ConsumerStatus['state'], string>> = {
   working: 'accent',
   'up to date': 'good',
 };
-/** The most lines in one plot, which is the number of colours that a plot has. */
+/** The maximum number of lines in one plot, which is the number of colours that a plot has. */
 const LINES_MAX = 5;
 
 export function Topics({ model }: { model: ViewModel }) {

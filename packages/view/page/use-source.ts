@@ -15,7 +15,7 @@ export type Source = ReturnType<typeof useSource>;
 
 export function useSource(flowKey: string) {
   const [served, setServed] = useState<Snapshot>();
-  // A snapshot from a file has its own state, so that a late answer of the server can't replace it.
+  // A snapshot from a file has its own state, so that a late response from the server can't replace it.
   const [opened, setOpened] = useState<Snapshot>();
   const [mode, setMode] = useState<'live' | 'paused' | 'file'>('live');
   const [isOffline, setOffline] = useState(false);
@@ -77,7 +77,7 @@ export function useSource(flowKey: string) {
   };
 }
 
-/** @returns undefined if the server is gone. */
+/** @returns undefined if the server is unreachable. */
 function download(path: string): Promise<Snapshot | undefined> {
   return fetch(path)
     .then((response) => (response.ok ? response.json() : undefined))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What all parts of the page draw from. */
+/** The view model that all parts of the page render. */
 import {
   buildFlows,
   type Cluster,

@@ -113,9 +113,10 @@ export class Image extends ImageState {
   }
 
   /**
-   * As `boundedControlledPoll`, but adjacent fragments of a message are passed in one call, as a run. The last fragment
-   * of a message is passed separately. A run counts as one fragment, and its length is the sum of its payload lengths.
-   * Only assemblers can read a run of fragments. The handler of a whole message may also consume a `MessageRun`.
+   * Like `boundedControlledPoll`, but adjacent fragments of a message are passed in one call, as a batch. The last
+   * fragment of a message is passed separately. A batch counts as one fragment, and its length is the sum of its
+   * payload lengths. Only assemblers can read a batch of fragments. The handler of a whole message may also consume a
+   * message batch.
    *
    * @internal
    */

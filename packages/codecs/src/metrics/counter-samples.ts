@@ -64,7 +64,7 @@ export interface CounterSample {
   readonly suffix?: 'bucket' | 'sum' | 'count';
 }
 
-/** Chooses counters. @returns whether the counter is exported. */
+/** Selects counters. @returns whether the counter is exported. */
 export type CounterFilter = (sample: CounterSample) => boolean;
 
 const NO_DRIVER = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS']);
@@ -107,8 +107,8 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
 
 function samplesOf(counters: CountersReader, own: CustomFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
-  // The counters of a killed server stay for some seconds beside those of its successor. Both have the same
-  // labels, so only the newer counter is kept.
+  // The counters of a killed server remain for a few seconds next to those of its successor. Both have the same labels,
+  // so only the newer counter is kept.
   const serverSamples = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     const found = readCounter(counters, id, () => ({
@@ -132,7 +132,10 @@ function ownerOf({ labels }: CounterSample): string | undefined {
   return labels['cluster_id'] ?? labels['archive_id'];
 }
 
-/** Turns the counters of a histogram into what Prometheus expects: cumulative buckets in order, a sum and a count. */
+/**
+ * Turns the counters of a histogram into the form that Prometheus expects: cumulative buckets in order, a sum and a
+ * count.
+ */
 function withHistograms(sample: CounterSample, _index: number, all: readonly CounterSample[]): CounterSample[] {
   const { family, labels } = sample;
   if (!family.isHistogram) {
@@ -238,7 +241,8 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
       return { archive_id: String(archiveId), recording_id: String(recordingId), ...stream };
     }
     case 'cluster': {
-      // Both the module and the services have a counter of problems. Only its label tells the module from service 0.
+      // Both the module and the services have a problem counter. Only the label distinguishes the module from
+      // service 0.
       const serviceId = /^[^=]*clusterId=\S+ serviceId=(\d+)/.exec(label)?.[1];
       const service_id = row.owner === 'service' ? String(key.getInt32(4)) : serviceId;
       const follower_id = /^[^=]* followerId=(\d+)/.exec(label)?.[1];
@@ -260,8 +264,8 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
 }
 
 /**
- * Parses the stream id and the channel from the label of a recording's counter, because its key lacks them. The label
- * is `rec-pos: <recording id> <session id> <stream id> <channel> - archiveId=<id>`.
+ * Parses the stream id and the channel from the label of a recording's counter, because its key does not contain them.
+ * The label is `rec-pos: <recording id> <session id> <stream id> <channel> - archiveId=<id>`.
  */
 function recordedStream(label: string): CounterLabels {
   const [, streamId, channel] = /^\S+ \S+ \S+ (\S+) (\S+)/.exec(label) ?? [];

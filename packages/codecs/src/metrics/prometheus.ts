@@ -26,7 +26,7 @@ export interface PrometheusRegistry {
 
 /** Names, labels and selection of the metrics. */
 export interface MetricsOptions {
-  /** Start of all names. Default `aeron`. */
+  /** Prefix of all metric names. Default `aeron`. */
   readonly prefix?: string;
   /** Labels for every sample, such as `{ driver: 'left' }`. Required if the registry has several drivers. */
   readonly labels?: CounterLabels;
@@ -55,7 +55,7 @@ interface MetricValue {
   readonly labels: CounterLabels;
 }
 
-/** What a registry reads of a metric. */
+/** The part of a metric that a registry reads. */
 interface MetricObject {
   /** The registry may change the name, for OpenMetrics. */
   name: string;
@@ -85,8 +85,8 @@ const registries = new WeakMap<PrometheusRegistry, Map<string, SharedMetric>>();
  * Adds the counters of a driver to a registry.
  *
  * @returns a function that removes them.
- * @throws AeronError INVALID_ARGUMENT when another driver in the registry has the same labels; an error of the registry
- * when it has other metrics with these names.
+ * @throws AeronError INVALID_ARGUMENT when another driver in the registry has the same labels; the registry's error
+ * when it already has other metrics with these names.
  */
 export function registerPrometheusMetrics(
   registry: PrometheusRegistry,
@@ -142,7 +142,7 @@ function checkLabels(
 }
 
 /**
- * Reads the counters only once per scrape. A registry collects all metrics in one go, so the first metric reads the
+ * Reads the counters only once per scrape. A registry collects all metrics in one pass, so the first metric reads the
  * samples, and the other metrics reuse them.
  */
 function sharedSnapshot(read: () => readonly CounterSample[]): Driver['samplesOf'] {

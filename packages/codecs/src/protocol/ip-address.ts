@@ -26,7 +26,7 @@ export function formatAddressAndPort(address: string, port: number): string {
   return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
-/** Parses an address. A scope (`%eth0`) is ignored. @returns the bytes; undefined if the text is no address. */
+/** Parses an address. A scope (`%eth0`) is ignored. @returns the bytes; undefined if the text is not an address. */
 export function parseIpAddress(text: string): Uint8Array | undefined {
   const address = text.replace(/%.*/s, '');
   return address.includes(':') ? parseIpv6(address) : parseIpv4(address);

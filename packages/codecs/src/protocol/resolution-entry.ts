@@ -16,7 +16,7 @@ export interface ResolutionEntry {
   /** Whether the entry describes the sender of the frame. */
   readonly isSelf: boolean;
   readonly udpPort: number;
-  /** Time since the last message of the driver, in ms. */
+  /** Time since the last message from the driver, in ms. */
   readonly ageInMs: number;
   /** 4 or 16 bytes. */
   readonly address: Uint8Array;

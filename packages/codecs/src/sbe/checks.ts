@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks of the values that generated code writes. Each returns what goes on the wire, or throws a RangeError that
- * names field and value. `owner` is the message, group or composite of the field. `nullValue` stands for "no value" on
- * the wire, so it is refused as a value.
+ * Checks of the values that generated code writes. Each returns the value to encode, or throws a RangeError that names
+ * the field and the value. `owner` is the message, group or composite of the field. `nullValue` stands for "no value"
+ * on the wire, so it is rejected as a value.
  */
 import type { FixedTextEncoding } from './values.ts';
 
@@ -194,7 +194,7 @@ function hasCodesUpTo(text: string, maxCode: number): boolean {
   return true;
 }
 
-/** Refuses a field, an enumeration value or a flag that the version of the wrapped message lacks. */
+/** Rejects a field, an enumeration value or a flag that does not exist in the wrapped message's version. */
 export function checkVersion(owner: string, field: string, actingVersion: number, sinceVersion: number): void {
   if (actingVersion < sinceVersion) {
     const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;
@@ -204,7 +204,9 @@ export function checkVersion(owner: string, field: string, actingVersion: number
   }
 }
 
-/** Accepts only an empty value for a field that the message's version lacks. Any other value would be lost. */
+/**
+ * Accepts only an empty value for a field that does not exist in the message's version. Any other value would be lost.
+ */
 export function checkAbsent(
   owner: string,
   field: string,
@@ -217,7 +219,7 @@ export function checkAbsent(
   }
 }
 
-/** Whether a set has the flag with this mask. A value that is no integer has no flags, and fails its own check. */
+/** Whether a set has the flag with this mask. A value that is not an integer has no flags, and fails its own check. */
 export function hasFlag(flags: number | bigint, mask: bigint): boolean {
   return (typeof flags === 'bigint' || Number.isInteger(flags)) && (BigInt(flags) & mask) !== 0n;
 }

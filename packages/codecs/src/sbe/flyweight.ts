@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that generated SBE messages share. A message object is a view of a range in a buffer, and holds no data of
- * its own. To move it to the next message, wrap it again.
+ * Everything that generated SBE messages share. A message object is a view of a range in a buffer, and holds no data
+ * itself. To move it to the next message, wrap it again.
  */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
@@ -11,7 +11,7 @@ export { fieldTooShortError, NO_BUFFER, tooShortError } from '../base/flyweight.
 export * from './data.ts';
 export * from './values.ts';
 
-/** A window on one SBE message. */
+/** A view of one SBE message. */
 export interface SbeFlyweight {
   readonly buffer: AtomicBuffer;
   /** Where the message starts, with its header if it has one. */
@@ -30,9 +30,7 @@ export interface SbeFlyweight {
    * variable-length fields in the order of the schema. A variable-length field that is not set is empty.
    */
   wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this;
-  /**
-   * Moves to a message that begins with a header at `offset`. Call `validate` before reading a message from outside.
-   */
+  /** Moves to a message that starts with a header at `offset`. Call `validate` before reading an untrusted message. */
   wrap(buffer: AtomicBuffer, offset: number): this;
   /**
    * Moves to a message without a header, as found in files. `blockLength` and `version` describe the sender, and
@@ -43,7 +41,7 @@ export interface SbeFlyweight {
    * Checks that all fields lie inside the message.
    *
    * @param length the number of received bytes, counted from the offset at which the message was wrapped.
-   * @returns what is wrong, or undefined.
+   * @returns a description of the problem, or undefined.
    */
   validate(length: number): string | undefined;
   /**
@@ -51,12 +49,12 @@ export interface SbeFlyweight {
    */
   readonly encodedLength: number;
   /**
-   * A copy of all fields, which stays valid when the buffer is used again.
+   * A copy of all fields, which stays valid when the buffer is reused.
    *
    * @throws AeronError INVALID_MESSAGE from the code of `aeron-sbe`, for a value that `encode` would reject.
    */
   toObject(): object;
-  /** Name and fields as text, or what is wrong with the message. */
+  /** Name and fields as a string, or the problem if the message is malformed. */
   toString(): string;
 }
 
@@ -105,7 +103,7 @@ function formatValue(value: unknown): string {
   return String(value);
 }
 
-/** What `set` takes: the plain object of a message, in which a number may stand for each bigint. */
+/** The argument of `set`: the plain object of a message, in which a number may stand for each bigint. */
 export type SbeInput<Fields> = Fields extends bigint
   ? number | bigint
   : Fields extends Uint8Array

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads messages as JSON that loses no digit: 64-bit integers and decimals are strings, and enumerations have names.
+ * Reads messages as JSON without loss of precision: 64-bit integers and decimals are strings, and enumerations have
+ * names.
  */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
@@ -73,7 +74,7 @@ export class SbeJsonReader {
     return this.#composite(layout, this.#take(length));
   }
 
-  /** Reads a number of the header at the current position. */
+  /** Reads a header field at the current position. */
   peek({ encoding, offset, constant }: SbeNumberLayout): number {
     return constant ?? Number(this.#read(encoding, this.position + offset));
   }

@@ -36,7 +36,7 @@ export interface SbeFieldLayout {
   readonly names?: Readonly<Record<string, number | bigint | string>>;
   /** The bits of a set. */
   readonly flags?: Readonly<Record<string, number | bigint>>;
-  /** The bits of the set that earlier versions lack. */
+  /** The bits of the set that do not exist in earlier versions. */
   readonly newerFlags?: readonly { readonly mask: bigint; readonly sinceVersion: number }[];
   readonly composite?: SbeLayout;
   readonly nullValue?: number | bigint;
@@ -48,7 +48,7 @@ export interface SbeFieldLayout {
 /** A repeating group. */
 export interface SbeGroupLayout {
   readonly name: string;
-  /** Bytes. */
+  /** Length in bytes. */
   readonly headerLength: number;
   readonly blockLength: SbeNumberLayout;
   readonly count: SbeNumberLayout;

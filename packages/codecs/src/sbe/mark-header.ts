@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the fields of a mark file of archive or cluster, whichever release of Java Aeron wrote it. */
+/** Finds the fields of an archive's or cluster's mark file, whichever release of Java Aeron wrote it. */
 import { type AtomicBuffer, type MessageText, SCHEMA_ID_OFFSET, withFields } from '@aeron/core/internal';
 import { formatVersion, majorVersion } from '../base/semantic-version.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 
 /**
  * Wraps the start of a mark file. Java Aeron up to 1.46 writes no message header, and therefore no schema version. Its
- * block of fields has the same length as in later releases, with zeros for the fields that it lacks.
+ * block of fields has the same length as in later releases, with zeros for the missing fields.
  */
 export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: number, buffer: AtomicBuffer): F {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === schemaId
@@ -16,7 +16,7 @@ export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: num
 
 /**
  * Returns the reason why the fields of a mark file can't be trusted, or undefined. A file of a later major version is
- * refused, because its fields may have moved.
+ * rejected, because its fields may have moved.
  */
 export function markHeaderProblem(
   message: SbeFlyweight & { readonly version: number },

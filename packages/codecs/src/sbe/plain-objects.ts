@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Turns a plain object into the bytes of a message, and back. Generated code offers this as `encode` and `decode`. */
+/** Turns a plain object into the bytes of a message, and back. Generated code exposes this as `encode` and `decode`. */
 import { AeronError, AtomicBuffer } from '@aeron/core/internal-portable';
 import { throwInvalidField } from './checks.ts';
 import type { SbeFlyweight } from './flyweight.ts';
@@ -20,12 +20,12 @@ export interface SbeEncodeOptions {
 /** What `encodeMessage` and `decodeMessage` need to know about a type of message. */
 export interface SbeMessageType {
   readonly name: string;
-  /** Bytes. */
+  /** Length in bytes. */
   readonly headerLength: number;
   /** Bytes of the fixed fields. */
   readonly blockLength: number;
   readonly isLittleEndian: boolean;
-  /** The numbers in the header that identify the message, each with its place and its value. */
+  /** The numbers in the header that identify the message, each with its offset and its value. */
   readonly ids: Readonly<Record<'schemaId' | 'templateId', readonly [SbeNumberLayout, number]>>;
 }
 
@@ -38,7 +38,7 @@ export interface SbeWritable<Values> extends SbeFlyweight {
 }
 
 /**
- * Writes a message with its header into new bytes.
+ * Writes a message with its header into a new byte array.
  *
  * @throws RangeError for a field or an option that is unknown, missing or invalid.
  */
@@ -53,7 +53,7 @@ export function encodeMessage<Values>(
     if (option !== 'version') {
       throwInvalidField(name, `encode option ${option}`, value, 'only the option version');
     }
-    // A version that a service has forgotten to load must not turn into the newest version.
+    // A version that a service failed to load must not default to the newest version.
     if (value === undefined) {
       throwInvalidField(name, 'encode option version', value, 'a version of the schema');
     }
@@ -70,7 +70,7 @@ function asRecord(owner: string, field: string, value: unknown): Readonly<Record
 }
 
 /**
- * Refuses the properties that the layout does not have, at all depths. `set` then checks the values.
+ * Rejects the properties that the layout does not have, at any depth. `set` then checks the values.
  *
  * @returns an upper bound for the bytes of the groups and data.
  */
@@ -117,9 +117,10 @@ function fieldNamesOf(layout: SbeLayout): ReadonlySet<string> {
 }
 
 /**
- * Points `message` at bytes from outside, after checking them.
+ * Points `message` at untrusted bytes, after validating them.
  *
- * @throws AeronError INVALID_MESSAGE if they are another message, or are incomplete; RangeError if they are no bytes.
+ * @throws AeronError INVALID_MESSAGE if they are a different message, or are incomplete; RangeError if they are not a
+ * byte array.
  */
 export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessageType, bytes: Uint8Array): F {
   const { name, headerLength, isLittleEndian, ids } = type;
@@ -146,7 +147,7 @@ export function invalidMessage(cause: unknown): unknown {
   return cause instanceof RangeError ? new AeronError('INVALID_MESSAGE', cause.message, { cause }) : cause;
 }
 
-/** Wraps the bytes that a caller has passed. @throws RangeError if they are no Uint8Array. */
+/** Wraps the bytes that a caller passed. @throws RangeError if they are not a Uint8Array. */
 export function toAtomicBuffer(owner: string, argument: string, bytes: Uint8Array): AtomicBuffer {
   if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
     throwInvalidField(owner, argument, bytes, 'a Uint8Array');

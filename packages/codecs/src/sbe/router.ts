@@ -23,13 +23,13 @@ export type SbeMessages = Readonly<Record<string, SbeMessageRow>>;
 export interface SbeSchema<M extends SbeMessages = SbeMessages> {
   readonly id: number;
   readonly version: number;
-  /** What is in front of each message. */
+  /** The header that precedes each message. */
   readonly header: {
-    /** Bytes. */
+    /** Length in bytes. */
     readonly length: number;
-    /** Reads the number of the message from the header at `offset`. */
+    /** Reads the template id from the header at `offset`. */
     templateId(buffer: AtomicBuffer, offset: number): number;
-    /** Reads the number of the schema from the header at `offset`. */
+    /** Reads the schema id from the header at `offset`. */
     schemaId(buffer: AtomicBuffer, offset: number): number;
   };
   readonly messages: M;
@@ -45,8 +45,8 @@ export type SbeHandlers<M extends SbeMessages, Context, Result> = {
 
 /**
  * The same as {@link SbeHandlers}. TypeScript infers nothing through that mapped type, so it gets the first branch to
- * infer `Context` from. That branch is never chosen. `Result` is not inferred, because handlers whose results nobody
- * uses may return different types.
+ * infer `Context` from. That branch is never chosen. `Result` is not inferred, because handlers whose results are
+ * unused may return different types.
  */
 export type SbeInferredHandlers<M extends SbeMessages, Context, Result> = [M] extends [never]
   ? Readonly<Record<string, ((message: never, context: Context) => unknown) | undefined>>
@@ -64,8 +64,8 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   readonly #routes = new Map<number, Route<Context, Result>>();
 
   /**
-   * @param handlers by the names of the messages. The type of the context is that of their second parameter.
-   * State it in each handler that has one.
+   * @param handlers keyed by message name. The type of the context is that of their second parameter. Declare it in
+   * each handler that has one.
    * @throws RangeError if the schema has no message for one of the names.
    */
   constructor(schema: SbeSchema<M>, handlers: SbeInferredHandlers<M, Context, Result>) {
@@ -84,7 +84,7 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   }
 
   /**
-   * Gives the message to its handler.
+   * Passes the message to its handler.
    *
    * @param length bytes of the message as received, with its header.
    * @param context passed on to the handler.
@@ -98,12 +98,12 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   }
 
   /**
-   * Gives the message to its handler, and throws where `route` would skip a message or a field. Read stored state, such
-   * as a snapshot, with this method.
+   * Passes the message to its handler, and throws where `route` would skip a message or a field. Read stored state,
+   * such as a snapshot, with this method.
    *
    * @param bytes one message with its header.
    * @throws AeronError INVALID_MESSAGE as `route` does, and also for a message without a handler, or of a newer schema
-   * version; RangeError if `bytes` is no Uint8Array.
+   * version; RangeError if `bytes` is not a Uint8Array.
    */
   routeStrictly(bytes: Uint8Array, context: Context): Result {
     const buffer = toAtomicBuffer('SbeRouter', 'routeStrictly bytes', bytes);

@@ -75,7 +75,7 @@ export function putOctets(buffer: AtomicBuffer, offset: number, value: Uint8Arra
   }
 }
 
-/** Writes the result of `checkText` or `checkBytes`, and fills the field up with zeros. */
+/** Writes the result of `checkText` or `checkBytes`, and pads the field with zeros. */
 export function putFixedOctets(buffer: AtomicBuffer, offset: number, length: number, value: Uint8Array | string): void {
   putOctets(buffer, offset, value);
   buffer.setMemory(offset + value.length, length - value.length, 0);

@@ -8,14 +8,14 @@ import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /**
  * What the key of a counter holds. For `archive` and `agent` it is the archive's id, and the label of an `agent`
- * counter begins with the agent's name. For `recording` and `controlSession`, the key also identifies the recording or
+ * counter starts with the agent's name. For `recording` and `controlSession`, the key also identifies the recording or
  * the control session. For `none`, the key is empty.
  */
 export type ArchiveCounterKeyKind = 'archive' | 'agent' | 'recording' | 'controlSession' | 'none';
 
 export interface ArchiveCounterRow {
   readonly typeId: number;
-  /** The beginning of the label. If `key` is `agent`, it comes after the name of the agent. */
+  /** The start of the label. If `key` is `agent`, it comes after the name of the agent. */
   readonly label: string;
   readonly key: ArchiveCounterKeyKind;
   readonly kind: CounterKind;
@@ -204,7 +204,7 @@ export const ARCHIVE_COUNTERS = {
 
 export type ArchiveCounterName = keyof typeof ARCHIVE_COUNTERS;
 
-// The keys of the counters of archives. Each begins with the id of the archive, except that of a recording:
+// The keys of the counters of archives. Each starts with the id of the archive, except that of a recording:
 //
 //     recordingId int64, sessionId int32, length of the source identity int32, source identity,
 //     archiveId int64 (not aligned)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a driver notice at once that a client has ended without closing: killed, crashed, or terminated as a worker
+ * Lets a driver detect immediately that a client exited without closing: killed, crashed, or terminated as a worker
  * thread.
  *
  * The client stores the id of its thread, and the PID namespace in which that id is valid, in the reference id of its
@@ -14,7 +14,7 @@ import { COUNTER_REFERENCE_ID_OFFSET, type CountersReader, counterOffset, type H
 const LOW_WORD = 0xffff_ffffn;
 
 /**
- * Tells the driver in which thread a client runs.
+ * Tells the driver which thread a client runs in.
  * @param host the `Host` object of the client's thread.
  */
 export function putClientThread(
@@ -30,10 +30,10 @@ export function putClientThread(
 }
 
 /**
- * Whether the thread of a client has ended.
+ * Whether a client's thread has exited.
  *
  * @param host the host on which the driver runs.
- * @returns true if the thread has ended. False if it still runs, or if the driver can't tell, because the client did
+ * @returns true if the thread has exited. False if it still runs, or if the driver can't tell, because the client did
  * not store its thread id or runs in another PID namespace.
  */
 export function hasClientThreadExited(
@@ -46,7 +46,7 @@ export function hasClientThreadExited(
 }
 
 /**
- * Whether a client runs in the process of its driver. It then needs no heartbeat: the driver sees when its thread ends.
+ * Whether a client runs in its driver's process. It then needs no heartbeat: the driver sees when its thread exits.
  *
  * @param host of the driver.
  */

@@ -8,7 +8,7 @@ import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 export interface ClusterCounterRow {
   readonly typeId: number;
-  /** Beginning of the label. */
+  /** Start of the label. */
   readonly label: string;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
@@ -16,7 +16,7 @@ export interface ClusterCounterRow {
   readonly isHistogram?: true;
   /** The component that adds it: the consensus module, a service, or a backup. */
   readonly owner: 'module' | 'service' | 'backup';
-  /** The name of its metric after `cluster`, if that does not follow from the name of the row. */
+  /** The name of its metric after `cluster`, if that is not derived from the row's name. */
   readonly metric?: string;
   /** `none` for a counter that a cluster id and a service id do not identify. */
   readonly key?: 'none';
@@ -464,8 +464,8 @@ export const ELECTION_STATE_NAMES = [
 ];
 
 /**
- * Whether a member leads, or has caught up with a leader. A suspended member does, because it still counts for the
- * quorum, so a rolling restart may go on.
+ * Whether a member is the leader, or has caught up with a leader. A suspended member counts as active, because it still
+ * counts for the quorum, so a rolling restart may continue.
  */
 export function isMemberActive(moduleState: string | undefined, electionState: string | undefined): boolean {
   return electionState === 'CLOSED' && ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'].includes(moduleState ?? '');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Builds the keys and labels of the driver's counters. They are identical to those of Java Aeron, so that tools of
- * both implementations find them. Text that does not fit is cut off.
+ * Builds the keys and labels of the driver's counters. They are identical to those of Java Aeron, so that tools of both
+ * implementations find them. Text that does not fit is truncated.
  */
 import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core/internal';
 import type { DRIVER_COUNTERS, DriverCounterRow } from './driver-counters.ts';
@@ -48,7 +48,7 @@ type RowsWithKey<Kind extends DriverCounterRow['key']> = Extract<
 /**
  * For a counter of a publication, an image or a subscriber.
  *
- * @param joinPosition stream position at which a subscriber has joined; -1 for none.
+ * @param joinPosition stream position at which a subscriber joined; -1 for none.
  * @source aeron-driver/StreamCounter
  */
 export function streamCounter(
@@ -115,7 +115,7 @@ export function heartbeatLabelSuffix(clientName: string, version: string, commit
   return ` name=${clientName} ${formatVersionInfo(version, commit)}`;
 }
 
-/** The client's name, which it has appended to the label of its heartbeat or session counter. */
+/** The client's name, which it appended to the label of its heartbeat or session counter. */
 export function clientNameInLabel(label: string): string {
   const rest = / name=(.*)/.exec(label)?.[1] ?? '';
   return rest.slice(0, Math.max(0, rest.indexOf(' version=')));

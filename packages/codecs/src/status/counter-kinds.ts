@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How to interpret the value of a counter. */
 
-/** A `count` only grows. A `gauge` can also fall. */
+/** A `count` only increases. A `gauge` can also decrease. */
 export type CounterKind = 'count' | 'gauge';
 
 /** Unit of the value in memory. */

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The limits on the resources that a peer can make a process spend, one row for each limit. `docs/reference/LIMITS.md`
- * is generated from the rows. Each row has a counter of refusals, and a `PeerQuotas` object that enforces it. See
+ * The limits on the resources that a peer can make a process use, one row for each limit. `docs/reference/LIMITS.md` is
+ * generated from the rows. Each row has a rejection counter, and a `PeerQuotas` object that enforces it. See
  * docs/internals/transport.md#limits-for-peers.
  */
 
-/** The type id of the counters of refusals. Java Aeron has no such counters. */
+/** The type id of the rejection counters. Java Aeron has no such counters. */
 export const LIMIT_COUNTER_TYPE_ID = 10_021;
 
-/** The component that enforces a limit, and adds the limit's counter of refusals. */
+/** The component that enforces a limit, and adds the limit's rejection counter. */
 export type LimitOwner = 'driver' | 'archive' | 'module' | 'service';
 
 export interface LimitRow {
@@ -19,7 +19,7 @@ export interface LimitRow {
   readonly perPeer?: LimitValue;
   /** The limit for all identities together. */
   readonly allPeers?: LimitValue;
-  /** For a limit on a rate, the period after which counting starts again. */
+  /** For a rate limit, the period after which the count resets. */
   readonly periodMs?: number;
   /** What happens at the limit. */
   readonly doc: string;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks the quota of each peer for one resource that has a row in `LIMITS`. Check the quota before the resource is
- * spent. See docs/internals/transport.md#limits-for-peers. docs/reference/LIMITS.md compares the three kinds of quotas.
+ * allocated. See docs/internals/transport.md#limits-for-peers. docs/reference/LIMITS.md compares the three kinds of
+ * quotas.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
@@ -25,9 +26,9 @@ export interface PeerQuotaBounds {
 }
 
 /**
- * Returns the bounds for a resource with a fixed number of places. By default, one identity may take nine tenths of the
- * places, which leaves a tenth for other identities. Clients on the loopback interface may take all places, because
- * they share one address and so count as a single identity.
+ * Returns the bounds for a resource with a fixed number of slots. By default, one identity may take nine tenths of the
+ * slots, which leaves a tenth for other identities. Clients on the loopback interface may take all slots, because they
+ * share one address and so count as a single identity.
  */
 export function quotaBoundsOf(capacity: number, perPeer: number | undefined): PeerQuotaBounds {
   return perPeer === undefined
@@ -36,7 +37,7 @@ export function quotaBoundsOf(capacity: number, perPeer: number | undefined): Pe
 }
 
 /**
- * Returns how many ordinary streams a stream with this term length counts as. Longer terms count more, because mapping
+ * Returns how many ordinary streams a stream with this term length counts as. Larger terms count more, because mapping
  * a log causes garbage collections in proportion to its length (docs/internals/transport.md#memory-of-logs).
  */
 export function streamWeight(termLength: number): number {
@@ -57,7 +58,7 @@ export class PeerQuotas {
   #total = 0;
   #periodEndMs = Number.NEGATIVE_INFINITY;
 
-  /** @param counter counts the refusals. */
+  /** @param counter counts the rejections. */
   constructor(name: LimitName, counter: { increment(): unknown }, bounds: PeerQuotaBounds = {}) {
     const row: LimitRow = LIMITS[name];
     this.perPeer = bounds.perPeer ?? fixed(row.perPeer);
@@ -75,7 +76,7 @@ export class PeerQuotas {
     return this.#held.get(identity) ?? 0;
   }
 
-  /** @returns undefined if the amount was taken. Otherwise the reason, for the peer and the error log. */
+  /** @returns undefined if the amount was acquired. Otherwise the reason, for the peer and the error log. */
   tryAcquire(identity: string, amount = 1): MessageText | undefined {
     const rejection = this.rejection(identity, this.usedBy(identity) + amount, this.#total + amount);
     if (rejection === undefined) {
@@ -85,16 +86,18 @@ export class PeerQuotas {
   }
 
   /**
-   * Takes one unit from a rate limit. A rate limit is a limit whose row has `periodMs`. The unit is released when the
-   * period ends.
+   * Consumes one unit from a rate limit. A rate limit is a limit whose row has `periodMs`. The unit is released when
+   * the period ends.
    *
-   * @returns whether the limit allowed the unit to be taken.
+   * @returns whether the limit allowed the unit to be consumed.
    */
   consume(identity: string, nowMs: number): boolean {
     return this.tryConsume(identity, nowMs) === undefined;
   }
 
-  /** As `consume`. @returns undefined if the unit was taken. Otherwise the reason, for the peer and the error log. */
+  /**
+   * Like `consume`. @returns undefined if the unit was consumed. Otherwise the reason, for the peer and the error log.
+   */
   tryConsume(identity: string, nowMs: number): MessageText | undefined {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
@@ -105,11 +108,11 @@ export class PeerQuotas {
   }
 
   /**
-   * Checks amounts against the limits, for a caller that keeps track of the amounts itself. A refusal is counted. The
-   * text of the refusal leaves out values that change, so that the error log stores the text only once.
+   * Checks amounts against the limits, for a caller that keeps track of the amounts itself. A rejection is counted. The
+   * rejection message omits values that change, so that the error log stores it only once.
    *
    * @param wanted the amount that the identity would hold afterwards.
-   * @returns the text of the refusal; undefined if the limit allows the amounts.
+   * @returns the rejection message; undefined if the limit allows the amounts.
    */
   rejection(identity: string, wanted: number, requestedTotal = wanted): MessageText | undefined {
     const isExempt = this.#exemptsLoopback && QUOTA_EXEMPT_ADDRESS.test(identity);
@@ -127,8 +130,8 @@ export class PeerQuotas {
   }
 
   /**
-   * Takes an amount without checking the limit, for a cost that can't be refused any more. Pass a negative amount to
-   * release what was taken.
+   * Acquires an amount without checking the limit, for a cost that can no longer be rejected. Pass a negative amount to
+   * release what was acquired.
    */
   forceAcquire(identity: string, amount = 1): void {
     const held = this.usedBy(identity) + amount;
@@ -144,7 +147,7 @@ export class PeerQuotas {
     this.forceAcquire(identity, -amount);
   }
 
-  /** Counts a refusal that the caller has decided. */
+  /** Counts a rejection that the caller made. */
   countRejection(): void {
     this.#counter.increment();
   }

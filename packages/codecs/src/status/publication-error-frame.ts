@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The error that a receiver has sent to a publication. */
+/** The error that a receiver sent to a publication. */
 import { type ErrorCodeName, errorCodeName } from '../command/error-code.ts';
 import type { PublicationErrorFrameFlyweight } from '../command/generated/on-publication-error.ts';
 import { formatIpAddress, IPV4_ADDRESS_LENGTH, IPV6_ADDRESS_LENGTH } from '../protocol/ip-address.ts';
@@ -12,7 +12,7 @@ export interface SourceAddress {
 }
 
 /**
- * An error that a receiver has reported to a publication. Frozen, so it may be kept.
+ * An error that a receiver reported to a publication. Frozen, so it may be kept.
  *
  * @source aeron-client/PublicationErrorFrame
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: appends that return the stream position after what they have appended. */
+/** For tests: appends that return the stream position after the appended data. */
 import {
   seekTail,
   tailPosition,
@@ -28,7 +28,7 @@ export function locateTail(log: PublicationLog): number {
   return seekTail(log) === 0 ? tailPosition(log) : ADMIN_ACTION;
 }
 
-/** As `tryAppendMessage`. @returns the stream position after the message, or a negative result. */
+/** Like `tryAppendMessage`. @returns the stream position after the message, or a negative result. */
 export function appendMessage(
   log: PublicationLog,
   source: PayloadSource,
@@ -40,7 +40,7 @@ export function appendMessage(
   return result < 0 ? result : positionAfterClaim(log);
 }
 
-/** As `tryAppendParts`. @returns the stream position after the message, or a negative result. */
+/** Like `tryAppendParts`. @returns the stream position after the message, or a negative result. */
 export function appendParts(
   log: PublicationLog,
   parts: readonly MessagePart[],
@@ -51,13 +51,13 @@ export function appendParts(
   return result < 0 ? result : positionAfterClaim(log);
 }
 
-/** As `tryClaimFrame`. @returns the stream position after the frame, or a negative result. */
+/** Like `tryClaimFrame`. @returns the stream position after the frame, or a negative result. */
 export function claimFrame(log: PublicationLog, length: number): number {
   const result = tryClaimFrame(log, length);
   return result < 0 ? result : positionAfterClaim(log);
 }
 
-/** As `tryAppendMessageExclusive`. @returns the stream position after the message, or a negative result. */
+/** Like `tryAppendMessageExclusive`. @returns the stream position after the message, or a negative result. */
 export function appendMessageExclusive(
   log: PublicationLog,
   source: PayloadSource,
@@ -69,7 +69,7 @@ export function appendMessageExclusive(
   return result < 0 ? result : positionAfterClaim(log);
 }
 
-/** As `tryAppendPartsExclusive`. @returns the stream position after the message, or a negative result. */
+/** Like `tryAppendPartsExclusive`. @returns the stream position after the message, or a negative result. */
 export function appendPartsExclusive(
   log: PublicationLog,
   parts: readonly MessagePart[],
@@ -80,7 +80,7 @@ export function appendPartsExclusive(
   return result < 0 ? result : positionAfterClaim(log);
 }
 
-/** As `tryClaimFrameExclusive`. @returns the stream position after the frame, or a negative result. */
+/** Like `tryClaimFrameExclusive`. @returns the stream position after the frame, or a negative result. */
 export function claimFrameExclusive(log: PublicationLog, length: number): number {
   const result = tryClaimFrameExclusive(log, length);
   return result < 0 ? result : positionAfterClaim(log);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the file of a driver with the counters that a test wants. No driver runs. */
+/** Writes the file of a driver with the counters that a test needs. No driver runs. */
 import {
   AtomicBuffer,
   CONSUMER_HEARTBEAT_OFFSET,

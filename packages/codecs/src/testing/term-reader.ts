@@ -33,10 +33,11 @@ export class TermReader {
   offset = 0;
 
   /**
-   * Passes up to `fragmentLimit` data frames from `termOffset` on to `handler`. Padding is skipped and not counted.
+   * Passes up to `fragmentLimit` data frames to `handler`, starting at `termOffset`. Padding is skipped and not
+   * counted.
    *
    * @returns the number of frames.
-   * @throws AeronError LOG_BUFFER_CORRUPT, and what the handler throws.
+   * @throws AeronError LOG_BUFFER_CORRUPT, and any error from the handler.
    */
   read(termBuffer: AtomicBuffer, termOffset: number, fragmentLimit: number, handler: FrameHandler): number {
     const capacity = termBuffer.capacity;

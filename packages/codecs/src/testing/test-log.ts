@@ -175,7 +175,7 @@ export function putMessage(target: AtomicBuffer, producer: number, sequence: num
   target.setMemory(HEADER_OF_MESSAGE, length - HEADER_OF_MESSAGE, (producer * 31 + sequence) & 0xff);
 }
 
-/** Checks a message that `putMessage` has written. @returns the number of the producer that wrote it. */
+/** Checks a message that `putMessage` wrote. @returns the number of the producer that wrote it. */
 export function checkMessage(message: Uint8Array, expectedSequences: number[]): number {
   const view = new DataView(message.buffer, message.byteOffset, message.byteLength);
   const producer = view.getInt32(0, true);
@@ -201,7 +201,7 @@ export function checkMessage(message: Uint8Array, expectedSequences: number[]): 
 /**
  * Creates the file of a new log and initialises its metadata.
  *
- * @throws what the mapper throws. Then no file stays mapped.
+ * @throws any error from the mapper. Then no file stays mapped.
  */
 export function createLog(mapper: FileMapper, path: string, parameters: LogParameters): LogBuffers {
   const length = computeLogLength(parameters.termLength, parameters.pageSize);

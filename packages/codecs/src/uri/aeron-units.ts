@@ -21,7 +21,7 @@ function withAeronUnits(channel: string): string {
   });
 }
 
-/** An invalid duration stays as it is, so that the driver refuses it and says why. */
+/** An invalid duration stays as it is, so that the driver rejects it and reports why. */
 function inAeronUnits(duration: string): string {
   const durationNs = LONG_DURATION.test(duration) ? parseDurationNs(duration) : undefined;
   return durationNs === undefined ? duration : formatDurationNs(durationNs);

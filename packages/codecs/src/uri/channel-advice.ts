@@ -4,7 +4,7 @@ import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
 const KNOWN_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
-/** Any two short names are similar, so a shorter name is never taken for a misspelling. */
+/** Any two short names are similar, so a shorter name is never treated as a misspelling. */
 const MIN_MISSPELT_LENGTH = 6;
 const IPV4_GROUP = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
 const NO_SECOND_ADDRESS = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
@@ -12,7 +12,7 @@ const NO_SECOND_ADDRESS = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
 type Parameters = Readonly<Record<string, string | undefined>>;
 type Side = 'publication' | 'subscription';
 
-/** Each row words one possible reason why a stream does not connect, if the channel allows for it. */
+/** Each row describes one possible reason why a stream does not connect, if it applies to the channel. */
 const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
   ({ endpoint = '' }) =>
     isMulticastGroup(endpoint) &&
@@ -52,9 +52,9 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
 ];
 
 /**
- * Sentences on what can keep a stream from connecting, for the end of an error message. Each begins with a full stop.
+ * Sentences to append to an error message, on what can prevent a stream from connecting. Each starts with a full stop.
  *
- * @param side the end that the application has added itself. Without it, only causes in the addresses are named.
+ * @param side the side of the stream that the application added. Without it, only causes in the addresses are named.
  */
 export function connectionAdvice(channel: string, side?: Side): string {
   const parameters = parseParametersLeniently(channel);
@@ -65,10 +65,10 @@ export function connectionAdvice(channel: string, side?: Side): string {
 }
 
 /**
- * A socket on 0.0.0.0 answers from the address that the route chooses, and a connected socket drops answers from any
+ * A socket on 0.0.0.0 responds from the address that the route chooses, and a connected socket drops responses from any
  * address but the one that it sends to.
  *
- * @returns a sentence for a sender that gets no answer from this endpoint, unless the endpoint rules that cause out.
+ * @returns a sentence for a sender that gets no response from this endpoint, unless the endpoint rules that cause out.
  */
 export function secondAddressAdvice(endpoint: string): string | undefined {
   return endpoint === '' || isMulticastGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)

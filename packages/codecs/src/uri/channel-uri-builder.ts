@@ -27,7 +27,7 @@ import {
   type UriParameterValue,
 } from './uri-parameters.ts';
 
-/** Media and parameters of a channel. Sizes (bytes) and durations (ns) can also be texts such as `64k` and `5s`. */
+/** Media and parameters of a channel. Sizes (bytes) and durations (ns) can also be strings such as `64k` and `5s`. */
 export type ChannelUriOptions = {
   readonly media: 'udp' | 'ipc';
   /** `aeron-spy` reads a publication of the same driver. */
@@ -373,7 +373,7 @@ export function uriParameter<K extends UriParameterKey>(uri: ChannelUri, key: K)
 /** Keys of the parameters that are `true` or `false`. */
 type FlagKey = { [K in UriParameterKey]: UriParameterValue<K> extends boolean ? K : never }[UriParameterKey];
 
-/** Reads a boolean as drivers do: only the exact text `true` is true. */
+/** Reads a boolean as drivers do: only the exact string `true` is true. */
 export function uriFlag(uri: ChannelUri, key: FlagKey, defaultValue: boolean): boolean {
   const text = uri.get(URI_PARAMETERS[key].name);
   return text === undefined ? defaultValue : text === 'true';
@@ -395,7 +395,7 @@ export function uriTag(uri: ChannelUri, owner: 'channel' | 'entity'): bigint | u
 /**
  * Checks a value that does not come from a URI, such as a setting or a field of a frame.
  *
- * @returns an error text that includes the parameter's name and value, or undefined if the value is valid.
+ * @returns an error message that includes the parameter's name and value, or undefined if the value is valid.
  */
 export function parameterProblem<K extends UriParameterKey>(key: K, value: UriParameterInput<K>): string | undefined {
   const accepted = parameterKind(key).accept(value);
@@ -422,7 +422,7 @@ type StartKey = 'initialTermId' | 'termId' | 'termOffset' | 'termLength';
 type StartParams = { readonly [K in StartKey]?: number | undefined };
 
 /**
- * Checks the three parameters that say where a stream starts. They only work together.
+ * Checks the three parameters that define where a stream starts. They only work together.
  *
  * @returns the problem, or undefined.
  */

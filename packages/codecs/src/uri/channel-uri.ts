@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parses and changes channel URIs. Parameters are texts here; channel-uri-builder.ts converts them.
+ * Parses and changes channel URIs. Parameters are strings here; channel-uri-builder.ts converts them.
  *
  * ```
  *   [aeron-spy:]aeron:<media>[?<key>=<value>(|<key>=<value>)*]
@@ -47,7 +47,7 @@ export class ChannelUri {
 
   /**
    * Parses a channel URI. If a parameter occurs twice, the last value is used. As in Java Aeron, an unknown media is
-   * refused only if the URI has no parameters, so check the media with `isUdp` or `isIpc`.
+   * rejected only if the URI has no parameters, so check the media with `isUdp` or `isIpc`.
    *
    * @throws AeronError INVALID_URI for a malformed URI.
    */
@@ -101,7 +101,7 @@ export class ChannelUri {
     return uri.toString();
   }
 
-  /** Returns the channel with another alias. Removes the alias if `transform` returns nothing. */
+  /** Returns the channel with a different alias. Removes the alias if `transform` returns nothing. */
   static transformAlias(channel: string, transform: (alias: string | undefined) => string | undefined): string {
     checkArgument('transform', transform, Expect.function);
     const uri = ChannelUri.parse(channel);
@@ -138,7 +138,7 @@ export class ChannelUri {
   }
 
   /**
-   * Returns a destination with another endpoint. It has the media and the interface of the channel, but no other
+   * Returns a destination with a different endpoint. It has the media and the interface of the channel, but no other
    * parameters.
    */
   static createDestinationUri(channel: string, endpoint: string): string {
@@ -313,7 +313,7 @@ export class ChannelUri {
   }
 
   /**
-   * Replaces port 0 of the endpoint with the port of `resolvedEndpoint`. Does not change another port. A missing
+   * Replaces port 0 of the endpoint with the port of `resolvedEndpoint`. Any other port is left unchanged. A missing
    * endpoint becomes `resolvedEndpoint`.
    *
    * @throws AeronError INVALID_URI if `resolvedEndpoint` has no port, or port 0.
@@ -346,7 +346,7 @@ export class ChannelUri {
     );
   }
 
-  /** Returns the URI as text. Parsing that text gives an equal ChannelUri. */
+  /** Returns the URI as a string. Parsing it gives an equal ChannelUri. */
   toString(): string {
     const prefix = this.#prefix === '' ? '' : SPY_PREFIX;
     const parameters = [...this.#parameters].map(([key, value]) => `${key}=${value}`).join('|');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The kinds of values that channel parameters have. A kind parses text, accepts values from a program, checks bounds,
- * and formats values.
+ * The kinds of values that channel parameters have. A kind parses text, accepts values from an application, checks
+ * bounds, and formats values.
  */
 import {
   AeronError,
@@ -14,7 +14,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Says why a value is invalid, such as `must be at least 1`. An error message puts this text after the value. */
+/** Describes why a value is invalid, such as `must be at least 1`. An error message puts this text after the value. */
 export class ParameterProblem {
   readonly text: string;
 
@@ -23,7 +23,7 @@ export class ParameterProblem {
   }
 }
 
-/** A kind of parameter value. `V` is the type of the parsed value, and `G` is the type that a program may pass. */
+/** A kind of parameter value. `V` is the type of the parsed value, and `G` is the type that an application may pass. */
 export interface ParameterKind<V, G = V> {
   /** The name of the kind in the documentation. */
   readonly name: string;
@@ -31,7 +31,7 @@ export interface ParameterKind<V, G = V> {
   readonly bounds?: Bounds;
   /** Parses the text from a URI. */
   parse(text: string): V | ParameterProblem;
-  /** Checks a value from a program. */
+  /** Checks a value from an application. */
   accept(given: G): V | ParameterProblem;
   format(value: V): string;
 }
@@ -65,7 +65,7 @@ function boundsProblem(value: number, bounds: Bounds, format: (value: number) =>
   return undefined;
 }
 
-/** Any text without `|`, which separates parameters. */
+/** Any string without `|`, which separates parameters. */
 export function text(): ParameterKind<string> {
   const accept = (given: string) =>
     typeof given === 'string' && !given.includes('|') ? given : new ParameterProblem("must be a string without '|'");
@@ -79,7 +79,7 @@ export function choice<const W extends string>(...words: W[]): ParameterKind<W> 
   return { name: words.join(' | '), parse: accept, accept, format: (value) => value };
 }
 
-/** `true` or `false`. As in Java Aeron, `true` in upper or lower case is true and any other text is false. */
+/** `true` or `false`. As in Java Aeron, `true` in upper or lower case is true and any other string is false. */
 export function boolean(): ParameterKind<boolean> {
   return {
     name: 'boolean',
@@ -129,7 +129,7 @@ export function int64(): ParameterKind<bigint, bigint | number> {
   };
 }
 
-/** Bytes, as a number or as text with `k`, `m` or `g`. */
+/** Bytes, as a number or as a string with `k`, `m` or `g`. */
 export function size(limits: Bounds = {}): ParameterKind<number, number | string> {
   const bounds = { min: 0, max: INT32_MAX, ...limits };
   const check = (value: number) => boundsProblem(value, bounds, formatSize) ?? value;
@@ -151,7 +151,7 @@ export function size(limits: Bounds = {}): ParameterKind<number, number | string
   };
 }
 
-/** Nanoseconds, as a number or as text with a unit, from `ns` to `d`. */
+/** Nanoseconds, as a number or as a string with a unit, from `ns` to `d`. */
 export function duration(): ParameterKind<number, number | string> {
   const parse = (given: string) => parseDurationNs(given) ?? new ParameterProblem('must be a duration such as 5s');
   return {
@@ -181,8 +181,8 @@ export function int32Or<const W extends string>(word: W): ParameterKind<number |
 }
 
 /**
- * The kind of a parameter whose value is either the literal `word`, or an id that the driver has assigned. The id must
- * be at least `min`.
+ * The kind of a parameter whose value is either the literal `word`, or an id that the driver assigned. The id must be
+ * at least `min`.
  */
 export function idOr<const W extends string>(word: W, min: number): ParameterKind<number | W> {
   const accept = (given: number | W) => {
@@ -223,10 +223,9 @@ export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | stri
 }
 
 /**
- * Parses a whole number. A number that is too large to be exact is rounded, and the caller's bounds check then refuses
- * it.
+ * Parses an integer. A number that is too large to be exact is rounded, and the caller's bounds check then rejects it.
  *
- * @returns NaN unless the text is a whole number.
+ * @returns NaN unless the text is an integer.
  */
 function wholeNumber(given: string): number {
   const value = WHOLE_NUMBER.test(given) ? Number(given) : Number.NaN;
@@ -235,7 +234,7 @@ function wholeNumber(given: string): number {
 
 // The error for a channel URI that can't be used.
 
-/** Longest part of a URI that an error message repeats. */
+/** Maximum length of the URI quoted in an error message. */
 const MAX_QUOTED_LENGTH = 256;
 
 /** An INVALID_URI error: the problem, then the URI. Long URIs are truncated. */

@@ -23,7 +23,7 @@ import {
   text,
 } from './parameter-kinds.ts';
 
-/** What the table states about one parameter of a channel. */
+/** The table row for one parameter of a channel. */
 export interface ParameterRow {
   /** Name in the URI. */
   readonly name: string;

@@ -18,7 +18,7 @@ export interface DecodedMessage {
 }
 
 /**
- * Reads messages that follow each other.
+ * Reads consecutive messages.
  *
  * @param start bytes to skip once.
  * @param prefixLength bytes to skip in front of each message, such as a framing header.

@@ -174,7 +174,7 @@ export function objectMethods(block: Block, scope: Scope, ownChecks: readonly st
   return plainMethods(scope.name, scope.schema, { read, checks, write });
 }
 
-/** The type of the plain object that `set` takes. */
+/** The type of the plain object that `set` accepts. */
 export function inputType(name: string, { isForUsers }: Schema): string {
   return isForUsers ? `SbeInput<${name}Fields>` : `${name}Fields`;
 }

@@ -43,7 +43,7 @@ export function checkedValue(
 
 /**
  * Emits an expression that checks the variable `element` of an array, and evaluates to the value to write. An optional
- * array that was left out is read as an array of null values, which may lie outside the allowed range. Such an array
+ * array that was omitted is read as an array of null values, which may lie outside the allowed range. Such an array
  * must be accepted, so the null value skips the range check.
  */
 export function checkedElement(field: Field, owner: string): string {
@@ -100,7 +100,7 @@ export function versionCheck({ name, sinceVersion }: Pick<Field, 'name' | 'since
   return sinceVersion === 0 ? [] : [`checkVersion(${owner}, '${name}', this.actingVersion, ${sinceVersion});`];
 }
 
-/** Emits the statement that throws if `value` says something that a version without the member can't hold. */
+/** Emits the statement that throws if `value` holds something that a version without the member can't hold. */
 export function absentCheck(
   { name, sinceVersion, flags }: Pick<Field, 'name' | 'sinceVersion' | 'flags'>,
   owner: string,
@@ -111,8 +111,8 @@ export function absentCheck(
 }
 
 /**
- * Emits the start of a setter. If the message's version lacks the member, the setter accepts only an empty value, and
- * writes nothing.
+ * Emits the start of a setter. If the message's version does not have the member, the setter accepts only an empty
+ * value, and writes nothing.
  */
 export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags'>, owner: string): string[] {
   return member.sinceVersion === 0
@@ -120,7 +120,7 @@ export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags
     : [`if (this.actingVersion < ${member.sinceVersion}) {`, absentCheck(member, owner, 'value'), 'return;', '}'];
 }
 
-/** Emits the statements of a setter that refuse the enumeration values and flags of later versions. */
+/** Emits the statements of a setter that reject the enumeration values and flags of later versions. */
 export function newerValueChecks({ name, flags, newerValues = [] }: Field, owner: string, value = 'value'): string[] {
   return newerValues.flatMap((newer) => [
     `if (this.actingVersion < ${newer.sinceVersion} && ${flags === undefined ? `${value} === ${newer.value}` : `hasFlag(${value}, ${newer.value}n)`}) {`,

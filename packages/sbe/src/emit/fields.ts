@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the properties of fixed fields. Offsets are literals, so that each accessor is a small function of its own. */
+/** Emits the properties of fixed fields. Offsets are literals, so that each accessor is a small, separate function. */
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
 import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 import {
@@ -18,7 +18,7 @@ function canBeUndefined(field: Field): boolean {
   return field.absent === 'undefined';
 }
 
-/** Whether `set` takes an object without the field. */
+/** Whether `set` accepts an object without the field. */
 export function isOmittable({ absent }: Field, { isForUsers }: Schema): boolean {
   return isForUsers && absent !== '';
 }

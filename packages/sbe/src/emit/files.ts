@@ -11,7 +11,7 @@ import { emitComposite, emitEnumeration, emitFlagSet, emitSchema } from './types
 export interface Target {
   /** Returns the first lines of the generated file for the definition with this name. */
   readonly heading: (name: string) => string;
-  /** The file extension, such as `.js`, with which generated code imports modules from its own folder. */
+  /** The file extension, such as `.js`, with which generated code imports modules from its own directory. */
   readonly extension: string;
   /** Module with the type AtomicBuffer. */
   readonly bufferModule: string;
@@ -23,7 +23,7 @@ export interface Target {
 
 /** One generated file. */
 export interface EmittedFile {
-  /** The file's name, without a folder. */
+  /** The file's name, without a directory. */
   readonly name: string;
   readonly text: string;
 }

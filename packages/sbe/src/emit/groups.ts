@@ -214,7 +214,7 @@ function endFunction(group: Group, scope: Scope): string[] {
     'return end > limit ? -1 : end;',
   ];
   // Elements can have a length of 0, and then the message length does not limit their count. So the generated code also
-  // refuses a very large count.
+  // rejects a very large count.
   const tooMany = ['if (count > 0xffff && count > limit - start) {', 'return -1;', '}'];
   const fixed = [`const end = start + ${header.length} + count * blockLength;`, 'return end > limit ? -1 : end;'];
   return body(

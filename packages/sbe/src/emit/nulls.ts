@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the null value of whole fields, for arrays and composites that are left out. */
+/** Emits the null value of whole fields, for arrays and composites that are omitted. */
 import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model/model.ts';
 import { emitOffset, is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 

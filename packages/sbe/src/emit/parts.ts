@@ -18,7 +18,7 @@ export interface Scope {
   readonly emptyTail: string;
   /** The groups and data that follow in the enclosing message or group. `emptyTail` ends with their empty forms. */
   readonly outerTail: readonly Part[];
-  /** The versions in which the layout of the whole message has changed. */
+  /** The versions in which the layout of the whole message changed. */
   readonly versions: readonly number[];
 }
 
@@ -28,12 +28,12 @@ export function isGroup(part: Part): part is Group {
   return 'blockLength' in part;
 }
 
-/** Groups and data in the order of the wire. */
+/** Groups and data in wire order. */
 export function partsOf(block: Block): readonly Part[] {
   return [...block.groups, ...block.data];
 }
 
-/** Name of the class of a group's elements. `owner` is the name of the message or group around it. */
+/** Name of the class of a group's elements. `owner` is the name of the message or group that contains it. */
 export function groupName(owner: string, group: Group): string {
   return group.className ?? `${owner}${capitalized(group.name)}`;
 }
@@ -45,14 +45,14 @@ export function prefixLength(data: Data): number {
 
 /** Reads the length of the data that starts at `start`. */
 export function dataLength(data: Data, { isLittleEndian }: Schema, start: string): string {
-  // Lengths beyond 2^31 have already been refused, so a u32 length can be read with the signed method.
+  // Lengths beyond 2^31 were already rejected, so a u32 length can be read with the signed method.
   const encoding = data.lengthEncoding === 'u32' ? 'i32' : data.lengthEncoding;
   return readNumber(encoding, isLittleEndian, `${start} - ${prefixLength(data)}`);
 }
 
 /**
  * Emits the last argument of the functions that read or write a data length, which names the length's encoding. The
- * argument is left out for the usual encoding, a little-endian u32.
+ * argument is omitted for the usual encoding, a little-endian u32.
  */
 export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
   if (data.lengthEncoding === 'u8') {
@@ -77,7 +77,7 @@ export function returnStart(scope: Scope, block: Block, index: number, change = 
     if (part.sinceVersion <= version) {
       return [...statements, ...result];
     }
-    // A message of an older version lacks this part. The wanted offset is then the end of an earlier part.
+    // A message of an older version does not have this part. The wanted offset is then the end of an earlier part.
     statements.push(`if (this.actingVersion >= ${part.sinceVersion}) {`, ...result, '}');
   }
   return [...statements, `return this.offset + this.actingBlockLength${change};`];

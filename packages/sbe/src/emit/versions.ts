@@ -3,8 +3,8 @@
 import type { Block, BlockHistory, Message } from '../model/model.ts';
 
 /**
- * The versions in which the layout of a message has changed, in rising order and beginning with 0. The messages of this
- * repository's own tables are written only in their current version.
+ * The versions in which the layout of a message changed, in ascending order from 0. The messages of this repository's
+ * own tables are written only in their current version.
  */
 export function layoutVersions(message: Message): number[] {
   const changes = (block: Block): number[] => [
@@ -21,13 +21,13 @@ export function blockLengthIn({ blockLength, history }: Block, version: number):
   return history?.earlierLengths.find(({ beforeVersion }) => version < beforeVersion)?.blockLength ?? blockLength;
 }
 
-/** Source text that holds for all versions below `beforeVersion`, down to the previous variant. */
+/** Source text that applies to all versions below `beforeVersion`, down to the previous variant. */
 interface Variant {
   readonly beforeVersion: number;
   readonly text: string;
 }
 
-/** The texts of the earlier versions that differ from the text of the next version, and the current text. */
+/** The source texts of the earlier versions that differ from the text of the next version, and the current text. */
 export function variantsOf(
   versions: readonly number[],
   textIn: (version: number) => string,
@@ -50,7 +50,7 @@ export function byVersion(
   return earlier.map(({ beforeVersion, text }) => `${variable} < ${beforeVersion} ? ${text} : `).join('') + current;
 }
 
-/** As {@link byVersion}, for statements. */
+/** Like {@link byVersion}, for statements. */
 export function statementsByVersion(
   versions: readonly number[],
   statementsIn: (version: number) => readonly string[],
@@ -63,7 +63,7 @@ export function statementsByVersion(
   return branches.length === 0 ? [] : [branches.join(' else ')];
 }
 
-/** Emits the statement that refuses a `version` in which the message can't be written. */
+/** Emits the statement that rejects a `version` in which the message can't be written. */
 export function writableCheck(message: Message): string {
   const { name, schema, sinceVersion } = message;
   const inside = (block: Block): BlockHistory['breakingChanges'] => [

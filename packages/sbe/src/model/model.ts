@@ -44,7 +44,7 @@ export type FieldType =
    * value.
    */
   | { readonly kind: 'enum'; readonly encoding: Encoding | 'char'; readonly name: string; readonly isOpen: boolean }
-  /** Text of a fixed length, filled up with zeros. */
+  /** Text of a fixed length, padded with zeros. */
   | { readonly kind: 'text'; readonly encoding: TextEncoding }
   /** A fixed number of bytes. */
   | { readonly kind: 'bytes' }
@@ -62,24 +62,24 @@ export interface Range {
   readonly max: string;
   /**
    * The value that means "no value". A required member of a composite also has one, which is written when the whole
-   * composite is left out.
+   * composite is omitted.
    */
   readonly nullValue: string;
 }
 
-/** A field at a fixed place of a block. */
+/** A field at a fixed offset in a block. */
 export interface Field {
   readonly name: string;
   readonly type: FieldType;
   /** Bytes from the start of the block. */
   readonly offset: number;
-  /** Bytes. */
+  /** Length in bytes. */
   readonly length: number;
   readonly doc: string;
   /** First schema version that has the field. */
   readonly sinceVersion: number;
   /**
-   * The source text of what the getter returns if the sender's version lacks the field, or if the field holds
+   * The source text of what the getter returns if the sender's version does not have the field, or if the field holds
    * `nullValue`.
    */
   readonly absent: string;
@@ -96,7 +96,7 @@ export interface Field {
   readonly newerValues?: readonly NewerValue[] | undefined;
 }
 
-/** A value of an enumeration, or a flag of a set, that a later version has added. */
+/** A value of an enumeration, or a flag of a set, that a later version added. */
 export interface NewerValue {
   readonly name: string;
   /** The value, or the mask of the flag, as source text. */
@@ -116,7 +116,7 @@ export interface Constant {
   readonly doc: string;
 }
 
-/** Length-prefixed data behind the block and its groups. */
+/** Length-prefixed data after the block and its groups. */
 export interface Data {
   readonly name: string;
   readonly encoding: TextEncoding | 'bytes';
@@ -132,9 +132,9 @@ export interface Data {
 
 /** How the fixed fields of a block were laid out in earlier versions. */
 export interface BlockHistory {
-  /** The length in bytes for the versions below `beforeVersion`, in rising order of the versions. */
+  /** The length in bytes for the versions below `beforeVersion`, in ascending version order. */
   readonly earlierLengths: readonly { readonly beforeVersion: number; readonly blockLength: number }[];
-  /** Changes because of which the versions below `beforeVersion` can't be written. */
+  /** Changes that make it impossible to write the versions below `beforeVersion`. */
   readonly breakingChanges: readonly { readonly beforeVersion: number; readonly reason: string }[];
 }
 
@@ -185,12 +185,12 @@ export interface MessageHeader {
 
 /** What all messages of a schema share. */
 export interface Schema {
-  /** The schema's name in PascalCase. Generated names that belong to the whole schema begin with it. */
+  /** The schema's name in PascalCase. Generated names that belong to the whole schema start with it. */
   readonly name: string;
   readonly id: number;
   readonly version: number;
   readonly doc: string;
-  /** Where the schema is written down, for docstrings. */
+  /** Where the schema is defined, for docstrings. */
   readonly source: string;
   readonly isLittleEndian: boolean;
   /**
@@ -202,7 +202,7 @@ export interface Schema {
   readonly header: MessageHeader;
 }
 
-/** A definition that is generated into a file of its own. */
+/** A definition that is generated into its own file. */
 export interface Named {
   readonly name: string;
   /** Name of the file without its extension. Default: `name` in kebab case. */
@@ -231,7 +231,7 @@ export interface Composite extends Named {
   readonly kind: 'sbe-composite';
   readonly schema: Schema;
   readonly doc: string;
-  /** Bytes. */
+  /** Length in bytes. */
   readonly length: number;
   readonly fields: readonly Field[];
   readonly constants: readonly Constant[];
@@ -251,7 +251,7 @@ export interface Message extends Block, Named {
   readonly withOffsets: boolean;
 }
 
-/** Everything that gets a file of its own. */
+/** Everything that gets its own file. */
 export type Definition = Enumeration | FlagSet | Composite | Message;
 
 const u16At = (offset: number): HeaderNumber => ({ offset, encoding: 'u16' });
@@ -265,5 +265,5 @@ export const STANDARD_HEADER: MessageHeader = {
   version: u16At(6),
 };
 
-/** The header of a group that most schemas have. */
+/** The group header that most schemas use. */
 export const STANDARD_GROUP_HEADER: Group['header'] = { length: 4, blockLength: u16At(0), count: u16At(2) };

@@ -56,7 +56,7 @@ export function readBlock(
     } else if (child.tag === 'data') {
       data.push(readData(child, types, names, newer));
     } else {
-      // Apply the `offset` attribute even for a constant. A constant takes no room, but the following fields start at
+      // Apply the `offset` attribute even for a constant. A constant takes no space, but the following fields start at
       // its offset.
       end = fieldOffsetOf(child, end);
       const found = readField(child, types, names, newer, end);

@@ -9,12 +9,13 @@ export interface SchemaFile {
   readonly text: string;
 }
 
-/** Reads an included file. `from` is the path of the including file, and `href` is relative to that file's folder. */
+/**
+ * Reads an included file. `from` is the path of the including file, and `href` is relative to that file's directory.
+ */
 export type ReadInclude = (href: string, from: string) => SchemaFile;
 
 /**
- * Something in a schema that is wrong or not supported. The message has two lines: what is wrong and where, and what to
- * do.
+ * An invalid or unsupported construct in a schema. The message has two lines: what is wrong and where, and what to do.
  */
 export class SchemaError extends Error {
   override readonly name = 'SchemaError';
@@ -33,7 +34,7 @@ export class Element {
   /** Without its namespace. */
   readonly tag: string;
   readonly children: readonly Element[];
-  /** Text directly inside the element, with its blanks. */
+  /** Text directly inside the element, with its whitespace. */
   readonly text: string;
   /** File and line. */
   readonly location: string;
@@ -53,7 +54,7 @@ export class Element {
     this.location = location;
   }
 
-  /** The error for something that is wrong with this element. */
+  /** Creates an error for a problem with this element. */
   error(problem: string, advice: string): SchemaError {
     const name = this.get('name');
     const label = name === undefined ? `<${this.tag}>` : `<${this.tag} name="${name}">`;
@@ -65,7 +66,7 @@ export class Element {
     return this.#attributes[attribute];
   }
 
-  /** An attribute that must be there. */
+  /** A required attribute. */
   require(attribute: string): string {
     const value = this.get(attribute);
     if (value === undefined) {
@@ -74,7 +75,7 @@ export class Element {
     return value;
   }
 
-  /** An attribute that is a whole number and not negative; `fallback` if it is missing. */
+  /** An attribute that is a non-negative integer; `fallback` if it is missing. */
   integer(attribute: string, fallback?: number): number {
     const value = fallback === undefined ? this.require(attribute) : this.get(attribute);
     if (value === undefined) {
@@ -107,7 +108,7 @@ export class Element {
     return this.children.filter(({ tag }) => tags.includes(tag));
   }
 
-  /** What the schema says about the element, as one line that can stand in a comment. */
+  /** The element's description, as one line that is safe to put in a comment. */
   get doc(): string {
     const text = (this.get('description') ?? '').replace(/\s+/g, ' ').replaceAll('*/', '*\\/').trim();
     const sentence = text === '' || /[.!?]$/.test(text) ? text : `${text}.`;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes a field of a message, group or composite from its type. */
+/** Creates a field of a message, group or composite from its type. */
 import type { Field, FieldType, NewerValue, Range } from '../model/model.ts';
 import type { Element } from './element.ts';
 import type { ConstantValue } from './values.ts';
@@ -7,7 +7,7 @@ import type { ConstantValue } from './values.ts';
 /** A type that fields can have. */
 export interface ResolvedType {
   readonly type: FieldType;
-  /** Bytes. */
+  /** Length in bytes. */
   readonly length: number;
   readonly doc: string;
   readonly isOptional?: boolean;

@@ -29,7 +29,7 @@ const RESERVED_MEMBERS = [
   'wrapWithoutHeader',
 ];
 
-/** Gives each field a name that nothing else in its class has. */
+/** Gives each field a name that is unique in its class. */
 export class MemberNames {
   readonly #taken = new Set(RESERVED_MEMBERS);
   readonly #fields = new Set<string>();

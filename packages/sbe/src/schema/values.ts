@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the values that a schema states: constants, ranges, enumeration values, set flags and text encodings. */
+/** Reads the values that a schema declares: constants, ranges, enumeration values, set flags and text encodings. */
 
 import {
   type Constant,
@@ -43,7 +43,7 @@ export function encodingByteLength(encoding: Encoding | 'char'): number {
   return encoding === 'char' ? 1 : ENCODING_LENGTH[encoding];
 }
 
-/** The least and the largest value that fit an encoding. */
+/** The minimum and maximum values that fit an encoding. */
 export function limitsOf(encoding: Encoding | 'char'): Pick<Range, 'min' | 'max'> {
   if (encoding.startsWith('f')) {
     return { min: '-Infinity', max: 'Infinity' };
@@ -91,7 +91,7 @@ export function declaredLimits(element: Element, { encoding }: Primitive): Pick<
   return { min: limit('min'), max: limit('max') };
 }
 
-/** The `nullValue` of a type as it is on the wire, or undefined if it states none. */
+/** The `nullValue` of a type as it is on the wire, or undefined if it declares none. */
 export function declaredNull(element: Element, { encoding }: Primitive, warn: Warn): string | undefined {
   const text = element.get('nullValue');
   if (text === undefined) {

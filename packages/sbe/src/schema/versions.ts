@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Works out how the fixed fields of a message or group were laid out in earlier versions of the schema, and warns about
- * the changes that old readers misread.
+ * Determines how the fixed fields of a message or group were laid out in earlier versions of the schema, and warns
+ * about the changes that old readers misread.
  */
 import type { BlockHistory, HeaderNumber } from '../model/model.ts';
 import type { Element, Warn } from './element.ts';
 
 const ADD_AT_END = 'Add a new <field> after the existing fields, or add a new message.';
 
-/** A `<field>`, which may be a constant, with its place in the current version. */
+/** A `<field>`, which may be a constant, with its position in the current version. */
 export interface PositionedField {
   readonly element: Element;
   readonly sinceVersion: number;
   readonly offset: number;
-  /** Bytes. A constant has none. */
+  /** Length in bytes. 0 for a constant. */
   readonly length: number;
   /** The last version that added a member to the field's composite. */
   readonly extendedInVersion: number;
@@ -78,7 +78,7 @@ export interface VersionedPart {
 
 /**
  * Warns about each new group or data element that an old reader can't skip. SBE 1.0 gives a reader the length of the
- * fixed fields only, so it takes an unknown part for whatever it expects next.
+ * fixed fields only, so it mistakes an unknown part for whatever it expects next.
  */
 export function warnAboutNewParts(block: Element, parts: readonly VersionedPart[], warn: Warn): void {
   for (const [index, { element, sinceVersion }] of parts.entries()) {

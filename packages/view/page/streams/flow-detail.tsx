@@ -21,7 +21,7 @@ export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: F
   const front = source.position.value;
   const rear = front - backlogOf(flow);
   const scale = Math.max((publication?.limit ?? 0) - rear, front - rear, 1);
-  // Each bar is at least 8% wide, so that the bar of the rearmost position stays visible.
+  // Each bar is at least 8% wide, so that the bar of the lowest position stays visible.
   const widthOf = (position: number): string => percent(0.08 + (0.92 * (position - rear)) / scale);
   return (
     <Card

@@ -24,7 +24,7 @@ const STATE_LABELS: Readonly<Record<string, string>> = {
   GAP_OPEN: 'stuck at a gap',
   LOSS: 'losing packets',
 };
-/** The tones of a stream's state that are problems, the least urgent first. */
+/** The colours of a stream's state that are problems, the least urgent first. */
 const PROBLEM_COLORS = ['warning', 'critical'];
 
 export function stateOf({ findingByFlow }: ViewModel, { key, source }: Flow): { tone: string; word: string } {
@@ -35,7 +35,7 @@ export function stateOf({ findingByFlow }: ViewModel, { key, source }: Flow): { 
   return source.position.rate > 0 ? { tone: 'good', word: 'flowing' } : { tone: 'idle', word: 'idle' };
 }
 
-/** The subscriber that causes lasting back pressure, if there is one. The findings blame the same subscriber. */
+/** The subscriber that causes sustained back pressure, if there is one. The findings blame the same subscriber. */
 export function findBlockingSubscriber(flow: Flow): FlowReader | undefined {
   return (flow.publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS ? bottleneckOf(flow) : undefined;
 }
@@ -86,8 +86,8 @@ function searchText(flow: Flow): string {
 }
 
 /**
- * The least advanced position of each stage. Undefined for a stage that the stream lacks, or that is on an unknown
- * machine.
+ * The least advanced position of each stage. Undefined for a stage that the stream does not have, or that is on an
+ * unknown machine.
  */
 export function stagesOf({ publication, images, readers }: Flow) {
   const least = (values: number[]) => (values.length === 0 ? undefined : values.reduce((a, b) => Math.min(a, b)));

@@ -91,8 +91,8 @@ function link(column: Map<string, ProcessNode>, identity: Identity, added: Link)
 }
 
 /**
- * If there are too many programs, merges the surplus into one box. Subscribers in trouble are the first to keep their
- * own boxes.
+ * If there are too many processes, merges the surplus into one box. Subscribers with problems are the first to keep
+ * their own boxes.
  */
 function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
   if (processes.length <= MAX_PROCESSES) {
@@ -113,7 +113,7 @@ function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
   ];
 }
 
-/** Places each program as near to its streams as possible, without overlapping another program. */
+/** Places each process as near to its streams as possible, without overlapping another process. */
 function assignRows(processes: ProcessNode[], firstFlowRow: number, rowCount: number): ProcessNode[] {
   for (const program of processes) {
     program.row = firstFlowRow + program.links.reduce((sum, { flowRow }) => sum + flowRow, 0) / program.links.length;

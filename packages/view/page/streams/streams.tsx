@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tab of streams: totals, the graph, and the positions. */
+/** The streams tab: totals, the graph, and the positions. */
 import { backlogOf, type Flow, formatBytes } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
 import {
@@ -102,7 +102,7 @@ export function Streams({
   );
 }
 
-/** A position, and its distance from the stage before. */
+/** A position, and its distance from the previous stage. */
 function Stage({ flow, stage }: { flow: Flow; stage: 'sent' | 'received' | 'consumed' }) {
   const stages = stagesOf(flow);
   const position = stages[stage];

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program aeron-view: serves the page until it is stopped. */
+/** The aeron-view command: serves the page until it is stopped. */
 import { once } from 'node:events';
 import { runProgram } from '@aeron/core/internal-program';
 import { AeronView } from '../http/aeron-view.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Starts and ends a view. */
+/** Starts and stops a view. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
@@ -34,9 +34,9 @@ export interface AeronViewOptions {
   readonly port?: number | undefined;
   /** The secret in the URL: 16 to 128 letters, digits, `-` or `_`. Default: a random one. */
   readonly token?: string | undefined;
-  /** Views of other machines to show as well, each as `name=URL`. */
+  /** Views on other machines to show as well, each as `name=URL`. */
   readonly connect?: readonly string[] | undefined;
-  /** Receives the log records. By default, warnings and errors go to standard error. */
+  /** Receives the log messages. By default, warnings and errors go to standard error. */
   readonly logger?: Logger | undefined;
 }
 
@@ -56,7 +56,7 @@ export class AeronView implements AsyncDisposable {
   /**
    * Starts a view in this thread.
    *
-   * @throws AeronError CONFIGURATION if an option is invalid or the port is taken.
+   * @throws AeronError CONFIGURATION if an option is invalid or the port is in use.
    */
   static async launch({
     directories = [],
@@ -68,7 +68,7 @@ export class AeronView implements AsyncDisposable {
     const logger = new ComponentLogger('view', target);
     const remotes = connect.map((target, index) => new RemoteView(`r${index}`, target));
     const monitor = new Monitor(platform, new MachineObserver(platform, directories), remotes);
-    // By default the library would replace Request and Response for the whole program.
+    // By default the library would replace Request and Response for the whole process.
     const server = createServer(
       getRequestListener(createRoutes(monitor, token, logger).fetch, { overrideGlobalObjects: false }),
     );
@@ -87,7 +87,7 @@ export class AeronView implements AsyncDisposable {
     return new AeronView(server, monitor, token);
   }
 
-  /** Whether a page has asked for data in the last five seconds. */
+  /** Whether a page requested data in the last five seconds. */
   get isWatched(): boolean {
     return this.#monitor.isWatched;
   }
@@ -106,7 +106,7 @@ export class AeronView implements AsyncDisposable {
   }
 }
 
-// Everything that the server answers. No route changes anything.
+// All routes of the server. They are read-only.
 
 /**
  * The accepted values of the `Host` header. This stops DNS rebinding, because an attacker's page would send its own

@@ -18,10 +18,10 @@ import {
 } from '../snapshot/snapshot.ts';
 import type { RemoteView } from './remote-view.ts';
 
-/** A sample is reused for this long. Each page asks once a second, so several pages share one sample. */
+/** A sample is reused for this long. Each page polls once a second, so several pages share one sample. */
 const SAMPLE_TTL_MS = 800;
 const WATCHED_MS = 5000;
-/** While no page is watching, the monitor rests 300 times as long as a sample takes, within these limits. */
+/** While no page is watching, the monitor idles 300 times as long as a sample takes, within these limits. */
 const IDLE_BACKOFF = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
 type MonitorPlatform = Pick<Platform, 'clock' | 'scheduler'>;
@@ -50,7 +50,7 @@ export class Monitor {
   }
 
   /**
-   * Returns this machine's drivers, for other views. Remote drivers are left out, so two views can show each other
+   * Returns this machine's drivers, for other views. Remote drivers are omitted, so two views can show each other
    * without a loop.
    */
   localDrivers(): readonly DriverState[] {
@@ -58,7 +58,7 @@ export class Monitor {
     return this.#local;
   }
 
-  /** @param flowKeys the streams whose plots are wanted. */
+  /** @param flowKeys the streams whose plots are requested. */
   snapshot(flowKeys: readonly string[] | 'all'): Snapshot {
     this.#watchedMs = this.#nowMs();
     this.refresh();
@@ -89,7 +89,7 @@ export class Monitor {
     }
     this.#timeline.add(this.#timeMs, drivers);
     for (const remote of this.#remotes) {
-      void remote.refresh(); // a slow machine must not hold up the others
+      void remote.refresh(); // a slow machine must not delay the others
     }
     this.#sampledMs = this.#nowMs();
     this.#rest(this.#sampledMs - startMs);
@@ -129,7 +129,7 @@ export class Monitor {
 // The values of the last hour in bounded memory: every sample of the last minutes, and averages of the older ones.
 
 const AVERAGE_OVER_MS = 15_000;
-/** The most series that are kept. Each takes about 2.5 KiB. */
+/** The maximum number of series that are kept. Each takes about 2.5 KiB. */
 const SERIES_MAX = 12_000;
 
 interface Row {
@@ -189,7 +189,7 @@ export class TimeSeries {
 
   /**
    * Removes the series that have had no value for some minutes. The delay lets a series survive a short outage of its
-   * machine. If the limit of series is reached, series without a value are removed at once.
+   * machine. If the limit of series is reached, series without a value are removed immediately.
    */
   #evictStaleSeries(timeMs: number, values: ReadonlyMap<string, number>): void {
     const isFull = this.#series.size >= SERIES_MAX;
@@ -226,8 +226,8 @@ export class TimeSeries {
 
 const SPANS_MAX = 5000;
 /**
- * If a member has changed between two samples that are this far apart, the timeline shows a blank, because the time of
- * the change is unknown. Samples are that rare only while nobody watches.
+ * If a member changed between two samples that are this far apart, the timeline shows a blank, because the time of the
+ * change is unknown. Samples are that rare only while no page is open.
  */
 const UNOBSERVED_MS = 10_000;
 
@@ -257,7 +257,7 @@ export class Timeline {
           span = undefined;
         }
         if (span !== undefined && span.phase !== 'election' && phase !== 'election' && member.elections.rate > 0) {
-          // A whole election has passed between two samples.
+          // A whole election took place between two samples.
           this.#spans.push({ ...span, phase: 'election', fromMs: span.toMs, toMs: timeMs });
           span = undefined;
         }

@@ -10,7 +10,7 @@ const RESPONSE_LENGTH_MAX = 16 * 1024 * 1024;
 
 export class RemoteView {
   readonly machine: string;
-  /** The drivers from the remote view's last answer. */
+  /** The drivers from the remote view's last response. */
   drivers: readonly DriverState[] = [];
   /** Why the last request failed. It never contains the token. */
   problem: string | undefined;
@@ -29,7 +29,7 @@ export class RemoteView {
     this.machine = name ?? this.#url.host;
   }
 
-  /** Fetches the drivers again. It never rejects, and does nothing while a request is under way. */
+  /** Fetches the drivers again. It never rejects, and does nothing while a request is in flight. */
   async refresh(): Promise<void> {
     if (this.#request !== undefined) {
       return;

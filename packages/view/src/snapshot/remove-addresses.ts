@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Anonymises a snapshot for a public bug report. A host name can hide in any text that users choose, and no pattern
- * finds them all. So all such text is replaced. Equal texts get equal replacements, so the relations in the snapshot
+ * finds them all. So all such text is replaced. Equal strings get equal replacements, so the relations in the snapshot
  * stay visible.
  */
 import type { ClientState, DriverState, StreamState } from '@aeron/driver/internal-findings';
@@ -32,8 +32,8 @@ export function removeAddresses(snapshot: Snapshot): Snapshot {
 
 function redactSeriesName(series: string, rename: Rename): string {
   const [, start, path = '', measure] = /^((?:topic|consumer) [^/]*)\/(.*) (\w+)$/.exec(series) ?? [];
-  // Split at the last slash, because the name of a topic of dead letters contains slashes, whereas a consumer's name
-  // has none.
+  // Split at the last slash, because the name of a dead letter topic contains slashes, whereas a consumer's name has
+  // none.
   const [, topic = '', consumer] = (series.startsWith('topic') ? /^(.*)/ : /^(.*)\/([^/]*)$/).exec(path) ?? [];
   const names = [start, rename('name', topic), consumer === undefined ? [] : rename('name', consumer)].flat();
   return start === undefined ? series : `${names.join('/')} ${measure}`;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Validates snapshot files and the answers of other views. Unknown properties are dropped. */
+/** Validates snapshot files and the responses of other views. Unknown properties are dropped. */
 import type { DriverState } from '@aeron/driver/internal-findings';
 import * as v from 'valibot';
 import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
@@ -65,7 +65,7 @@ const archive = v.object({
   recordings: list(recording),
   replayIds: list(number),
 });
-/** A consumer of a topic. Most fields are optional, because older views and files lack them. */
+/** A consumer of a topic. Most fields are optional, because older views and files do not have them. */
 const consumer = v.object({
   topic: text,
   name: text,

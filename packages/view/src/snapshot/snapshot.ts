@@ -18,7 +18,7 @@ export type Phase = (typeof PHASES)[number];
 
 export interface Span {
   readonly clusterId: number;
-  /** Identifies the cluster. Older snapshot files lack this field. */
+  /** Identifies the cluster. Older snapshot files do not have this field. */
   readonly clusterKey?: string;
   readonly memberId: number | null;
   readonly termId: number;
@@ -53,12 +53,12 @@ export function phaseOf({ status }: DriverState, { moduleState, electionState, r
 }
 
 /**
- * The ids of the members that are down, also of those that have left no trace on any machine of this view.
+ * The ids of the members that are down, including those that left no files on any machine of this view.
  *
- * A leader knows which members exist and which it hears. Without such a leader, a member counts as down if it has run
+ * A leader knows which members exist and which are reachable. Without such a leader, a member counts as down if it ran
  * within the timeline, and does not run now.
  *
- * @param cluster undefined if all its members have gone.
+ * @param cluster undefined if all its members are gone.
  * @param spans the timeline of that cluster.
  */
 export function downMemberIds(cluster: Cluster | undefined, spans: readonly Span[]): number[] {

@@ -11,7 +11,7 @@ export const archive = schema('Archive', {
   source: 'aeron-archive-codecs.xml',
 });
 
-/** What most messages of a session start with. */
+/** The leading fields of most session messages. */
 export const SESSION: Rows = {
   controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
   correlationId: chosen64
@@ -19,7 +19,7 @@ export const SESSION: Rows = {
     .about('Chosen by the client for a request. Everything that answers the request carries it.'),
 };
 
-/** What requests about one recording start with. */
+/** The leading fields of requests about one recording. */
 export const RECORDING: Rows = {
   controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
   correlationId: chosen64.at(8).about('Chosen by the client. The response carries it.'),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout tables of messages that only this project knows. Java archives and clients ignore them. */
+/** Layout tables of messages that are specific to this implementation. Java archives and clients ignore them. */
 import { ascii, boolean32, i32, i64, message, varBytes } from '../../sbe-rows.ts';
 import { archive, RECORDING, SESSION } from './common.layout.ts';
 

@@ -3,7 +3,7 @@
 import { ascii, boolean32, chosen64, exact64, i32, i64, message, one, opaque64, varBytes } from '../../sbe-rows.ts';
 import { archive, SESSION, sourceLocation } from './common.layout.ts';
 
-/** The id is exact, because an answer repeats it even if no recording has it. */
+/** The id is exact, because the response echoes it even if no recording has it. */
 const RECORDING = { ...SESSION, recordingId: chosen64.at(16) };
 const CHANNEL = ascii.about('Channel URI.');
 const REPLAY_POSITION = i64.about('Where the replay starts. -1: at the start of the recording.');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout tables of what an archive sends: responses, descriptors and signals to a session, and events about recordings
- * to everybody.
+ * Layout tables of the messages that an archive sends: responses, descriptors and signals to a session, and events
+ * about recordings to all subscribers.
  */
 import { ascii, exact64, i32, i64, message, one, varBytes } from '../../sbe-rows.ts';
 import { archive, controlResponseCode, RECORDING, recordingSignal, SESSION } from './common.layout.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout tables of what a backup or standby and the members of a cluster send each other. */
+/** Layout tables of the messages between a backup or standby and the members of a cluster. */
 import { ascii, boolean32, chosen64, group, i32, i64, message, type Rows, varBytes } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP, VERSION } from './common.layout.ts';
 

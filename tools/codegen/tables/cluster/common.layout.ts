@@ -12,7 +12,7 @@ export const cluster = schema('Cluster', {
 /** A time. In nanoseconds it is beyond 2^53, so a second getter has all bits. */
 export const TIMESTAMP = exact64.about('Cluster time, in the time unit of the cluster.');
 
-/** A semantic version that older members leave out. */
+/** A semantic version that older members omit. */
 export const VERSION = i32.absent(0).about('Semantic version: major, minor and patch in a byte each. 0: unknown.');
 
 export const LEADERSHIP_TERM_ID = i64.about('Leadership term. Each election starts a new one.');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout tables of what the members of a cluster send each other to elect a leader, to commit the log, and to end
- * together.
+ * Layout tables of the messages that the members of a cluster exchange to elect a leader, to commit the log, and to
+ * shut down together.
  */
 import { ascii, boolean32, i32, i64, message, u8 } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP, VERSION } from './common.layout.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout table for changes of the members. Java Aeron does not have these messages and skips them. See
+ * Layout table for membership changes. Java Aeron does not have these messages and skips them. See
  * docs/internals/consensus.md#membership-changes.
  */
 import { ascii, boolean32, chosen64, group, i32, i64, message } from '../../sbe-rows.ts';

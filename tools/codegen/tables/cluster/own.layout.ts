@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout tables of messages that Java Aeron does not have. Their template ids begin at 1000. A Java member skips
- * unknown template ids of the cluster's schema, so the sender must not rely on an answer. See
+ * Layout tables of messages that Java Aeron does not have. Their template ids start at 1000. A Java member skips
+ * unknown template ids of the cluster's schema, so the sender must not rely on a response. See
  * docs/internals/consensus.md#messages-between-members.
  */
 import { ascii, boolean32, exact64, group, i32, i64, message } from '../../sbe-rows.ts';

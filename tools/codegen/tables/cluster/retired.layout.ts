@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout tables of messages by which members joined and left in old releases. Nobody sends them; readers ignore them.
+ * Layout tables of messages by which members joined and left in old releases. They are no longer sent; readers ignore
+ * them.
  */
 import { ascii, chosen64, group, i32, i64, message } from '../../sbe-rows.ts';
 import { SNAPSHOT } from './backup.layout.ts';

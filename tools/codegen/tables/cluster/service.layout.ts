@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout tables of what the consensus module and the services of a member send each other. */
+/** Layout tables of the messages between a member's consensus module and its services. */
 import { ascii, boolean32, chosen64, exact64, group, i32, i64, message, type Rows } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout tables of what clients and the cluster send each other, and of the header in front of every application
+ * Layout tables of the messages between clients and the cluster, and of the header in front of every application
  * message.
  */
 import { ascii, chosen64, exact64, i32, i64, message, one, type Rows, varBytes } from '../../sbe-rows.ts';
@@ -17,7 +17,7 @@ import {
 const CLUSTER_SESSION_ID = i64.about('Session that the cluster gave to the client when it connected.');
 const CORRELATION_ID = chosen64.about('Chosen by the client. The response carries it.');
 
-/** What messages of an open session start with. */
+/** The leading fields of the messages of an open session. */
 const SESSION: Rows = { leadershipTermId: LEADERSHIP_TERM_ID.at(0), clusterSessionId: CLUSTER_SESSION_ID.at(8) };
 
 export const sessionMessageHeader = message(
