@@ -13,15 +13,13 @@ export const archive = schema('Archive', {
 
 /** The leading fields of most session messages. */
 export const SESSION: Rows = {
-  controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
-  correlationId: chosen64
-    .at(8)
-    .about('Chosen by the client for a request. Everything that answers the request carries it.'),
+  controlSessionId: i64.at(0).about('Session id that the archive assigned to the client when it connected.'),
+  correlationId: chosen64.at(8).about('Chosen by the client for a request. Every response to the request carries it.'),
 };
 
 /** The leading fields of requests about one recording. */
 export const RECORDING: Rows = {
-  controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
+  controlSessionId: i64.at(0).about('Session id that the archive assigned to the client when it connected.'),
   correlationId: chosen64.at(8).about('Chosen by the client. The response carries it.'),
   recordingId: i64.at(16),
 };
@@ -35,7 +33,7 @@ export const controlResponseCode = enumeration(
 export const sourceLocation = enumeration(
   'SourceLocation',
   { LOCAL: 0, REMOTE: 1 },
-  'Where the publication is that an archive records. LOCAL: at the same driver, recorded by a spy.',
+  'Location of the publication that an archive records. LOCAL: on the same driver, recorded by a spy.',
 );
 
 export const recordingSignal = enumeration(

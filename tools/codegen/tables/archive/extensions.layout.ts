@@ -9,7 +9,7 @@ export const durablePositionRequest = message(
   'DurablePositionRequest',
   RECORDING,
   {},
-  { doc: 'Asks how much of a recording would survive a power failure.' },
+  { doc: 'Requests the position up to which a recording would survive a power failure.' },
 );
 
 export const positionAtTimeRequest = message(
@@ -17,8 +17,8 @@ export const positionAtTimeRequest = message(
   1002,
   'PositionAtTimeRequest',
   RECORDING,
-  { timestamp: i64.at(24).about('ms since 1970.') },
-  { doc: 'Asks how far a recording had got at a point in time.' },
+  { timestamp: i64.at(24).about('Epoch, ms.') },
+  { doc: 'Requests the position that a recording had reached at a given time.' },
 );
 
 export const storageSpaceEvent = message(
@@ -30,9 +30,9 @@ export const storageSpaceEvent = message(
     usableBytes: i64.at(8),
     thresholdBytes: i64.at(16),
     isLow: boolean32.at(24),
-    failedRecordingCount: i32.at(28).about('Recordings that a full disk has ended since the archive started.'),
+    failedRecordingCount: i32.at(28).about('Number of recordings stopped by a full disk since the archive started.'),
   },
-  { doc: 'Tells every session that the disk of the archive is almost full, is full, or has space again.' },
+  { doc: "Notifies every session that the archive's disk is almost full, is full, or has space again." },
 );
 
 export const retentionRequest = message(
@@ -49,7 +49,7 @@ export const retentionRequest = message(
     isDryRun: boolean32.at(48),
   },
   {
-    doc: 'Deletes the oldest data beyond these limits. Answered by a RetentionResult for each affected recording, then OK.',
+    doc: 'Deletes the oldest data beyond these limits. The response is a RetentionResult for each affected recording, then OK.',
   },
 );
 
@@ -73,10 +73,12 @@ export const awaitPositionRequest = message(
   RECORDING,
   {
     position: i64.at(24),
-    isDurable: boolean32.at(32).about('Whether the position must be on the disk. It starts a sync.'),
+    isDurable: boolean32
+      .at(32)
+      .about('Whether the position must be durable on disk. If so, the request triggers a sync.'),
   },
   {
-    doc: 'Answered by a PositionReport when the position is reached or beyond the stop, and otherwise within a second. It fails if the recording is truncated meanwhile.',
+    doc: 'Long poll. Returns a PositionReport when the position is reached or is past the stop position, or else within a second. Fails if the recording is truncated first.',
   },
 );
 
@@ -86,12 +88,12 @@ export const positionReport = message(
   'PositionReport',
   SESSION,
   {
-    position: i64.at(16).about('The recorded or the durable position, as was asked for.'),
+    position: i64.at(16).about('The recorded or the durable position, as requested.'),
     stopPosition: i64.at(24).about('-1: the recording is active.'),
-    truncationCount: i32.at(32).about('How often the recording has lost its end since the archive started.'),
+    truncationCount: i32.at(32).about('Number of times the recording was truncated since the archive started.'),
     sessionId: i32.at(36).about('The publication that was recorded last.'),
   },
-  { doc: 'The whole answer to an AwaitPositionRequest. All fields are of the same moment.' },
+  { doc: 'The only response to an AwaitPositionRequest. All fields are read at the same moment.' },
 );
 
 export const readTimesRequest = message(
@@ -101,7 +103,7 @@ export const readTimesRequest = message(
   RECORDING,
   { position: i64.at(24) },
   {
-    doc: 'Reads the next entries of the time index that lie behind a position. Answered by a FileChunk, which is empty if there is none, then OK.',
+    doc: 'Reads the next entries of the time index after a position. The response is a FileChunk, which is empty if there are none, then OK.',
   },
 );
 
@@ -112,7 +114,7 @@ export const protectRecordingsRequest = message(
   SESSION,
   {},
   {
-    doc: 'Asks for frame checksums and syncs for all that this session records or replicates from now on. The answer has their sync level.',
+    doc: 'Requests frame checksums and syncs for everything that this session records or replicates from now on. The response contains the sync level.',
   },
 );
 
@@ -121,9 +123,9 @@ export const verifyRecordingRequest = message(
   1111,
   'VerifyRecordingRequest',
   RECORDING,
-  { position: i64.at(24).about('Where a frame begins.') },
+  { position: i64.at(24).about('The start of a frame.') },
   {
-    doc: 'Verifies a part of a recording. Answered by a RecordingCorruption if there is any, then OK with the next position or -1.',
+    doc: 'Verifies a range of a recording. The response is a RecordingCorruption if it is corrupt, then OK with the next position or -1.',
   },
 );
 
@@ -133,7 +135,7 @@ export const listCorruptionRequest = message(
   'ListCorruptionRequest',
   SESSION,
   { maxCount: i32.at(16) },
-  { doc: 'Answered by a RecordingCorruption for each recording that is known to be damaged, then OK.' },
+  { doc: 'The response is a RecordingCorruption for each recording that is known to be corrupt, then OK.' },
 );
 
 export const recordingCorruption = message(
@@ -142,11 +144,11 @@ export const recordingCorruption = message(
   'RecordingCorruption',
   RECORDING,
   {
-    intactPosition: i64.at(24).about('The first frame that is known to be damaged.'),
-    ackedPosition: i64.at(32).about('Nothing beyond it was ever confirmed. -1: unknown.'),
+    intactPosition: i64.at(24).about('The first frame that is known to be corrupt.'),
+    ackedPosition: i64.at(32).about('Nothing beyond it was ever acknowledged. -1: unknown.'),
     reason: ascii,
   },
-  { doc: 'Confirmed data of a recording that is not intact any more.' },
+  { doc: 'Acknowledged data of a recording that is now corrupt.' },
 );
 
 export const shareFilesRequest = message(
@@ -154,9 +156,9 @@ export const shareFilesRequest = message(
   1170,
   'ShareFilesRequest',
   SESSION,
-  { clusterId: i32.at(16), directory: varBytes.about('UTF-8. Its last part must be service-files.') },
+  { clusterId: i32.at(16), directory: varBytes.about('UTF-8. The last path segment must be service-files.') },
   {
-    doc: 'A member lets others read the files of its services. The answer has the ms since the last such read, or -1.',
+    doc: "A member shares its services' files for reading. The response contains the ms since the last such read, or -1.",
   },
 );
 
@@ -167,12 +169,12 @@ export const readFileRequest = message(
   SESSION,
   {
     position: i64.at(16),
-    length: i32.at(24).about('At most 512 KiB. 0 reports that the block at the position is damaged.'),
+    length: i32.at(24).about('At most 512 KiB. 0 reports that the block at the position is corrupt.'),
     clusterId: i32.at(28),
     serviceId: i32.at(32),
-    fileName: ascii.about('As in the directory of the service.'),
+    fileName: ascii.about("The file's name in the service's directory."),
   },
-  { doc: 'Reads a range of a shared file. Answered by FileChunks, then OK.' },
+  { doc: 'Reads a range of a shared file. The response is FileChunks, then OK.' },
 );
 
 export const fileChunk = message(
@@ -181,5 +183,5 @@ export const fileChunk = message(
   'FileChunk',
   SESSION,
   { payload: varBytes },
-  { doc: 'The next bytes of the range that a ReadFileRequest or a ReadTimesRequest names.' },
+  { doc: 'The next bytes of the range requested by a ReadFileRequest or a ReadTimesRequest.' },
 );

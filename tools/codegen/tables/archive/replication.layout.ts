@@ -3,7 +3,7 @@
 import { ascii, chosen64, i32, i64, message, opaque64, type Rows, varBytes } from '../../sbe-rows.ts';
 import { archive, SESSION } from './common.layout.ts';
 
-const SRC_CONTROL_CHANNEL = ascii.about('Channel URI on which the source archive takes requests.');
+const SRC_CONTROL_CHANNEL = ascii.about('Channel URI on which the source archive accepts requests.');
 const LIVE_DESTINATION = ascii.about('Destination to join once the copy has caught up. Empty: no live stream.');
 const CHANNEL_TAG_ID = opaque64.about(
   'Tag for the channel of the replication subscription. -1: chosen by the archive.',
@@ -11,7 +11,7 @@ const CHANNEL_TAG_ID = opaque64.about(
 const SUBSCRIPTION_TAG_ID = opaque64.about('Tag for the replication subscription. -1: chosen by the archive.');
 
 const RECORDINGS: Rows = {
-  controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
+  controlSessionId: i64.at(0).about('Session id that the archive assigned to the client when it connected.'),
   correlationId: chosen64.at(8).about('Chosen by the client. The response carries it.'),
   srcRecordingId: chosen64.at(16).about('Recording in the source archive.'),
   dstRecordingId: chosen64.at(24).about('Recording to extend in this archive. -1: a new one.'),
@@ -59,11 +59,11 @@ export const replicateRequest2 = message(
       .at(60)
       .since(7)
       .absent(-1)
-      .about('Most bytes that the source reads at once. -1: its own setting.'),
+      .about("Maximum bytes per read at the source. -1: the source's setting."),
     replicationSessionId: i32.at(64).since(8).absent(-1).about('Session id of the replay. -1: that of the recording.'),
     srcControlChannel: SRC_CONTROL_CHANNEL,
     liveDestination: LIVE_DESTINATION,
-    replicationChannel: ascii.about('Channel URI for the replay. Empty: the setting of the archive.'),
+    replicationChannel: ascii.about("Channel URI for the replay. Empty: the archive's setting."),
     encodedCredentials: varBytes.since(8).about('Credentials for the source archive.'),
     srcResponseChannel: ascii.since(10).about('Channel URI on which the source archive responds. Empty: the default.'),
   },

@@ -8,10 +8,7 @@ const RECORDING = { ...SESSION, recordingId: chosen64.at(16) };
 const CHANNEL = ascii.about('Channel URI.');
 const REPLAY_POSITION = i64.about('Where the replay starts. -1: at the start of the recording.');
 const REPLAY_LENGTH = i64.about('Bytes to replay. -1: to the end, following a live recording.');
-const FILE_IO_MAX_LENGTH = i32
-  .since(7)
-  .absent(-1)
-  .about('Most bytes that the archive reads at once. -1: its own setting.');
+const FILE_IO_MAX_LENGTH = i32.since(7).absent(-1).about("Maximum bytes per read. -1: the archive's setting.");
 const REPLAY_TOKEN = opaque64.since(10).absent(-1n).about('Token for a replay over a response channel. -1: none.');
 const NEW_START_POSITION = i64.about('First position that the recording keeps. It must be the start of a segment.');
 
@@ -22,7 +19,7 @@ export const connectRequest = message(
   {
     correlationId: chosen64.at(0).about('Chosen by the client. The response carries it.'),
     responseStreamId: i32.at(8),
-    version: i32.at(12).since(2).absent(0).about('Semantic version of the control protocol of the client.'),
+    version: i32.at(12).since(2).absent(0).about("Semantic version of the client's control protocol."),
     responseChannel: CHANNEL,
   },
   { doc: 'Opens a control session with empty credentials. Older clients send it; see AuthConnectRequest.' },
@@ -35,7 +32,7 @@ export const authConnectRequest = message(
   {
     correlationId: chosen64.at(0).about('Chosen by the client. The response carries it.'),
     responseStreamId: i32.at(8),
-    version: i32.at(12).about('Semantic version of the control protocol of the client.'),
+    version: i32.at(12).about("Semantic version of the client's control protocol."),
     responseChannel: CHANNEL,
     encodedCredentials: varBytes,
     clientInfo: ascii.since(12).about('Name, version and commit of the client, for logs and counters.'),
@@ -49,7 +46,7 @@ export const challengeResponse = message(
   'ChallengeResponse',
   SESSION,
   { encodedCredentials: varBytes },
-  { doc: 'Answers a challenge of the authenticator.' },
+  { doc: 'Responds to a challenge from the authenticator.' },
 );
 
 export const closeSessionRequest = message(
@@ -75,7 +72,7 @@ export const archiveIdRequest = message(
   'ArchiveIdRequest',
   SESSION,
   {},
-  { doc: 'Asks for the id of the archive.', since: 9 },
+  { doc: 'Requests the archive id.', since: 9 },
 );
 
 export const startRecordingRequest = message(
@@ -95,7 +92,7 @@ export const startRecordingRequest2 = message(
   {
     streamId: i32.at(16),
     sourceLocation: one(sourceLocation).at(20),
-    autoStop: boolean32.at(24).about('Whether recording stops for good when the first image ends.'),
+    autoStop: boolean32.at(24).about('Whether recording stops permanently when the first image ends.'),
     channel: CHANNEL,
   },
   { doc: 'Records a stream.' },
@@ -118,7 +115,7 @@ export const extendRecordingRequest2 = message(
   {
     streamId: i32.at(24),
     sourceLocation: one(sourceLocation).at(28),
-    autoStop: boolean32.at(32).about('Whether recording stops for good when the first image ends.'),
+    autoStop: boolean32.at(32).about('Whether recording stops permanently when the first image ends.'),
     channel: CHANNEL,
   },
   { doc: 'Continues a recording with a new stream.' },
@@ -208,7 +205,7 @@ export const replayTokenRequest = message(
   'ReplayTokenRequest',
   RECORDING,
   {},
-  { doc: 'Asks for a token, by which a replay request over another channel belongs to this session.', since: 10 },
+  { doc: 'Requests a token that ties a replay request on another channel to this session.', since: 10 },
 );
 
 export const listRecordingsRequest = message(
@@ -217,7 +214,7 @@ export const listRecordingsRequest = message(
   'ListRecordingsRequest',
   SESSION,
   { fromRecordingId: chosen64.at(16), recordCount: i32.at(24) },
-  { doc: 'Asks for the descriptors of recordings in the order of their ids.' },
+  { doc: 'Requests the descriptors of recordings in id order.' },
 );
 
 export const listRecordingsForUriRequest = message(
@@ -229,9 +226,9 @@ export const listRecordingsForUriRequest = message(
     fromRecordingId: chosen64.at(16),
     recordCount: i32.at(24),
     streamId: i32.at(28),
-    channel: ascii.about('Text that the recorded channel contains.'),
+    channel: ascii.about('Substring that the recorded channel must contain.'),
   },
-  { doc: 'Asks for the descriptors of recordings of a channel and stream.' },
+  { doc: 'Requests the descriptors of recordings of a channel and stream.' },
 );
 
 export const listRecordingRequest = message(
@@ -240,7 +237,7 @@ export const listRecordingRequest = message(
   'ListRecordingRequest',
   RECORDING,
   {},
-  { doc: 'Asks for the descriptor of one recording.' },
+  { doc: 'Requests the descriptor of one recording.' },
 );
 
 export const findLastMatchingRecordingRequest = message(
@@ -252,9 +249,9 @@ export const findLastMatchingRecordingRequest = message(
     minRecordingId: chosen64.at(16).about('Older recordings are not searched.'),
     sessionId: i32.at(24),
     streamId: i32.at(28),
-    channel: ascii.about('Text that the recorded channel contains.'),
+    channel: ascii.about('Substring that the recorded channel must contain.'),
   },
-  { doc: 'Asks for the newest recording of a channel, stream and session.' },
+  { doc: 'Requests the newest recording of a channel, stream and session.' },
 );
 
 export const listRecordingSubscriptionsRequest = message(
@@ -267,9 +264,9 @@ export const listRecordingSubscriptionsRequest = message(
     subscriptionCount: i32.at(20),
     applyStreamId: boolean32.at(24).about('Whether `streamId` must match.'),
     streamId: i32.at(28),
-    channel: ascii.about('Text that the channel contains.'),
+    channel: ascii.about('Substring that the channel must contain.'),
   },
-  { doc: 'Asks for the subscriptions by which the archive is recording.' },
+  { doc: "Requests the archive's active recording subscriptions." },
 );
 
 export const recordingPositionRequest = message(
@@ -278,7 +275,7 @@ export const recordingPositionRequest = message(
   'RecordingPositionRequest',
   RECORDING,
   {},
-  { doc: 'Asks for the position of an active recording.' },
+  { doc: 'Requests the position of an active recording.' },
 );
 
 export const startPositionRequest = message(
@@ -287,7 +284,7 @@ export const startPositionRequest = message(
   'StartPositionRequest',
   RECORDING,
   {},
-  { doc: 'Asks for the start position of a recording.' },
+  { doc: 'Requests the start position of a recording.' },
 );
 
 export const stopPositionRequest = message(
@@ -296,7 +293,7 @@ export const stopPositionRequest = message(
   'StopPositionRequest',
   RECORDING,
   {},
-  { doc: 'Asks for the stop position of a recording.' },
+  { doc: 'Requests the stop position of a recording.' },
 );
 
 export const maxRecordedPositionRequest = message(
@@ -305,7 +302,7 @@ export const maxRecordedPositionRequest = message(
   'MaxRecordedPositionRequest',
   RECORDING,
   {},
-  { doc: 'Asks for the position of an active recording, or the stop position of another.', since: 9 },
+  { doc: 'Requests the position of an active recording, or the stop position of a stopped one.', since: 9 },
 );
 
 export const truncateRecordingRequest = message(
@@ -314,7 +311,7 @@ export const truncateRecordingRequest = message(
   'TruncateRecordingRequest',
   RECORDING,
   { position: i64.at(24).about('New stop position.') },
-  { doc: 'Cuts the end off a stopped recording.' },
+  { doc: 'Truncates a stopped recording.' },
 );
 
 export const purgeRecordingRequest = message(
@@ -359,7 +356,7 @@ export const attachSegmentsRequest = message(
   'AttachSegmentsRequest',
   RECORDING,
   {},
-  { doc: 'Adds detached segments to the start of a recording again.' },
+  { doc: 'Reattaches detached segments to the start of a recording.' },
 );
 
 export const migrateSegmentsRequest = message(

@@ -15,12 +15,12 @@ export const controlResponse = message(
   'ControlResponse',
   SESSION,
   {
-    relevantId: exact64.at(16).about('Result of the request. What it is depends on the request and on `code`.'),
+    relevantId: exact64.at(16).about('Result of the request. Its meaning depends on the request and on `code`.'),
     code: one(controlResponseCode).at(24),
-    version: i32.at(28).since(4).absent(0).about('Semantic version of the control protocol of the archive.'),
+    version: i32.at(28).since(4).absent(0).about("Semantic version of the archive's control protocol."),
     errorMessage: ascii,
   },
-  { doc: 'Answers a request.' },
+  { doc: 'Response to a request.' },
 );
 
 export const challenge = message(
@@ -28,8 +28,8 @@ export const challenge = message(
   59,
   'Challenge',
   SESSION,
-  { version: i32.at(16).about('Semantic version of the control protocol of the archive.'), encodedChallenge: varBytes },
-  { doc: 'Asks a client that is connecting for further credentials.' },
+  { version: i32.at(16).about("Semantic version of the archive's control protocol."), encodedChallenge: varBytes },
+  { doc: 'Asks a connecting client for more credentials.' },
 );
 
 export const ping = message(
@@ -37,7 +37,7 @@ export const ping = message(
   106,
   'Ping',
   { controlSessionId: i64.at(0) },
-  { doc: 'Shows a session that the archive is alive.', since: 11 },
+  { doc: 'Heartbeat from the archive to a session.', since: 11 },
 );
 
 export const recordingSubscriptionDescriptor = message(
@@ -50,7 +50,7 @@ export const recordingSubscriptionDescriptor = message(
     streamId: i32.at(24),
     strippedChannel: ascii.about('Channel URI without session-specific parameters.'),
   },
-  { doc: 'Describes a subscription by which the archive is recording.' },
+  { doc: 'Describes an active recording subscription.' },
 );
 
 export const recordingSignalEvent = message(
@@ -63,7 +63,7 @@ export const recordingSignalEvent = message(
     position: i64.at(32).about('Position of the recording at that moment. -1: none.'),
     signal: one(recordingSignal).at(40),
   },
-  { doc: 'Tells the client of a recording or replication what happened to it.' },
+  { doc: 'Notifies a client of a state change of its recording or replication.' },
 );
 
 export const recordingStarted = message(
@@ -78,7 +78,7 @@ export const recordingStarted = message(
     channel: ascii.about('Channel URI.'),
     sourceIdentity: ascii.about('Address of the publisher.'),
   },
-  { doc: 'Event: a recording has started.' },
+  { doc: 'Event: a recording started.' },
 );
 
 export const recordingProgress = message(
@@ -94,5 +94,5 @@ export const recordingStopped = message(
   103,
   'RecordingStopped',
   { recordingId: RECORDING_ID, startPosition: START_POSITION, stopPosition: i64.at(16) },
-  { doc: 'Event: a recording has stopped.' },
+  { doc: 'Event: a recording stopped.' },
 );

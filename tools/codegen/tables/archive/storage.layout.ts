@@ -29,7 +29,7 @@ export const recordingDescriptorHeader = message(
   21,
   'RecordingDescriptorHeader',
   {
-    length: i32.at(0).about('Bytes of the descriptor behind this header, with its padding.'),
+    length: i32.at(0).about('Bytes of the descriptor after this header, with its padding.'),
     state: one(recordingState).at(4),
     checksum: i32.at(8).about('Checksum of the descriptor. 0: none.'),
     reserved: gap(20),
@@ -57,7 +57,7 @@ export const recordingDescriptor = message(
     sessionId: i32.at(72),
     streamId: i32.at(76),
     strippedChannel: ascii.about('Channel URI without session-specific parameters.'),
-    originalChannel: ascii.about('Channel URI as the client gave it.'),
+    originalChannel: ascii.about('Channel URI as the client sent it.'),
     sourceIdentity: ascii.about('Address of the publisher.'),
   },
   {
@@ -90,5 +90,5 @@ export const markFileHeader = message(
     eventsChannel: ascii.about('Channel URI.'),
     aeronDirectory: ascii,
   },
-  { doc: 'Start of the mark file of an archive, behind a message header.', blockLength: 128, withOffsets: true },
+  { doc: 'Start of the mark file of an archive, after a message header.', blockLength: 128, withOffsets: true },
 );

@@ -20,7 +20,7 @@ export const LEADERSHIP_TERM_ID = i64.about('Leadership term. Each election star
 export const eventCode = enumeration(
   'EventCode',
   { OK: 0, ERROR: 1, REDIRECT: 2, AUTHENTICATION_REJECTED: 3, CLOSED: 4 },
-  'What happened to the session of a client. REDIRECT: the detail lists the members, and the leader is another one.',
+  "What happened to a client's session. REDIRECT: another member is the leader, and the detail lists the members.",
 );
 
 export const closeReason = enumeration(
@@ -32,12 +32,12 @@ export const closeReason = enumeration(
 export const clusterAction = enumeration(
   'ClusterAction',
   { SUSPEND: 0, RESUME: 1, SNAPSHOT: 2 },
-  'What all members do at a position of the log.',
+  'An action that all members take at a position of the log.',
 );
 
 export const snapshotMark = enumeration('SnapshotMark', { BEGIN: 0, SECTION: 1, END: 2 }, 'Parts of a snapshot.');
 
-export const changeType = enumeration('ChangeType', { JOIN: 0, QUIT: 1 }, 'Change of the members of a cluster.');
+export const changeType = enumeration('ChangeType', { JOIN: 0, QUIT: 1 }, 'Type of a membership change.');
 
 export const clusterTimeUnit = enumeration(
   'ClusterTimeUnit',
@@ -45,7 +45,7 @@ export const clusterTimeUnit = enumeration(
   'Unit of the cluster time.',
 );
 
-export const adminRequestType = enumeration('AdminRequestType', { SNAPSHOT: 0 }, 'What an administrator asks for.');
+export const adminRequestType = enumeration('AdminRequestType', { SNAPSHOT: 0 }, 'Type of an administrative request.');
 
 export const adminResponseCode = enumeration(
   'AdminResponseCode',

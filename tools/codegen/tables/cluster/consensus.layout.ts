@@ -6,7 +6,7 @@
 import { ascii, boolean32, i32, i64, message, u8 } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP, VERSION } from './common.layout.ts';
 
-const LOG_LEADERSHIP_TERM_ID = i64.about('Leadership term of the last entry in the log of the sender.');
+const LOG_LEADERSHIP_TERM_ID = i64.about("Leadership term of the last entry in the sender's log.");
 const CANDIDATE_TERM_ID = i64.about('Leadership term that the candidate wants to start.');
 const PROTOCOL_VERSION = VERSION.since(9);
 
@@ -16,12 +16,12 @@ export const canvassPosition = message(
   'CanvassPosition',
   {
     logLeadershipTermId: LOG_LEADERSHIP_TERM_ID.at(0),
-    logPosition: i64.at(8).about('Position to which the sender has the log.'),
+    logPosition: i64.at(8).about("End position of the sender's log."),
     leadershipTermId: LEADERSHIP_TERM_ID.at(16),
     followerMemberId: i32.at(24).about('The sender.'),
     protocolVersion: PROTOCOL_VERSION.at(28),
   },
-  { doc: 'Tells the other members how much of the log the sender has, before an election.' },
+  { doc: "Reports the sender's log position to the other members, before an election." },
 );
 
 export const requestVote = message(
@@ -30,12 +30,12 @@ export const requestVote = message(
   'RequestVote',
   {
     logLeadershipTermId: LOG_LEADERSHIP_TERM_ID.at(0),
-    logPosition: i64.at(8).about('Position to which the candidate has the log.'),
+    logPosition: i64.at(8).about("End position of the candidate's log."),
     candidateTermId: CANDIDATE_TERM_ID.at(16),
     candidateMemberId: i32.at(24),
     protocolVersion: PROTOCOL_VERSION.at(28),
   },
-  { doc: 'A candidate asks for a vote.' },
+  { doc: 'A candidate requests a vote.' },
 );
 
 export const vote = message(
@@ -45,12 +45,12 @@ export const vote = message(
   {
     candidateTermId: CANDIDATE_TERM_ID.at(0),
     logLeadershipTermId: LOG_LEADERSHIP_TERM_ID.at(8),
-    logPosition: i64.at(16).about('Position to which the voter has the log.'),
+    logPosition: i64.at(16).about("End position of the voter's log."),
     candidateMemberId: i32.at(24),
     followerMemberId: i32.at(28).about('The voter.'),
     vote: boolean32.at(32).about('Whether the vote is for the candidate.'),
   },
-  { doc: 'Answers a candidate.' },
+  { doc: "Response to a candidate's vote request." },
 );
 
 export const newLeadershipTerm = message(
@@ -58,24 +58,24 @@ export const newLeadershipTerm = message(
   53,
   'NewLeadershipTerm',
   {
-    logLeadershipTermId: i64.at(0).about('Leadership term of the last entry in the log of the receiver.'),
-    nextLeadershipTermId: i64.at(8).about('Term that follows it in the log of the leader. -1: none.'),
+    logLeadershipTermId: i64.at(0).about("Leadership term of the last entry in the receiver's log."),
+    nextLeadershipTermId: i64.at(8).about("Term that follows it in the leader's log. -1: none."),
     nextTermBaseLogPosition: i64
       .at(16)
       .about('Where that term starts. The receiver truncates its log there. -1: none.'),
     nextLogPosition: i64.at(24).about('Where that term ends. -1: it has not ended.'),
     leadershipTermId: i64.at(32).about('Current term.'),
     termBaseLogPosition: i64.at(40).about('Where the current term starts.'),
-    logPosition: i64.at(48).about('Position to which the leader has the log.'),
+    logPosition: i64.at(48).about("End position of the leader's log."),
     leaderRecordingId: i64.at(56).about("Recording of the log in the leader's archive."),
     timestamp: TIMESTAMP.at(64),
     leaderMemberId: i32.at(72),
-    logSessionId: i32.at(76).about('Session of the publication by which the leader sends the log.'),
+    logSessionId: i32.at(76).about('Session of the publication on which the leader sends the log.'),
     appVersion: VERSION.at(80),
     isStartup: boolean32.at(84),
     commitPosition: i64.at(88).since(15).absent(-1),
   },
-  { doc: 'The leader tells a member about the current term, and how to get there from its own log.' },
+  { doc: "The leader announces the current term to a member, and how that member's log can catch up to it." },
 );
 
 export const appendPosition = message(
@@ -88,7 +88,7 @@ export const appendPosition = message(
     followerMemberId: i32.at(16),
     flags: u8.at(20).since(8).absent(0).about('1: the member is catching up.'),
   },
-  { doc: 'A follower tells the leader how far it has recorded the log.' },
+  { doc: 'A follower reports to the leader how far it has recorded the log.' },
 );
 
 export const commitPosition = message(
@@ -121,7 +121,7 @@ export const stopCatchup = message(
   57,
   'StopCatchup',
   { leadershipTermId: LEADERSHIP_TERM_ID.at(0), followerMemberId: i32.at(8) },
-  { doc: 'The leader tells a follower that the replay has ended.' },
+  { doc: 'The leader notifies a follower that the replay finished.' },
 );
 
 export const terminationPosition = message(
@@ -129,7 +129,7 @@ export const terminationPosition = message(
   75,
   'TerminationPosition',
   { leadershipTermId: LEADERSHIP_TERM_ID.at(0), logPosition: i64.at(8) },
-  { doc: 'The leader asks a member to end when it has reached a position.' },
+  { doc: 'The leader asks a member to terminate when it reaches a position.' },
 );
 
 export const terminationAck = message(
@@ -137,5 +137,5 @@ export const terminationAck = message(
   76,
   'TerminationAck',
   { leadershipTermId: LEADERSHIP_TERM_ID.at(0), logPosition: i64.at(8), memberId: i32.at(16) },
-  { doc: 'A member tells the leader that it has reached the termination position.' },
+  { doc: 'A member notifies the leader that it reached the termination position.' },
 );

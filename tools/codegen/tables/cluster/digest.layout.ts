@@ -11,23 +11,27 @@ export const serviceDigest = message(
   1130,
   'ServiceDigest',
   {
-    startPosition: i64.at(0).about('Position of the snapshot before, where the hashes begin.'),
-    logPosition: i64.at(8).about('Where they end.'),
+    startPosition: i64.at(0).about('Position of the previous snapshot, where the hashed range starts.'),
+    logPosition: i64.at(8).about('Position where the hashed range ends.'),
     memberId: i32.at(16).about('The sender.'),
     serviceId: i32.at(20),
     appVersion: i32.at(24),
     entryHash: i32.at(28),
-    actionHash: i32.at(32).about('Of timers, messages to the log, and failed callbacks.'),
-    responseHash: i32.at(36).about('Of messages to clients, and closed sessions.'),
-    roleHash: i32.at(40).about('Of the entries that the member has applied as leader.'),
+    actionHash: i32.at(32).about('Hash of timers, messages to the log, and failed callbacks.'),
+    responseHash: i32.at(36).about('Hash of messages to clients, and closed sessions.'),
+    roleHash: i32.at(40).about('Hash of the entries that the member applied as leader.'),
     snapshotHash: i32.at(44),
     hasSnapshot: boolean32.at(48),
-    usesRole: boolean32.at(52).about('The service has learnt the role of its member.'),
+    usesRole: boolean32.at(52).about("Whether the service has read its member's role."),
     usesMemberId: boolean32.at(56),
-    isRebuilding: boolean32.at(60).about('The sender was outvoted, and has not been confirmed since.'),
-    isResponse: boolean32.at(64).about('An answer is not answered.'),
+    isRebuilding: boolean32
+      .at(60)
+      .about('Whether the sender diverged from the majority, and has not matched it since.'),
+    isResponse: boolean32.at(64).about('Whether this is a response, which gets no further response.'),
   },
-  { doc: 'Hashes of what a service has done. It sends them to its consensus module, and that to the other members.' },
+  {
+    doc: "Hashes of a service's actions. The service sends them to its consensus module, which forwards them to the other members.",
+  },
 );
 
 export const noServiceDigest = message(
@@ -35,7 +39,7 @@ export const noServiceDigest = message(
   1131,
   'NoServiceDigest',
   { logPosition: i64.at(0), memberId: i32.at(8).about('The sender.'), serviceId: i32.at(12) },
-  { doc: 'Answers a ServiceDigest: the member has none for this position, and will have none.' },
+  { doc: 'Response to a ServiceDigest: the member has no digest for this position, and never will.' },
 );
 
 export const releaseResponses = message(
@@ -43,5 +47,5 @@ export const releaseResponses = message(
   1132,
   'ReleaseResponses',
   { logPosition: i64.at(0), serviceId: i32.at(8) },
-  { doc: 'From the leading module to a service: no majority is against what it has done up to this position.' },
+  { doc: "From the leader's module to a service: no majority disagrees with its actions up to this position." },
 );

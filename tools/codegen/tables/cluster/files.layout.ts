@@ -28,7 +28,7 @@ export const markFileHeader = message(
     activityTimestamp: i64.at(8).about('Epoch, ms. -1 after a clean exit.'),
     startTimestamp: i64.at(16).about('Epoch, ms.'),
     pid: i64.at(24),
-    candidateTermId: i64.at(32).about('Old releases kept it here. Now it is in the node state.'),
+    candidateTermId: i64.at(32).about('Old releases stored it here. Now it is in the node state.'),
     archiveStreamId: i32.at(40),
     serviceStreamId: i32.at(44),
     consensusModuleStreamId: i32.at(48),
@@ -45,7 +45,7 @@ export const markFileHeader = message(
     authenticator: ascii,
     servicesClusterDir: ascii.since(1),
   },
-  { doc: 'Start of a mark file, behind a message header.', blockLength: 128, withOffsets: true },
+  { doc: 'Start of a mark file, after a message header.', blockLength: 128, withOffsets: true },
 );
 
 export const nodeState = schema('NodeState', {
@@ -88,11 +88,11 @@ export const candidateTerm = message(
   301,
   'CandidateTerm',
   {
-    candidateTermId: i64.at(0).about('Newest leadership term in which the member was a candidate or voted. -1: none.'),
+    candidateTermId: i64.at(0).about('Latest leadership term in which the member was a candidate or voted. -1: none.'),
     timestamp: i64.at(8).about('Epoch, ms.'),
     logPosition: i64.at(16),
   },
-  { doc: 'The vote of the member.', withOffsets: true },
+  { doc: "The member's vote.", withOffsets: true },
 );
 
 export const nodeStateClusterMembers = message(
@@ -108,7 +108,7 @@ export const nodeStateFooter = message(nodeState, 304, 'NodeStateFooter', {}, { 
 export const recordingLogEntry = layout(
   'RecordingLogEntry',
   {
-    recordingId: int64.at(0).about('Of the log, or of a snapshot.'),
+    recordingId: int64.at(0).about('Recording of the log or of a snapshot.'),
     leadershipTermId: int64.at(8),
     termBaseLogPosition: int64.at(16).about('Where the term starts.'),
     logPosition: int64

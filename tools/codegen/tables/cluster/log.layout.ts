@@ -23,7 +23,7 @@ export const timerEvent = message(
     correlationId: exact64.at(8).about('Chosen by the service that scheduled the timer.'),
     timestamp: TIMESTAMP.at(16),
   },
-  { doc: 'A timer has expired.' },
+  { doc: 'A timer expired.' },
 );
 
 export const sessionOpenEvent = message(
@@ -32,14 +32,14 @@ export const sessionOpenEvent = message(
   'SessionOpenEvent',
   {
     leadershipTermId: LEADERSHIP_TERM_ID.at(0),
-    correlationId: chosen64.at(8).about('From the request of the client.'),
+    correlationId: chosen64.at(8).about("From the client's request."),
     clusterSessionId: i64.at(16),
     timestamp: TIMESTAMP.at(24),
     responseStreamId: i32.at(32),
     responseChannel: ascii.about('Channel URI for egress.'),
-    encodedPrincipal: varBytes.about('Who the client is, from the authenticator.'),
+    encodedPrincipal: varBytes.about("The client's principal, from the authenticator."),
   },
-  { doc: 'A client has opened a session.' },
+  { doc: 'A client opened a session.' },
 );
 
 export const sessionCloseEvent = message(
@@ -66,7 +66,7 @@ export const clusterActionRequest = message(
     action: one(clusterAction).at(24),
     flags: i32.at(28).since(11).optional().absent(0).about('Bits that qualify the action.'),
   },
-  { doc: 'All members and services do something at this position.' },
+  { doc: 'All members and services perform an action at this position.' },
 );
 
 export const newLeadershipTermEvent = message(
@@ -79,11 +79,11 @@ export const newLeadershipTermEvent = message(
     timestamp: TIMESTAMP.at(16),
     termBaseLogPosition: i64.at(24).about('Position of the log at the start of the term.'),
     leaderMemberId: i32.at(32),
-    logSessionId: i32.at(36).about('Session of the publication by which the leader sends the log.'),
+    logSessionId: i32.at(36).about('Session of the publication on which the leader sends the log.'),
     timeUnit: one(clusterTimeUnit).at(40).since(4).optional().absent(0),
     appVersion: VERSION.at(44).since(4),
   },
-  { doc: 'A leadership term has begun.' },
+  { doc: 'A leadership term started.' },
 );
 
 export const membershipChangeEvent = message(
@@ -100,5 +100,5 @@ export const membershipChangeEvent = message(
     memberId: i32.at(36),
     clusterMembers: ascii,
   },
-  { doc: 'The members of the cluster have changed. Only logs of old releases have it; readers ignore it.' },
+  { doc: "The cluster's membership changed. Only logs of old releases have it; readers ignore it." },
 );

@@ -7,9 +7,9 @@ import { ascii, boolean32, chosen64, group, i32, i64, message } from '../../sbe-
 import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
 
 const SENDER = i32.about('The sender.');
-const BUILD = ascii.about('The release and its commit. It is empty if that is unknown.');
+const BUILD = ascii.about('The release and its commit. Empty if unknown.');
 const NEWEST_LEVEL = i32.about('The highest feature level of that build, or 0.');
-const APP_VERSION = i32.about('Its aeron.cluster.app.version, or 0 if that is unknown.');
+const APP_VERSION = i32.about("The member's aeron.cluster.app.version, or 0 if unknown.");
 const ENDPOINTS = ascii.about('As in aeron.cluster.member.endpoints.');
 
 export const memberConfiguration = message(
@@ -20,20 +20,20 @@ export const memberConfiguration = message(
     termId: i64.at(0).about('Latest term whose leader is known to have had these members.'),
     changeTermId: i64
       .at(8)
-      .about('Term that has ended with the change to these members. -1: they are the initial members.'),
+      .about('Term that ended with the change to these members. -1: they are the initial members.'),
     nextMemberId: i32.at(16).about('All lower ids have been used.'),
     memberId: SENDER.at(20),
-    isCommitted: boolean32.at(24).about('No election can undo the change.'),
-    isResponse: boolean32.at(28).about('It gets no answer.'),
-    joinId: i32.at(32).about('Of the MemberJoinRequest that it answers, or -1.'),
+    isCommitted: boolean32.at(24).about('Whether the change is committed, so that no election can undo it.'),
+    isResponse: boolean32.at(28).about('Whether this is a response, which gets no further response.'),
+    joinId: i32.at(32).about('Id of the MemberJoinRequest that this responds to, or -1.'),
     members: group({
       id: i32.at(0),
       role: i32.at(4).about('0: voter, 1: learner, 2: standby.'),
-      moveCount: i32.at(8).about('Rises with each change of the endpoints.'),
+      moveCount: i32.at(8).about('Increases with each change of the endpoints.'),
       endpoints: ENDPOINTS,
     }),
   },
-  { doc: 'The members of the cluster, as the sender has stored them.' },
+  { doc: 'The members of the cluster, as stored by the sender.' },
 );
 
 export const memberRequest = message(
@@ -44,14 +44,14 @@ export const memberRequest = message(
     correlationId: chosen64.at(0),
     leadershipTermId: LEADERSHIP_TERM_ID.at(8),
     clusterSessionId: i64.at(16).about('-1 unless a client sends it.'),
-    memberId: i32.at(24).about('The member that passes it on to the leader, or -1.'),
+    memberId: i32.at(24).about('The member that forwards the request to the leader, or -1.'),
     action: i32
       .at(28)
       .about('0: list, 1: add, 2: add as a standby, 3: promote, 4: move, 5: remove, 6: find, 7: withdraw.'),
     target: ascii.about('Id or address of a member.'),
     address: ascii.about('The new address, for a move.'),
   },
-  { doc: 'A client, a tool or a member asks the leader to list or change the members. It may be repeated.' },
+  { doc: 'A client, a tool or a member asks the leader to list or change the members. It is safe to retry.' },
 );
 
 export const memberResponse = message(
@@ -61,10 +61,10 @@ export const memberResponse = message(
   {
     correlationId: chosen64.at(0),
     memberId: SENDER.at(8),
-    code: i32.at(12).about('0: done, 1: ask again, 2: refused, 3: begun.'),
-    targetId: i32.at(16).about('The member that a request was about, if it is done, or -1.'),
+    code: i32.at(12).about('0: done, 1: retry, 2: rejected, 3: started.'),
+    targetId: i32.at(16).about('The member that a completed request affected, or -1.'),
     states: group({
-      lastContactAgeMs: i64.at(0).about('-1: the leader has never heard the member.'),
+      lastContactAgeMs: i64.at(0).about('-1: the leader has never had contact with the member.'),
       lagBytes: i64.at(8).about('-1: unknown.'),
       id: i32.at(16),
       isLeader: boolean32.at(20),
@@ -76,7 +76,7 @@ export const memberResponse = message(
     }),
     text: ascii,
   },
-  { doc: 'Answers the MemberRequest of a member, or refuses a MemberJoinRequest.' },
+  { doc: "Response to a member's MemberRequest, or rejection of a MemberJoinRequest." },
 );
 
 export const memberJoinRequest = message(
@@ -89,14 +89,16 @@ export const memberJoinRequest = message(
     timeUnit: i32.at(8),
     serviceCount: i32.at(12),
     isStandby: boolean32.at(16),
-    joinId: i32.at(20).about('Random and not negative. The answer repeats it.'),
+    joinId: i32.at(20).about('Random and not negative. The response echoes it.'),
     authenticator: i32.at(24).about('0: none, 1: custom.'),
     authorisation: i32.at(28).about('0: the default, 1: ALLOW_ALL, 2: DENY_ALL, 3: custom.'),
     maxSessions: i32.at(32),
     peerMaxSessions: i32.at(36).about('0: unset.'),
     endpoints: ENDPOINTS,
   },
-  { doc: 'A new member asks any ingress to be added. It gets a MemberConfiguration on its consensus channel.' },
+  {
+    doc: 'A new member requests to join through any ingress endpoint. It receives a MemberConfiguration on its consensus channel.',
+  },
 );
 
 export const memberBuild = message(
@@ -104,7 +106,7 @@ export const memberBuild = message(
   1014,
   'MemberBuild',
   { memberId: SENDER.at(0), newestLevel: NEWEST_LEVEL.at(4), appVersion: APP_VERSION.at(8), build: BUILD },
-  { doc: 'A member tells its leader which code it runs, so that an operator can see that. It decides nothing.' },
+  { doc: 'A member reports to its leader which code it runs. It is only informational, for operators.' },
 );
 
 export const memberStopping = message(
@@ -113,6 +115,6 @@ export const memberStopping = message(
   'MemberStopping',
   { memberId: SENDER.at(0) },
   {
-    doc: 'The last message of a member that stops in order, so that the others log no warning. It decides no election.',
+    doc: 'The last message of a member that shuts down gracefully, so that the others log no warning. It does not affect elections.',
   },
 );

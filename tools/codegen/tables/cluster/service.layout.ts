@@ -4,14 +4,14 @@ import { ascii, boolean32, chosen64, exact64, group, i32, i64, message, type Row
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 
 const LOG_POSITION = i64.about('Position of the log.');
-const TIMER_ID = exact64.about('Chosen by the service; names the timer.');
+const TIMER_ID = exact64.about('Chosen by the service; identifies the timer.');
 
 export const closeSession = message(
   cluster,
   30,
   'CloseSession',
   { clusterSessionId: i64.at(0) },
-  { doc: 'A service closes the session of a client.' },
+  { doc: "A service closes a client's session." },
 );
 
 export const scheduleTimer = message(
@@ -19,7 +19,7 @@ export const scheduleTimer = message(
   31,
   'ScheduleTimer',
   { correlationId: TIMER_ID.at(0), deadline: TIMESTAMP.at(8) },
-  { doc: 'A service schedules a timer, or moves it.' },
+  { doc: 'A service schedules a timer, or reschedules it.' },
 );
 
 export const cancelTimer = message(
@@ -41,7 +41,7 @@ export const serviceAck = message(
     relevantId: i64.at(24).about('Recording of a snapshot, or client id of the service when it starts. -1: it failed.'),
     serviceId: i32.at(32),
   },
-  { doc: 'A service has reached a position and done what was asked for there.' },
+  { doc: 'A service reached a position and performed the action requested there.' },
 );
 
 export const clusterMembersQuery = message(
@@ -49,10 +49,10 @@ export const clusterMembersQuery = message(
   34,
   'ClusterMembersQuery',
   {
-    correlationId: chosen64.at(0).about('Chosen by who asks. The response carries it.'),
-    extended: boolean32.at(8).since(5).absent(false).about('Whether a ClusterMembersExtendedResponse is wanted.'),
+    correlationId: chosen64.at(0).about('Chosen by the requester. The response carries it.'),
+    extended: boolean32.at(8).since(5).absent(false).about('Whether a ClusterMembersExtendedResponse is requested.'),
   },
-  { doc: 'Asks for the members of the cluster.' },
+  { doc: 'Requests the members of the cluster.' },
 );
 
 export const removeMember = message(
@@ -60,7 +60,7 @@ export const removeMember = message(
   35,
   'RemoveMember',
   { memberId: i32.at(0), isPassive: boolean32.at(4) },
-  { doc: 'Removed a member in old releases. Nobody sends it now.' },
+  { doc: 'Removed a member in old releases. It is no longer sent.' },
 );
 
 export const joinLog = message(
@@ -91,7 +91,7 @@ export const clusterMembersResponse = message(
     activeMembers: ascii.about('Members with their endpoints.'),
     passiveFollowers: ascii.about('The members that do not vote. Java Aeron has none.'),
   },
-  { doc: 'Answers a ClusterMembersQuery.' },
+  { doc: 'Response to a ClusterMembersQuery.' },
 );
 
 export const serviceTerminationPosition = message(
@@ -106,7 +106,7 @@ export const serviceTerminationPosition = message(
       .absent(true)
       .about('Whether the service acknowledges that it has reached the position.'),
   },
-  { doc: 'Asks a service to end when it has reached a position.' },
+  { doc: 'Asks a service to terminate when it reaches a position.' },
 );
 
 const MEMBER: Rows = {
@@ -129,11 +129,11 @@ export const clusterMembersExtendedResponse = message(
     correlationId: chosen64.at(0),
     currentTimeNs: exact64.at(8).about('Cluster time, ns.'),
     leaderMemberId: i32.at(16),
-    memberId: i32.at(20).about('Member that answers.'),
+    memberId: i32.at(20).about('Member that responds.'),
     activeMembers: group(MEMBER),
     passiveMembers: group(MEMBER).about('Empty since passive members were removed.'),
   },
-  { doc: 'Answers a ClusterMembersQuery with what the leader knows of each member.' },
+  { doc: "Response to a ClusterMembersQuery, with the leader's view of each member." },
 );
 
 export const requestServiceAck = message(

@@ -14,7 +14,7 @@ import {
   VERSION,
 } from './common.layout.ts';
 
-const CLUSTER_SESSION_ID = i64.about('Session that the cluster gave to the client when it connected.');
+const CLUSTER_SESSION_ID = i64.about('Session id that the cluster assigned to the client when it connected.');
 const CORRELATION_ID = chosen64.about('Chosen by the client. The response carries it.');
 
 /** The leading fields of the messages of an open session. */
@@ -31,7 +31,7 @@ export const sessionMessageHeader = message(
       .about('Session of the client. Messages of services have ids that use all 64 bits and are negative in the log.'),
     timestamp: TIMESTAMP.at(16),
   },
-  { doc: 'Stands in front of every application message: in ingress, egress, log, and from services.' },
+  { doc: 'Precedes every application message: in ingress, egress, log, and from services.' },
 );
 
 export const sessionEvent = message(
@@ -46,9 +46,9 @@ export const sessionEvent = message(
     code: one(eventCode).at(28),
     version: VERSION.at(32).since(6),
     leaderHeartbeatTimeoutNs: i64.at(36).since(13).optional().absent(-1).about('-1: unknown.'),
-    detail: ascii.about('What went wrong, or the ingress endpoints of the members for REDIRECT.'),
+    detail: ascii.about('The error message, or the ingress endpoints of the members for REDIRECT.'),
   },
-  { doc: 'Tells a client what happened to its session.' },
+  { doc: 'Notifies a client of a state change of its session.' },
 );
 
 export const sessionConnectRequest = message(
@@ -79,7 +79,7 @@ export const newLeaderEvent = message(
     leaderMemberId: i32.at(16),
     ingressEndpoints: ascii.about('Ingress endpoints of the members: `0=host:port,1=host:port`.'),
   },
-  { doc: 'Tells a client that another member leads the cluster now.' },
+  { doc: 'Notifies a client that the cluster has a new leader.' },
 );
 
 export const challenge = message(
@@ -87,7 +87,7 @@ export const challenge = message(
   7,
   'Challenge',
   { correlationId: CORRELATION_ID.at(0), clusterSessionId: CLUSTER_SESSION_ID.at(8), encodedChallenge: varBytes },
-  { doc: 'Asks a client that is connecting for further credentials.' },
+  { doc: 'Asks a connecting client for more credentials.' },
 );
 
 export const challengeResponse = message(
@@ -95,7 +95,7 @@ export const challengeResponse = message(
   8,
   'ChallengeResponse',
   { correlationId: CORRELATION_ID.at(0), clusterSessionId: CLUSTER_SESSION_ID.at(8), encodedCredentials: varBytes },
-  { doc: 'Answers a challenge of the authenticator.' },
+  { doc: 'Responds to a challenge from the authenticator.' },
 );
 
 export const adminRequest = message(
@@ -119,5 +119,5 @@ export const adminResponse = message(
     message: ascii,
     payload: varBytes,
   },
-  { doc: 'Answers an administrative request.' },
+  { doc: 'Response to an administrative request.' },
 );

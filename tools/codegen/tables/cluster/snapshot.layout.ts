@@ -27,7 +27,7 @@ export const snapshotMarker = message(
     timeUnit: one(clusterTimeUnit).at(32).since(4).optional().absent(0),
     appVersion: VERSION.at(36).since(4),
   },
-  { doc: 'Begins or ends a snapshot, or a section of it.' },
+  { doc: 'Starts or ends a snapshot, or a section of it.' },
 );
 
 export const clientSession = message(
@@ -65,7 +65,7 @@ export const timer = message(
   cluster,
   104,
   'Timer',
-  { correlationId: exact64.at(0).about('Chosen by the service; names the timer.'), deadline: TIMESTAMP.at(8) },
+  { correlationId: exact64.at(0).about('Chosen by the service; identifies the timer.'), deadline: TIMESTAMP.at(8) },
   { doc: 'A pending timer.' },
 );
 
@@ -74,7 +74,7 @@ export const consensusModule = message(
   105,
   'ConsensusModule',
   {
-    nextSessionId: i64.at(0).about('Id of the next session of a client.'),
+    nextSessionId: i64.at(0).about('Id of the next client session.'),
     nextServiceSessionId: SERVICE_SESSION_ID.at(8).since(3).absent(0n),
     logServiceSessionId: SERVICE_SESSION_ID.at(16).since(3).absent(0n),
     pendingMessageCapacity: PENDING_MESSAGE_CAPACITY.at(24).since(3),
@@ -96,9 +96,9 @@ export const pendingMessageTracker = message(
   'PendingMessageTracker',
   {
     nextServiceSessionId: SERVICE_SESSION_ID.at(0),
-    logServiceSessionId: SERVICE_SESSION_ID.at(8).about('Id of the last message of the service that is in the log.'),
+    logServiceSessionId: SERVICE_SESSION_ID.at(8).about("Id of the service's last message in the log."),
     pendingMessageCapacity: PENDING_MESSAGE_CAPACITY.at(16),
     serviceId: i32.at(20),
   },
-  { doc: 'Messages of a service that are not in the log yet follow, each behind a SessionMessageHeader.' },
+  { doc: "Precedes a service's messages that are not in the log yet. Each has a SessionMessageHeader." },
 );

@@ -11,7 +11,7 @@ export const correlatedCommand = layout(
   'CorrelatedCommand',
   {
     clientId: i64.at(0).about('Id of the client.'),
-    correlationId: i64.at(8).about('Assigned by the client. The answer contains it.'),
+    correlationId: i64.at(8).about('Assigned by the client. The response contains it.'),
   },
   {
     doc: 'Start of every command. CLIENT_KEEPALIVE and CLIENT_CLOSE have no other fields.',
@@ -125,7 +125,7 @@ export const rejectImage = layout(
   correlatedCommand,
   {
     imageCorrelationId: i64.at(16),
-    position: i64.at(24).about('Stream position at which the client has stopped.'),
+    position: i64.at(24).about('Stream position at which the client stopped.'),
     reason: ascii().at(32).about('Sent to the publisher. At most ERROR_FRAME_MAX_MESSAGE_LENGTH bytes.'),
   },
   { doc: 'Rejects an image.', source: 'aeron-client/RejectImageFlyweight' },
@@ -136,7 +136,7 @@ export const getNextAvailableSessionId = layout(
   correlatedCommand,
   { streamId: i32.at(16) },
   {
-    doc: 'Asks for a session id that no publication of the stream uses.',
+    doc: 'Requests a session id that no publication of the stream uses.',
     source: 'aeron-client/GetNextAvailableSessionIdMessageFlyweight',
   },
 );

@@ -11,11 +11,11 @@ const LOG_FILE = ascii().about('Path of the log buffer file.');
 export const onError = layout(
   'OnError',
   {
-    offendingCommandCorrelationId: i64.at(0).about('Correlation id of the refused command.'),
+    offendingCommandCorrelationId: i64.at(0).about('Correlation id of the rejected command.'),
     errorCode: i32.at(8).about('One of ErrorCode.'),
     message: ascii().at(12),
   },
-  { doc: 'The driver has refused a command.', source: 'aeron-client/ErrorResponseFlyweight' },
+  { doc: 'The driver rejected a command.', source: 'aeron-client/ErrorResponseFlyweight' },
 );
 
 export const onAvailableImage = layout(
@@ -58,7 +58,7 @@ export const onSubscriptionReady = layout(
 export const onOperationSuccess = layout(
   'OnOperationSuccess',
   { correlationId: CORRELATION_ID.at(0) },
-  { doc: 'A command has succeeded that has no other result.', source: 'aeron-client/OperationSucceededFlyweight' },
+  { doc: 'A command succeeded, and has no other result.', source: 'aeron-client/OperationSucceededFlyweight' },
 );
 
 export const onUnavailableImage = layout(
@@ -69,7 +69,7 @@ export const onUnavailableImage = layout(
     streamId: i32.at(16),
     channel: ascii().at(20).about('Channel URI of the subscription.'),
   },
-  { doc: 'An image of a subscription has gone.', source: 'aeron-client/ImageMessageFlyweight' },
+  { doc: 'An image of a subscription became unavailable.', source: 'aeron-client/ImageMessageFlyweight' },
 );
 
 export const onCounter = layout(
@@ -94,7 +94,7 @@ export const onClientTimeout = layout(
   'OnClientTimeout',
   { clientId: i64.at(0) },
   {
-    doc: 'The driver has removed a client that has sent no heartbeat in time.',
+    doc: 'The driver removed a client that sent no heartbeat in time.',
     source: 'aeron-client/ClientTimeoutFlyweight',
   },
 );
@@ -115,7 +115,7 @@ export const onPublicationError = layout(
     message: ascii().at(64),
   },
   {
-    doc: 'A receiver has sent an error frame to a publication.',
+    doc: 'A receiver sent an error frame to a publication.',
     source: 'aeron-client/PublicationErrorFrameFlyweight',
   },
 );

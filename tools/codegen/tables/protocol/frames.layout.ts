@@ -26,7 +26,7 @@ export const dataHeader = layout(
     sessionId: i32.at(12),
     streamId: i32.at(16),
     termId: i32.at(20),
-    reservedValue: opaque64.at(24).about('A value of the application. 0 by default.'),
+    reservedValue: opaque64.at(24).about('An application-defined value. 0 by default.'),
   },
   {
     doc: 'Header of a data or padding frame, in terms and on the wire. The payload follows.',
@@ -119,14 +119,14 @@ export const responseSetup = layout(
     streamId: i32.at(12),
     responseSessionId: i32.at(16).about('Session id of the publication that sends the responses.'),
   },
-  { doc: 'Tells a requester the session id of its responses.', source: 'aeron-client/ResponseSetupFlyweight' },
+  { doc: 'Notifies a requester of the session id of its responses.', source: 'aeron-client/ResponseSetupFlyweight' },
 );
 
 const resolutionHeader = {
   resolutionType: i8.at(0).about('1 for an IPv4 address, 2 for IPv6.'),
   flags: flags(u8.at(1), { self: 0x80 }),
   udpPort: u16.at(2),
-  ageInMs: i32.at(4).about('Time since the last message of the driver, in ms.'),
+  ageInMs: i32.at(4).about('Time since the last message from the driver, in ms.'),
 };
 
 export const resolutionEntryIpv4 = layout(
