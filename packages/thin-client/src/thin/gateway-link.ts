@@ -188,7 +188,7 @@ export class GatewayLink {
     if (idleCount >= (extendsTimeoutOnProgress ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
       this.#backoffMs.reset(); // the idle timeout was enough of a delay
-      const text = withFields`${this.awaitedName} does not answer: waitedMs=${(idleCount - 1) * TICK_MS}`;
+      const text = withFields`${this.awaitedName} did not respond: waitedMs=${(idleCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
       this.send({ type: 'ping' });
