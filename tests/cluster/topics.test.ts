@@ -87,7 +87,7 @@ it('refuses bad input with one clear line @weekly', async () => {
 it('a client that no member answers says that it has no key @weekly', async () => {
   const nobody = await freeAddress();
   await expect(connect({ members: [nobody], connectTimeoutMs: '8s', messageTimeoutNs: '8s' })).rejects.toThrow(
-    new RegExp(`^no member has answered: peers=${nobody}\\. .* This client has no key`),
+    new RegExp(`^no response from any member: members=${nobody}\\. .* This client has no key`),
   );
 });
 
