@@ -42,7 +42,7 @@ const MAY_TOUCH_SYSTEM = [
   // These files serve HTTP, so they need Node's network modules and a validator for what arrives.
   /^packages\/driver\/src\/health\/health-(server|endpoint)\.ts$/,
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
-  /^packages\/typed\/src\/gateway\/(plan|access|http|listener)\//,
+  /^packages\/typed\/src\/gateway\/(config|access|http|listener)\//,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
   /^packages\/service-protocol\/src\/wire\/encoding\.ts$/,
   /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,

@@ -24,7 +24,7 @@ export interface ArchiveIdRequestFields {
 }
 
 /**
- * Asks for the id of the archive. Since version 9.
+ * Requests the archive id. Since version 9.
  *
  * @source aeron-archive-codecs.xml template 68
  */
@@ -63,7 +63,7 @@ export class ArchiveIdRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -72,7 +72,7 @@ export class ArchiveIdRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }

@@ -93,7 +93,7 @@ export class AuthConnectRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
-  /** Semantic version of the control protocol of the client. */
+  /** Semantic version of the client's control protocol. */
   get version(): number {
     return this.buffer.getInt32(this.offset + 12);
   }

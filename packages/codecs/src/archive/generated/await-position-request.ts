@@ -28,8 +28,8 @@ export interface AwaitPositionRequestFields {
 }
 
 /**
- * Answered by a PositionReport when the position is reached or beyond the stop, and otherwise within a second. It fails
- * if the recording is truncated meanwhile.
+ * Long poll. Returns a PositionReport when the position is reached or is past the stop position, or else within a
+ * second. Fails if the recording is truncated first.
  *
  * @source aeron-archive-codecs.xml template 1006
  */
@@ -68,7 +68,7 @@ export class AwaitPositionRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -102,7 +102,7 @@ export class AwaitPositionRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 24, value);
   }
 
-  /** Whether the position must be on the disk. It starts a sync. */
+  /** Whether the position must be durable on disk. If so, the request triggers a sync. */
   get isDurable(): boolean {
     return this.buffer.getInt32(this.offset + 32) === 1;
   }

@@ -79,7 +79,7 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -88,7 +88,7 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -140,7 +140,7 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 44, value);
   }
 
-  /** Most bytes that the archive reads at once. -1: its own setting. Since version 7; -1 from an older sender. */
+  /** Maximum bytes per read. -1: the archive's setting. Since version 7; -1 from an older sender. */
   get fileIoMaxLength(): number {
     return this.actingVersion < 7 ? -1 : this.buffer.getInt32(this.offset + 48);
   }

@@ -31,7 +31,7 @@ export interface ChallengeResponseFields {
 }
 
 /**
- * Answers a challenge of the authenticator.
+ * Responds to a challenge from the authenticator.
  *
  * @source aeron-archive-codecs.xml template 60
  */
@@ -71,7 +71,7 @@ export class ChallengeResponseFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -80,7 +80,7 @@ export class ChallengeResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }

@@ -30,7 +30,7 @@ export interface ChallengeFields {
 }
 
 /**
- * Asks a client that is connecting for further credentials.
+ * Asks a connecting client for more credentials.
  *
  * @source aeron-archive-codecs.xml template 59
  */
@@ -70,7 +70,7 @@ export class ChallengeFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -79,7 +79,7 @@ export class ChallengeFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -88,7 +88,7 @@ export class ChallengeFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  /** Semantic version of the control protocol of the archive. */
+  /** Semantic version of the archive's control protocol. */
   get version(): number {
     return this.buffer.getInt32(this.offset + 16);
   }

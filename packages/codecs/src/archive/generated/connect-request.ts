@@ -89,7 +89,7 @@ export class ConnectRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
-  /** Semantic version of the control protocol of the client. Since version 2; 0 from an older sender. */
+  /** Semantic version of the client's control protocol. Since version 2; 0 from an older sender. */
   get version(): number {
     return this.actingVersion < 2 ? 0 : this.buffer.getInt32(this.offset + 12);
   }

@@ -35,7 +35,7 @@ export interface ControlResponseFields {
 }
 
 /**
- * Answers a request.
+ * Response to a request.
  *
  * @source aeron-archive-codecs.xml template 1
  */
@@ -75,7 +75,7 @@ export class ControlResponseFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -84,7 +84,7 @@ export class ControlResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -93,7 +93,7 @@ export class ControlResponseFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  /** Result of the request. What it is depends on the request and on `code`. */
+  /** Result of the request. Its meaning depends on the request and on `code`. */
   get relevantId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -116,7 +116,7 @@ export class ControlResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 24, value);
   }
 
-  /** Semantic version of the control protocol of the archive. Since version 4; 0 from an older sender. */
+  /** Semantic version of the archive's control protocol. Since version 4; 0 from an older sender. */
   get version(): number {
     return this.actingVersion < 4 ? 0 : this.buffer.getInt32(this.offset + 28);
   }

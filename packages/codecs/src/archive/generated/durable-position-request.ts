@@ -26,7 +26,7 @@ export interface DurablePositionRequestFields {
 }
 
 /**
- * Asks how much of a recording would survive a power failure.
+ * Requests the position up to which a recording would survive a power failure.
  *
  * @source aeron-archive-codecs.xml template 1001
  */
@@ -65,7 +65,7 @@ export class DurablePositionRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

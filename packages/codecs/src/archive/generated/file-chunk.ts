@@ -29,7 +29,7 @@ export interface FileChunkFields {
 }
 
 /**
- * The next bytes of the range that a ReadFileRequest or a ReadTimesRequest names.
+ * The next bytes of the range requested by a ReadFileRequest or a ReadTimesRequest.
  *
  * @source aeron-archive-codecs.xml template 1172
  */
@@ -69,7 +69,7 @@ export class FileChunkFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -78,7 +78,7 @@ export class FileChunkFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }

@@ -36,7 +36,7 @@ export interface ListRecordingSubscriptionsRequestFields {
 }
 
 /**
- * Asks for the subscriptions by which the archive is recording.
+ * Requests the archive's active recording subscriptions.
  *
  * @source aeron-archive-codecs.xml template 17
  */
@@ -76,7 +76,7 @@ export class ListRecordingSubscriptionsRequestFlyweight implements SbeFlyweight 
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -85,7 +85,7 @@ export class ListRecordingSubscriptionsRequestFlyweight implements SbeFlyweight 
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -137,7 +137,7 @@ export class ListRecordingSubscriptionsRequestFlyweight implements SbeFlyweight 
     return this.buffer.getInt32(this.channelOffset - 4);
   }
 
-  /** Text that the channel contains. */
+  /** Substring that the channel must contain. */
   get channel(): string {
     return this.buffer.getAscii(this.channelOffset, this.channelLength);
   }

@@ -35,7 +35,7 @@ export interface ListRecordingsForUriRequestFields {
 }
 
 /**
- * Asks for the descriptors of recordings of a channel and stream.
+ * Requests the descriptors of recordings of a channel and stream.
  *
  * @source aeron-archive-codecs.xml template 9
  */
@@ -75,7 +75,7 @@ export class ListRecordingsForUriRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -84,7 +84,7 @@ export class ListRecordingsForUriRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -126,7 +126,7 @@ export class ListRecordingsForUriRequestFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.channelOffset - 4);
   }
 
-  /** Text that the recorded channel contains. */
+  /** Substring that the recorded channel must contain. */
   get channel(): string {
     return this.buffer.getAscii(this.channelOffset, this.channelLength);
   }

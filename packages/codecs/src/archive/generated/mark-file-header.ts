@@ -50,7 +50,7 @@ export interface MarkFileHeaderFields {
 }
 
 /**
- * Start of the mark file of an archive, behind a message header.
+ * Start of the mark file of an archive, after a message header.
  *
  * @source aeron-archive-mark-codecs.xml template 200
  */

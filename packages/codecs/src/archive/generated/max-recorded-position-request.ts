@@ -26,7 +26,7 @@ export interface MaxRecordedPositionRequestFields {
 }
 
 /**
- * Asks for the position of an active recording, or the stop position of another. Since version 9.
+ * Requests the position of an active recording, or the stop position of a stopped one. Since version 9.
  *
  * @source aeron-archive-codecs.xml template 67
  */
@@ -65,7 +65,7 @@ export class MaxRecordedPositionRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -74,7 +74,7 @@ export class MaxRecordedPositionRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }

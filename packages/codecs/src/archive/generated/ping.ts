@@ -14,7 +14,7 @@ export interface PingFields {
 }
 
 /**
- * Shows a session that the archive is alive. Since version 11.
+ * Heartbeat from the archive to a session. Since version 11.
  *
  * @source aeron-archive-codecs.xml template 106
  */

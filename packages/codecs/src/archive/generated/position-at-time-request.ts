@@ -27,7 +27,7 @@ export interface PositionAtTimeRequestFields {
 }
 
 /**
- * Asks how far a recording had got at a point in time.
+ * Requests the position that a recording had reached at a given time.
  *
  * @source aeron-archive-codecs.xml template 1002
  */
@@ -66,7 +66,7 @@ export class PositionAtTimeRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -92,7 +92,7 @@ export class PositionAtTimeRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** ms since 1970. */
+  /** Epoch, ms. */
   get timestamp(): number {
     return this.buffer.getInt64Unaligned(this.offset + 24);
   }

@@ -28,7 +28,7 @@ export interface PositionReportFields {
 }
 
 /**
- * The whole answer to an AwaitPositionRequest. All fields are of the same moment.
+ * The only response to an AwaitPositionRequest. All fields are read at the same moment.
  *
  * @source aeron-archive-codecs.xml template 1007
  */
@@ -67,7 +67,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -76,7 +76,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -85,7 +85,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  /** The recorded or the durable position, as was asked for. */
+  /** The recorded or the durable position, as requested. */
   get position(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -103,7 +103,7 @@ export class PositionReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 24, value);
   }
 
-  /** How often the recording has lost its end since the archive started. */
+  /** Number of times the recording was truncated since the archive started. */
   get truncationCount(): number {
     return this.buffer.getInt32(this.offset + 32);
   }

@@ -25,8 +25,8 @@ export interface ProtectRecordingsRequestFields {
 }
 
 /**
- * Asks for frame checksums and syncs for all that this session records or replicates from now on. The answer has their
- * sync level.
+ * Requests frame checksums and syncs for everything that this session records or replicates from now on. The response
+ * contains the sync level.
  *
  * @source aeron-archive-codecs.xml template 1110
  */
@@ -65,7 +65,7 @@ export class ProtectRecordingsRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -74,7 +74,7 @@ export class ProtectRecordingsRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }

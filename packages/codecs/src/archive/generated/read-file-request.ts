@@ -35,7 +35,7 @@ export interface ReadFileRequestFields {
 }
 
 /**
- * Reads a range of a shared file. Answered by FileChunks, then OK.
+ * Reads a range of a shared file. The response is FileChunks, then OK.
  *
  * @source aeron-archive-codecs.xml template 1171
  */
@@ -75,7 +75,7 @@ export class ReadFileRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -84,7 +84,7 @@ export class ReadFileRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -101,7 +101,7 @@ export class ReadFileRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** At most 512 KiB. 0 reports that the block at the position is damaged. */
+  /** At most 512 KiB. 0 reports that the block at the position is corrupt. */
   get length(): number {
     return this.buffer.getInt32(this.offset + 24);
   }
@@ -135,7 +135,7 @@ export class ReadFileRequestFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.fileNameOffset - 4);
   }
 
-  /** As in the directory of the service. */
+  /** The file's name in the service's directory. */
   get fileName(): string {
     return this.buffer.getAscii(this.fileNameOffset, this.fileNameLength);
   }

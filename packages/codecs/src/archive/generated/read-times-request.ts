@@ -27,8 +27,8 @@ export interface ReadTimesRequestFields {
 }
 
 /**
- * Reads the next entries of the time index that lie behind a position. Answered by a FileChunk, which is empty if there
- * is none, then OK.
+ * Reads the next entries of the time index after a position. The response is a FileChunk, which is empty if there are
+ * none, then OK.
  *
  * @source aeron-archive-codecs.xml template 1008
  */
@@ -67,7 +67,7 @@ export class ReadTimesRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

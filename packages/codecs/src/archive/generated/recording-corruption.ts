@@ -35,7 +35,7 @@ export interface RecordingCorruptionFields {
 }
 
 /**
- * Confirmed data of a recording that is not intact any more.
+ * Acknowledged data of a recording that is now corrupt.
  *
  * @source aeron-archive-codecs.xml template 1113
  */
@@ -75,7 +75,7 @@ export class RecordingCorruptionFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -101,7 +101,7 @@ export class RecordingCorruptionFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** The first frame that is known to be damaged. */
+  /** The first frame that is known to be corrupt. */
   get intactPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 24);
   }
@@ -110,7 +110,7 @@ export class RecordingCorruptionFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 24, value);
   }
 
-  /** Nothing beyond it was ever confirmed. -1: unknown. */
+  /** Nothing beyond it was ever acknowledged. -1: unknown. */
   get ackedPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 32);
   }

@@ -61,7 +61,7 @@ export class RecordingDescriptorHeaderFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Bytes of the descriptor behind this header, with its padding. */
+  /** Bytes of the descriptor after this header, with its padding. */
   get length(): number {
     return this.buffer.getInt32(this.offset);
   }

@@ -98,7 +98,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -239,7 +239,7 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.originalChannelOffset - 4);
   }
 
-  /** Channel URI as the client gave it. */
+  /** Channel URI as the client sent it. */
   get originalChannel(): string {
     return this.buffer.getAscii(this.originalChannelOffset, this.originalChannelLength);
   }

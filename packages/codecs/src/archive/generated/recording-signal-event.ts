@@ -29,7 +29,7 @@ export interface RecordingSignalEventFields {
 }
 
 /**
- * Tells the client of a recording or replication what happened to it.
+ * Notifies a client of a state change of its recording or replication.
  *
  * @source aeron-archive-codecs.xml template 24
  */
@@ -68,7 +68,7 @@ export class RecordingSignalEventFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

@@ -32,7 +32,7 @@ export interface RecordingStartedFields {
 }
 
 /**
- * Event: a recording has started.
+ * Event: a recording started.
  *
  * @source aeron-archive-codecs.xml template 101
  */

@@ -18,7 +18,7 @@ export interface RecordingStoppedFields {
 }
 
 /**
- * Event: a recording has stopped.
+ * Event: a recording stopped.
  *
  * @source aeron-archive-codecs.xml template 103
  */

@@ -76,7 +76,7 @@ export class ReplicateRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -129,7 +129,7 @@ export class ReplicateRequestFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.srcControlChannelOffset - 4);
   }
 
-  /** Channel URI on which the source archive takes requests. */
+  /** Channel URI on which the source archive accepts requests. */
   get srcControlChannel(): string {
     return this.buffer.getAscii(this.srcControlChannelOffset, this.srcControlChannelLength);
   }

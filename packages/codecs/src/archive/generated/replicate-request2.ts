@@ -85,7 +85,7 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -156,7 +156,7 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 56, value);
   }
 
-  /** Most bytes that the source reads at once. -1: its own setting. Since version 7; -1 from an older sender. */
+  /** Maximum bytes per read at the source. -1: the source's setting. Since version 7; -1 from an older sender. */
   get fileIoMaxLength(): number {
     return this.actingVersion < 7 ? -1 : this.buffer.getInt32(this.offset + 60);
   }
@@ -183,7 +183,7 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.srcControlChannelOffset - 4);
   }
 
-  /** Channel URI on which the source archive takes requests. */
+  /** Channel URI on which the source archive accepts requests. */
   get srcControlChannel(): string {
     return this.buffer.getAscii(this.srcControlChannelOffset, this.srcControlChannelLength);
   }
@@ -223,7 +223,7 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.replicationChannelOffset - 4);
   }
 
-  /** Channel URI for the replay. Empty: the setting of the archive. */
+  /** Channel URI for the replay. Empty: the archive's setting. */
   get replicationChannel(): string {
     return this.buffer.getAscii(this.replicationChannelOffset, this.replicationChannelLength);
   }

@@ -31,7 +31,7 @@ export interface RetentionRequestFields {
 }
 
 /**
- * Deletes the oldest data beyond these limits. Answered by a RetentionResult for each affected recording, then OK.
+ * Deletes the oldest data beyond these limits. The response is a RetentionResult for each affected recording, then OK.
  *
  * @source aeron-archive-codecs.xml template 1004
  */
@@ -70,7 +70,7 @@ export class RetentionRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -79,7 +79,7 @@ export class RetentionRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }

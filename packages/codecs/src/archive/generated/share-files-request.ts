@@ -33,7 +33,7 @@ export interface ShareFilesRequestFields {
 }
 
 /**
- * A member lets others read the files of its services. The answer has the ms since the last such read, or -1.
+ * A member shares its services' files for reading. The response contains the ms since the last such read, or -1.
  *
  * @source aeron-archive-codecs.xml template 1170
  */
@@ -73,7 +73,7 @@ export class ShareFilesRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -82,7 +82,7 @@ export class ShareFilesRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -108,7 +108,7 @@ export class ShareFilesRequestFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.directoryOffset - 4);
   }
 
-  /** UTF-8. Its last part must be service-files. */
+  /** UTF-8. The last path segment must be service-files. */
   get directory(): Uint8Array {
     return this.buffer.subarray(this.directoryOffset, this.directoryLength);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** SourceLocation, generated from tools/codegen/tables/archive/common.layout.ts: change the table, never this file. */
 
-/** Where the publication is that an archive records. LOCAL: at the same driver, recorded by a spy. */
+/** Location of the publication that an archive records. LOCAL: on the same driver, recorded by a spy. */
 export const SourceLocation = {
   LOCAL: 0,
   REMOTE: 1,

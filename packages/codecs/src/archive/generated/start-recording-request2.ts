@@ -75,7 +75,7 @@ export class StartRecordingRequest2Flyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -84,7 +84,7 @@ export class StartRecordingRequest2Flyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  /** Chosen by the client for a request. Every response to the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -110,7 +110,7 @@ export class StartRecordingRequest2Flyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
-  /** Whether recording stops for good when the first image ends. */
+  /** Whether recording stops permanently when the first image ends. */
   get autoStop(): boolean {
     return this.buffer.getInt32(this.offset + 24) === 1;
   }

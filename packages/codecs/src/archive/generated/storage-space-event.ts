@@ -21,7 +21,7 @@ export interface StorageSpaceEventFields {
 }
 
 /**
- * Tells every session that the disk of the archive is almost full, is full, or has space again.
+ * Notifies every session that the archive's disk is almost full, is full, or has space again.
  *
  * @source aeron-archive-codecs.xml template 1003
  */
@@ -92,7 +92,7 @@ export class StorageSpaceEventFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
   }
 
-  /** Recordings that a full disk has ended since the archive started. */
+  /** Number of recordings stopped by a full disk since the archive started. */
   get failedRecordingCount(): number {
     return this.buffer.getInt32(this.offset + 28);
   }

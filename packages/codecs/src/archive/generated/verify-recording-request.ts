@@ -27,8 +27,8 @@ export interface VerifyRecordingRequestFields {
 }
 
 /**
- * Verifies a part of a recording. Answered by a RecordingCorruption if there is any, then OK with the next position or
- * -1.
+ * Verifies a range of a recording. The response is a RecordingCorruption if it is corrupt, then OK with the next
+ * position or -1.
  *
  * @source aeron-archive-codecs.xml template 1111
  */
@@ -67,7 +67,7 @@ export class VerifyRecordingRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the archive gave to the client when it connected. */
+  /** Session id that the archive assigned to the client when it connected. */
   get controlSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -93,7 +93,7 @@ export class VerifyRecordingRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** Where a frame begins. */
+  /** The start of a frame. */
   get position(): number {
     return this.buffer.getInt64Unaligned(this.offset + 24);
   }

@@ -16,7 +16,7 @@ export interface AcceptAdmissionFields {
 }
 
 /**
- * A service will send ServiceCosts. It says so before its first acknowledgement.
+ * A service will send ServiceCosts. It sends this before its first acknowledgement.
  *
  * @source aeron-cluster-codecs.xml template 1150
  */
@@ -63,7 +63,7 @@ export class AcceptAdmissionFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset, value);
   }
 
-  /** It answers a ValidationRequest. */
+  /** Whether the service responds to a ValidationRequest. */
   get validates(): boolean {
     return this.buffer.getInt32(this.offset + 4) === 1;
   }
@@ -72,7 +72,7 @@ export class AcceptAdmissionFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 4, value ? 1 : 0);
   }
 
-  /** Its messages are those of typed services, so the module may divide lists. */
+  /** Whether the service uses typed service messages, so that the module may split batches. */
   get hasTypedCalls(): boolean {
     return this.buffer.getInt32(this.offset + 8) === 1;
   }

@@ -16,7 +16,7 @@ export interface AcceptQueriesFields {
 }
 
 /**
- * A service can answer queries outside the log. It says so before its first acknowledgement.
+ * A service can serve queries outside the log. It sends this before its first acknowledgement.
  *
  * @source aeron-cluster-codecs.xml template 1142
  */
@@ -63,7 +63,7 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset, value);
   }
 
-  /** It can answer the readers of a standby. */
+  /** Whether the service can serve the readers of a standby. */
   get servesReaders(): boolean {
     return this.buffer.getInt32(this.offset + 4) === 1;
   }
@@ -72,7 +72,7 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 4, value ? 1 : 0);
   }
 
-  /** It can answer the clients of a leader. */
+  /** Whether the service can serve the clients of a leader. */
   get servesClients(): boolean {
     return this.buffer.getInt32(this.offset + 8) === 1;
   }

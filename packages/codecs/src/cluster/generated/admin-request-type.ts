@@ -3,7 +3,7 @@
  * AdminRequestType, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file.
  */
 
-/** What an administrator asks for. */
+/** Type of an administrative request. */
 export const AdminRequestType = {
   SNAPSHOT: 0,
 } as const;

@@ -33,7 +33,7 @@ export interface AdminResponseFields {
 }
 
 /**
- * Answers an administrative request.
+ * Response to an administrative request.
  *
  * @source aeron-cluster-codecs.xml template 27
  */
@@ -73,7 +73,7 @@ export class AdminResponseFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the cluster gave to the client when it connected. */
+  /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

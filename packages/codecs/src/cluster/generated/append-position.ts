@@ -19,7 +19,7 @@ export interface AppendPositionFields {
 }
 
 /**
- * A follower tells the leader how far it has recorded the log.
+ * A follower reports to the leader how far it has recorded the log.
  *
  * @source aeron-cluster-codecs.xml template 54
  */

@@ -71,7 +71,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset);
   }
@@ -89,7 +89,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** Tells the directory of the member from one with the same path on another machine. */
+  /** Distinguishes the member's directory from one with the same path on another machine. */
   get diskId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -98,7 +98,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** Whether the log began with a snapshot of an earlier log, and not with no state. */
+  /** Whether the log started from a snapshot of an earlier log, instead of from empty state. */
   get isSeeded(): boolean {
     return this.buffer.getInt32(this.offset + 24) === 1;
   }
@@ -116,7 +116,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.directoryOffset - 4);
   }
 
-  /** The path of the directory that has the files of the services, in UTF-8. */
+  /** The path of the directory with the services' files, in UTF-8. */
   get directory(): Uint8Array {
     return this.buffer.subarray(this.directoryOffset, this.directoryLength);
   }

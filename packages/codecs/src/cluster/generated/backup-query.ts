@@ -73,7 +73,7 @@ export class BackupQueryFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset);
   }
@@ -99,7 +99,7 @@ export class BackupQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
-  /** Newest snapshot that is wanted. -1: any. Since version 16; -1 from an older sender. */
+  /** Newest snapshot to return. -1: any. Since version 16; -1 from an older sender. */
   get logPosition(): number {
     if (this.actingVersion < 16) {
       return -1;

@@ -122,7 +122,7 @@ export class BackupResponseSnapshots {
     }
   }
 
-  /** In the archive of the member. */
+  /** Recording id in the member's archive. */
   get recordingId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -235,7 +235,7 @@ export interface BackupResponseFields {
 }
 
 /**
- * Answers a BackupQuery.
+ * Response to a BackupQuery.
  *
  * @source aeron-cluster-codecs.xml template 78
  */
@@ -275,7 +275,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset);
   }
@@ -341,7 +341,7 @@ export class BackupResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 52, value);
   }
 
-  /** Member that answers. Since version 10; -1 from an older sender. */
+  /** Member that responds. Since version 10; -1 from an older sender. */
   get memberId(): number {
     return this.actingVersion < 10 ? -1 : this.buffer.getInt32(this.offset + 56);
   }

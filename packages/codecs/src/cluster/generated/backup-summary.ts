@@ -180,7 +180,7 @@ export interface BackupSummaryFields {
 }
 
 /**
- * Precedes a BackupResponse, with what outlives a purge of the log. Java Aeron skips this message.
+ * Precedes a BackupResponse, with the data that survives a purge of the log. Java Aeron skips this message.
  *
  * @source aeron-cluster-codecs.xml template 1259
  */
@@ -220,7 +220,7 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset);
   }
@@ -229,7 +229,7 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset, value);
   }
 
-  /** How far cluster time was last found ahead of the wall clocks. 0: it never was. */
+  /** How far cluster time was ahead of the wall clocks when skew was last detected. 0: it never was. */
   get aheadMs(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -238,7 +238,7 @@ export class BackupSummaryFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** From here on, cluster time was right again. -1: it is still ahead. */
+  /** Position from which cluster time was correct again. -1: it is still ahead. */
   get aheadEndPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }

@@ -15,7 +15,7 @@ export interface CallCostFields {
 }
 
 /**
- * What a command or a query of a typed service has cost lately.
+ * The recent cost of a command or query of a typed service.
  *
  * @source aeron-cluster-codecs.xml template 1152
  */
@@ -62,7 +62,7 @@ export class CallCostFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** A hash of the name of the call. */
+  /** A hash of the call's name. */
   get kind(): number {
     return this.buffer.getInt32(this.offset + 8);
   }

@@ -60,7 +60,7 @@ export class CancelTimerFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by the service; names the timer. */
+  /** Chosen by the service; identifies the timer. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

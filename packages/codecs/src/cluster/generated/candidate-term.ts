@@ -19,7 +19,7 @@ export interface CandidateTermFields {
 }
 
 /**
- * The vote of the member.
+ * The member's vote.
  *
  * @source aeron-cluster-node-state-codecs.xml template 301
  */
@@ -58,7 +58,7 @@ export class CandidateTermFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Newest leadership term in which the member was a candidate or voted. -1: none. */
+  /** Latest leadership term in which the member was a candidate or voted. -1: none. */
   get candidateTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

@@ -20,7 +20,7 @@ export interface CanvassPositionFields {
 }
 
 /**
- * Tells the other members how much of the log the sender has, before an election.
+ * Reports the sender's log position to the other members, before an election.
  *
  * @source aeron-cluster-codecs.xml template 50
  */
@@ -59,7 +59,7 @@ export class CanvassPositionFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Leadership term of the last entry in the log of the sender. */
+  /** Leadership term of the last entry in the sender's log. */
   get logLeadershipTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -68,7 +68,7 @@ export class CanvassPositionFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Position to which the sender has the log. */
+  /** End position of the sender's log. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

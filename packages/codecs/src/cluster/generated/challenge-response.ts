@@ -31,7 +31,7 @@ export interface ChallengeResponseFields {
 }
 
 /**
- * Answers a challenge of the authenticator.
+ * Responds to a challenge from the authenticator.
  *
  * @source aeron-cluster-codecs.xml template 8
  */
@@ -80,7 +80,7 @@ export class ChallengeResponseFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset, value);
   }
 
-  /** Session that the cluster gave to the client when it connected. */
+  /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

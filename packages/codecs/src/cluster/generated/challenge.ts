@@ -29,7 +29,7 @@ export interface ChallengeFields {
 }
 
 /**
- * Asks a client that is connecting for further credentials.
+ * Asks a connecting client for more credentials.
  *
  * @source aeron-cluster-codecs.xml template 7
  */
@@ -78,7 +78,7 @@ export class ChallengeFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset, value);
   }
 
-  /** Session that the cluster gave to the client when it connected. */
+  /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ChangeType, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file. */
 
-/** Change of the members of a cluster. */
+/** Type of a membership change. */
 export const ChangeType = {
   JOIN: 0,
   QUIT: 1,

@@ -14,7 +14,7 @@ export interface CloseSessionFields {
 }
 
 /**
- * A service closes the session of a client.
+ * A service closes a client's session.
  *
  * @source aeron-cluster-codecs.xml template 30
  */

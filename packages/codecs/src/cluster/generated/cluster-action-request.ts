@@ -27,7 +27,7 @@ export interface ClusterActionRequestFields {
 }
 
 /**
- * All members and services do something at this position.
+ * All members and services perform an action at this position.
  *
  * @source aeron-cluster-codecs.xml template 23
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ClusterAction, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file. */
 
-/** What all members do at a position of the log. */
+/** An action that all members take at a position of the log. */
 export const ClusterAction = {
   SUSPEND: 0,
   RESUME: 1,

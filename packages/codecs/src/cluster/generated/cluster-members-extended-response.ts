@@ -662,7 +662,7 @@ export interface ClusterMembersExtendedResponseFields {
 }
 
 /**
- * Answers a ClusterMembersQuery with what the leader knows of each member.
+ * Response to a ClusterMembersQuery, with the leader's view of each member.
  *
  * @source aeron-cluster-codecs.xml template 43
  */
@@ -732,7 +732,7 @@ export class ClusterMembersExtendedResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 16, value);
   }
 
-  /** Member that answers. */
+  /** Member that responds. */
   get memberId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }

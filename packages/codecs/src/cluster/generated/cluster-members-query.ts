@@ -25,7 +25,7 @@ export interface ClusterMembersQueryFields {
 }
 
 /**
- * Asks for the members of the cluster.
+ * Requests the members of the cluster.
  *
  * @source aeron-cluster-codecs.xml template 34
  */
@@ -64,7 +64,7 @@ export class ClusterMembersQueryFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset);
   }
@@ -73,7 +73,7 @@ export class ClusterMembersQueryFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset, value);
   }
 
-  /** Whether a ClusterMembersExtendedResponse is wanted. Since version 5; false from an older sender. */
+  /** Whether a ClusterMembersExtendedResponse is requested. Since version 5; false from an older sender. */
   get extended(): boolean {
     return this.actingVersion < 5 ? false : this.buffer.getInt32(this.offset + 8) === 1;
   }

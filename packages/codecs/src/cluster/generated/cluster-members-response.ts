@@ -33,7 +33,7 @@ export interface ClusterMembersResponseFields {
 }
 
 /**
- * Answers a ClusterMembersQuery.
+ * Response to a ClusterMembersQuery.
  *
  * @source aeron-cluster-codecs.xml template 41
  */

@@ -58,7 +58,7 @@ export class ConsensusModuleFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Id of the next session of a client. */
+  /** Id of the next client session. */
   get nextSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

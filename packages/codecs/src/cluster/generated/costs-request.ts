@@ -12,7 +12,7 @@ const SCHEMA_VERSION = 17;
 export type CostsRequestFields = Readonly<Record<string, never>>;
 
 /**
- * A message waits for admission. So the services send their next ServiceCosts as soon as they have any.
+ * A message is waiting for admission, so the services send their next ServiceCosts as soon as they have any.
  *
  * @source aeron-cluster-codecs.xml template 1155
  */

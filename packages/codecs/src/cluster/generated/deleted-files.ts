@@ -15,7 +15,7 @@ export interface DeletedFilesFields {
 }
 
 /**
- * A service has deleted files that older snapshots name. It is repeated when the position changes.
+ * A service deleted files that older snapshots refer to. It is resent when the position changes.
  *
  * @source aeron-cluster-codecs.xml template 1171
  */
@@ -54,7 +54,7 @@ export class DeletedFilesFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Of the oldest deletion whose file is still on the disk. -1: there is none. */
+  /** Position of the oldest deletion whose file is still on disk. -1: there is none. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** EventCode, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file. */
 
-/** What happened to the session of a client. REDIRECT: the detail lists the members, and the leader is another one. */
+/** What happened to a client's session. REDIRECT: another member is the leader, and the detail lists the members. */
 export const EventCode = {
   OK: 0,
   ERROR: 1,

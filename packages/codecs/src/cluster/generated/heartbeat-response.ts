@@ -23,7 +23,7 @@ export interface HeartbeatResponseFields {
 }
 
 /**
- * Answers a HeartbeatRequest.
+ * Response to a HeartbeatRequest.
  *
  * @source aeron-cluster-codecs.xml template 80
  */
@@ -62,7 +62,7 @@ export class HeartbeatResponseFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset);
   }

@@ -83,7 +83,7 @@ export class LeadershipTransferFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 16, value);
   }
 
-  /** Member that stands for election at once. */
+  /** Member that stands for election immediately. */
   get transfereeMemberId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }

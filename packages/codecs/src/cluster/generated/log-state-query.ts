@@ -16,7 +16,7 @@ export interface LogStateQueryFields {
 }
 
 /**
- * A member asks another one what it has on its disk.
+ * A member queries the log state on another member's disk.
  *
  * @source aeron-cluster-codecs.xml template 1001
  */
@@ -55,7 +55,7 @@ export class LogStateQueryFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -73,7 +73,7 @@ export class LogStateQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
-  /** The sender lacks disk space. */
+  /** Whether the sender is low on disk space. */
   get isStorageLow(): boolean {
     return this.buffer.getInt32(this.offset + 12) === 1;
   }

@@ -119,7 +119,7 @@ export class LogStateReportSnapshots {
     }
   }
 
-  /** In the archive of the member. */
+  /** Recording id in the member's archive. */
   get recordingId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -307,7 +307,7 @@ export class LogStateReportInitialMembers {
     }
   }
 
-  /** A disk that has begun the incarnation of the sender from that backup. */
+  /** A disk that started the sender's incarnation from that backup. */
   get diskId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -367,7 +367,7 @@ export interface LogStateReportFields {
 }
 
 /**
- * Answers a LogStateQuery. The snapshots are complete sets, from old to new.
+ * Response to a LogStateQuery. The snapshots are complete sets, oldest first.
  *
  * @source aeron-cluster-codecs.xml template 1002
  */
@@ -407,7 +407,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -416,7 +416,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Latest term in which the sender has voted or taken part. */
+  /** Latest term in which the sender voted or took part. */
   get candidateTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -433,7 +433,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** Position to which the sender has the log. */
+  /** End position of the sender's log. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 24);
   }
@@ -451,7 +451,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 32, value);
   }
 
-  /** Of the recording of the log. */
+  /** Initial term id of the log's recording. */
   get initialTermId(): number {
     return this.buffer.getInt32(this.offset + 36);
   }
@@ -476,7 +476,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 44, value);
   }
 
-  /** The sender started with an empty or damaged disk and has not caught up. */
+  /** The sender started with an empty or corrupt disk and has not caught up. */
   get isRejoining(): boolean {
     return this.buffer.getInt32(this.offset + 48) === 1;
   }
@@ -485,7 +485,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 48, value ? 1 : 0);
   }
 
-  /** The sender has heard a Java member. */
+  /** The sender has received a message from a Java member. */
   get hasJavaPeer(): boolean {
     return this.buffer.getInt32(this.offset + 52) === 1;
   }
@@ -503,7 +503,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 56, value);
   }
 
-  /** A random number that the directory of the sender has got with its first record. */
+  /** A random number assigned to the sender's directory with its first record. */
   get diskId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 64);
   }
@@ -521,7 +521,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 72, value);
   }
 
-  /** The sender has had data, so the cluster is not new. */
+  /** The sender once had data, so the cluster is not new. */
   get hasLostData(): boolean {
     return this.buffer.getInt32(this.offset + 80) === 1;
   }
@@ -530,7 +530,7 @@ export class LogStateReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 80, value ? 1 : 0);
   }
 
-  /** The sender has restored or imported data, and waits for an incarnation id. */
+  /** The sender restored or imported data, and is waiting for an incarnation id. */
   get isBootstrapping(): boolean {
     return this.buffer.getInt32(this.offset + 84) === 1;
   }

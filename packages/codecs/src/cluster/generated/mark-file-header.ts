@@ -60,7 +60,7 @@ export interface MarkFileHeaderFields {
 }
 
 /**
- * Start of a mark file, behind a message header.
+ * Start of a mark file, after a message header.
  *
  * @source aeron-cluster-mark-codecs.xml template 200
  */
@@ -144,7 +144,7 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 24, value);
   }
 
-  /** Old releases kept it here. Now it is in the node state. */
+  /** Old releases stored it here. Now it is in the node state. */
   get candidateTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 32);
   }

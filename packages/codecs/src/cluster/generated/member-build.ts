@@ -28,7 +28,7 @@ export interface MemberBuildFields {
 }
 
 /**
- * A member tells its leader which code it runs, so that an operator can see that. It decides nothing.
+ * A member reports to its leader which code it runs. It is only informational, for operators.
  *
  * @source aeron-cluster-codecs.xml template 1014
  */
@@ -86,7 +86,7 @@ export class MemberBuildFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 4, value);
   }
 
-  /** Its aeron.cluster.app.version, or 0 if that is unknown. */
+  /** The member's aeron.cluster.app.version, or 0 if unknown. */
   get appVersion(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -104,7 +104,7 @@ export class MemberBuildFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.buildOffset - 4);
   }
 
-  /** The release and its commit. It is empty if that is unknown. */
+  /** The release and its commit. Empty if unknown. */
   get build(): string {
     return this.buffer.getAscii(this.buildOffset, this.buildLength);
   }

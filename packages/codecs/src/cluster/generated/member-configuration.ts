@@ -138,7 +138,7 @@ export class MemberConfigurationMembers {
     this.buffer.putInt32(this.offset + 4, value);
   }
 
-  /** Rises with each change of the endpoints. */
+  /** Increases with each change of the endpoints. */
   get moveCount(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
@@ -216,7 +216,7 @@ export interface MemberConfigurationFields {
 }
 
 /**
- * The members of the cluster, as the sender has stored them.
+ * The members of the cluster, as stored by the sender.
  *
  * @source aeron-cluster-codecs.xml template 1010
  */
@@ -265,7 +265,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Term that has ended with the change to these members. -1: they are the initial members. */
+  /** Term that ended with the change to these members. -1: they are the initial members. */
   get changeTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -292,7 +292,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
-  /** No election can undo the change. */
+  /** Whether the change is committed, so that no election can undo it. */
   get isCommitted(): boolean {
     return this.buffer.getInt32(this.offset + 24) === 1;
   }
@@ -301,7 +301,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
   }
 
-  /** It gets no answer. */
+  /** Whether this is a response, which gets no further response. */
   get isResponse(): boolean {
     return this.buffer.getInt32(this.offset + 28) === 1;
   }
@@ -310,7 +310,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
   }
 
-  /** Of the MemberJoinRequest that it answers, or -1. */
+  /** Id of the MemberJoinRequest that this responds to, or -1. */
   get joinId(): number {
     return this.buffer.getInt32(this.offset + 32);
   }

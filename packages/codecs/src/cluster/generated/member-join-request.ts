@@ -37,7 +37,8 @@ export interface MemberJoinRequestFields {
 }
 
 /**
- * A new member asks any ingress to be added. It gets a MemberConfiguration on its consensus channel.
+ * A new member requests to join through any ingress endpoint. It receives a MemberConfiguration on its consensus
+ * channel.
  *
  * @source aeron-cluster-codecs.xml template 1013
  */
@@ -117,7 +118,7 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 16, value ? 1 : 0);
   }
 
-  /** Random and not negative. The answer repeats it. */
+  /** Random and not negative. The response echoes it. */
   get joinId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }

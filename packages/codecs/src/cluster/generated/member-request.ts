@@ -33,7 +33,7 @@ export interface MemberRequestFields {
 }
 
 /**
- * A client, a tool or a member asks the leader to list or change the members. It may be repeated.
+ * A client, a tool or a member asks the leader to list or change the members. It is safe to retry.
  *
  * @source aeron-cluster-codecs.xml template 1011
  */
@@ -99,7 +99,7 @@ export class MemberRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** The member that passes it on to the leader, or -1. */
+  /** The member that forwards the request to the leader, or -1. */
   get memberId(): number {
     return this.buffer.getInt32(this.offset + 24);
   }

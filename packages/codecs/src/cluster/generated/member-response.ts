@@ -125,7 +125,7 @@ export class MemberResponseStates {
     }
   }
 
-  /** -1: the leader has never heard the member. */
+  /** -1: the leader has never had contact with the member. */
   get lastContactAgeMs(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -184,7 +184,7 @@ export class MemberResponseStates {
     this.buffer.putInt32(this.offset + 32, value);
   }
 
-  /** Its aeron.cluster.app.version, or 0 if that is unknown. */
+  /** The member's aeron.cluster.app.version, or 0 if unknown. */
   get appVersion(): number {
     return this.buffer.getInt32(this.offset + 36);
   }
@@ -202,7 +202,7 @@ export class MemberResponseStates {
     return this.buffer.getInt32(this.buildOffset - 4);
   }
 
-  /** The release and its commit. It is empty if that is unknown. */
+  /** The release and its commit. Empty if unknown. */
   get build(): string {
     return this.buffer.getAscii(this.buildOffset, this.buildLength);
   }
@@ -271,7 +271,7 @@ export interface MemberResponseFields {
 }
 
 /**
- * Answers the MemberRequest of a member, or refuses a MemberJoinRequest.
+ * Response to a member's MemberRequest, or rejection of a MemberJoinRequest.
  *
  * @source aeron-cluster-codecs.xml template 1012
  */
@@ -328,7 +328,7 @@ export class MemberResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
-  /** 0: done, 1: ask again, 2: refused, 3: begun. */
+  /** 0: done, 1: retry, 2: rejected, 3: started. */
   get code(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -337,7 +337,7 @@ export class MemberResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
-  /** The member that a request was about, if it is done, or -1. */
+  /** The member that a completed request affected, or -1. */
   get targetId(): number {
     return this.buffer.getInt32(this.offset + 16);
   }

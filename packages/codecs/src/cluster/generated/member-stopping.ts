@@ -14,7 +14,8 @@ export interface MemberStoppingFields {
 }
 
 /**
- * The last message of a member that stops in order, so that the others log no warning. It decides no election.
+ * The last message of a member that shuts down gracefully, so that the others log no warning. It does not affect
+ * elections.
  *
  * @source aeron-cluster-codecs.xml template 1015
  */

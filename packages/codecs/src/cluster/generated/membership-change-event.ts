@@ -36,7 +36,7 @@ export interface MembershipChangeEventFields {
 }
 
 /**
- * The members of the cluster have changed. Only logs of old releases have it; readers ignore it.
+ * The cluster's membership changed. Only logs of old releases have it; readers ignore it.
  *
  * @source aeron-cluster-codecs.xml template 25
  */

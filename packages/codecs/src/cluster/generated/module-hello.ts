@@ -29,8 +29,8 @@ export interface ModuleHelloFields {
 }
 
 /**
- * All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotWritten. It is repeated
- * when a field changes.
+ * All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotWritten. It is resent when
+ * a field changes.
  *
  * @source aeron-cluster-codecs.xml template 1007
  */
@@ -117,7 +117,7 @@ export class ModuleHelloFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.endpointsOffset - 4);
   }
 
-  /** Those of the sender. */
+  /** The sender's endpoints. */
   get endpoints(): string {
     return this.buffer.getAscii(this.endpointsOffset, this.endpointsLength);
   }
@@ -137,7 +137,7 @@ export class ModuleHelloFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.archivesOffset - 4);
   }
 
-  /** The channels to the archives of the other members, as JSON. */
+  /** The channels to the other members' archives, as JSON. */
   get archives(): string {
     return this.buffer.getAscii(this.archivesOffset, this.archivesLength);
   }

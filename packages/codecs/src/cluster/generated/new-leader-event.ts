@@ -28,7 +28,7 @@ export interface NewLeaderEventFields {
 }
 
 /**
- * Tells a client that another member leads the cluster now.
+ * Notifies a client that the cluster has a new leader.
  *
  * @source aeron-cluster-codecs.xml template 6
  */
@@ -77,7 +77,7 @@ export class NewLeaderEventFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Session that the cluster gave to the client when it connected. */
+  /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

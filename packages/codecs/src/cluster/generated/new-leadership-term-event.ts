@@ -30,7 +30,7 @@ export interface NewLeadershipTermEventFields {
 }
 
 /**
- * A leadership term has begun.
+ * A leadership term started.
  *
  * @source aeron-cluster-codecs.xml template 24
  */
@@ -118,7 +118,7 @@ export class NewLeadershipTermEventFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 32, value);
   }
 
-  /** Session of the publication by which the leader sends the log. */
+  /** Session of the publication on which the leader sends the log. */
   get logSessionId(): number {
     return this.buffer.getInt32(this.offset + 36);
   }

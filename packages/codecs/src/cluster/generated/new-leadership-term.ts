@@ -37,7 +37,7 @@ export interface NewLeadershipTermFields {
 }
 
 /**
- * The leader tells a member about the current term, and how to get there from its own log.
+ * The leader announces the current term to a member, and how that member's log can catch up to it.
  *
  * @source aeron-cluster-codecs.xml template 53
  */
@@ -76,7 +76,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Leadership term of the last entry in the log of the receiver. */
+  /** Leadership term of the last entry in the receiver's log. */
   get logLeadershipTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -85,7 +85,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Term that follows it in the log of the leader. -1: none. */
+  /** Term that follows it in the leader's log. -1: none. */
   get nextLeadershipTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -130,7 +130,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 40, value);
   }
 
-  /** Position to which the leader has the log. */
+  /** End position of the leader's log. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 48);
   }
@@ -170,7 +170,7 @@ export class NewLeadershipTermFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 72, value);
   }
 
-  /** Session of the publication by which the leader sends the log. */
+  /** Session of the publication on which the leader sends the log. */
   get logSessionId(): number {
     return this.buffer.getInt32(this.offset + 76);
   }

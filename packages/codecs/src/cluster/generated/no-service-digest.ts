@@ -16,7 +16,7 @@ export interface NoServiceDigestFields {
 }
 
 /**
- * Answers a ServiceDigest: the member has none for this position, and will have none.
+ * Response to a ServiceDigest: the member has no digest for this position, and never will.
  *
  * @source aeron-cluster-codecs.xml template 1131
  */

@@ -27,7 +27,7 @@ export interface OperatorResponseFields {
 }
 
 /**
- * Answers the TransferLeadershipRequest, PurgeRequest or MemberRequest of a tool.
+ * Response to a tool's TransferLeadershipRequest, PurgeRequest or MemberRequest.
  *
  * @source aeron-cluster-codecs.xml template 1005
  */
@@ -67,7 +67,7 @@ export class OperatorResponseFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -93,7 +93,7 @@ export class OperatorResponseFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.textOffset - 4);
   }
 
-  /** What was done, or why not. */
+  /** What was done, or why the request failed. */
   get text(): string {
     return this.buffer.getAscii(this.textOffset, this.textLength);
   }

@@ -20,7 +20,7 @@ export interface PendingMessageTrackerFields {
 }
 
 /**
- * Messages of a service that are not in the log yet follow, each behind a SessionMessageHeader.
+ * Precedes a service's messages that are not in the log yet. Each has a SessionMessageHeader.
  *
  * @source aeron-cluster-codecs.xml template 107
  */
@@ -68,7 +68,7 @@ export class PendingMessageTrackerFlyweight implements SbeFlyweight {
     this.buffer.putBigInt64(this.offset, value);
   }
 
-  /** Id of the last message of the service that is in the log. */
+  /** Id of the service's last message in the log. */
   get logServiceSessionId(): bigint {
     return this.buffer.getBigInt64(this.offset + 8);
   }

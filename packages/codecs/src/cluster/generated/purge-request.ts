@@ -55,7 +55,7 @@ export class PurgeRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -64,7 +64,7 @@ export class PurgeRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Number of snapshot sets to keep. 0: as the member is configured. */
+  /** Number of snapshot sets to keep. 0: the member's configured number. */
   get snapshotCount(): number {
     return this.buffer.getInt32(this.offset + 8);
   }

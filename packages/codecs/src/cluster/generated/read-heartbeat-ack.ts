@@ -16,7 +16,7 @@ export interface ReadHeartbeatAckFields {
 }
 
 /**
- * Answers a ReadHeartbeat: the sender follows the leader of this term.
+ * Response to a ReadHeartbeat: the sender follows the leader of this term.
  *
  * @source aeron-cluster-codecs.xml template 1141
  */
@@ -64,7 +64,7 @@ export class ReadHeartbeatAckFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Number of the heartbeat. It grows within a term. */
+  /** Number of the heartbeat. It increases within a term. */
   get round(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

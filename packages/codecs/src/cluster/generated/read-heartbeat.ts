@@ -16,7 +16,7 @@ export interface ReadHeartbeatFields {
 }
 
 /**
- * The leader asks a member whether it still follows.
+ * The leader asks a member whether it is still its follower.
  *
  * @source aeron-cluster-codecs.xml template 1140
  */
@@ -64,7 +64,7 @@ export class ReadHeartbeatFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Number of the heartbeat. It grows within a term. */
+  /** Number of the heartbeat. It increases within a term. */
   get round(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

@@ -18,7 +18,7 @@ export interface ReadPositionRequestFields {
 }
 
 /**
- * A standby asks the leader how much of the log a query would have to see now. It chooses the round.
+ * A standby asks the leader how much of the log a query would have to see now. The standby chooses the round.
  *
  * @source aeron-cluster-codecs.xml template 1144
  */
@@ -66,7 +66,7 @@ export class ReadPositionRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Number of the heartbeat. It grows within a term. */
+  /** Number of the heartbeat. It increases within a term. */
   get round(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

@@ -17,7 +17,7 @@ export interface ReadPositionFields {
 }
 
 /**
- * Answers a ReadPositionRequest, and repeats its round.
+ * Response to a ReadPositionRequest, which echoes its round.
  *
  * @source aeron-cluster-codecs.xml template 1145
  */
@@ -65,7 +65,7 @@ export class ReadPositionFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Number of the heartbeat. It grows within a term. */
+  /** Number of the heartbeat. It increases within a term. */
   get round(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -83,7 +83,7 @@ export class ReadPositionFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 16, value);
   }
 
-  /** It is committed, and has passed the read barrier. */
+  /** A committed position that passed the read barrier. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 20);
   }

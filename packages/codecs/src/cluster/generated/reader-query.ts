@@ -29,7 +29,7 @@ export interface ReaderQueryFields {
 }
 
 /**
- * From the module of a standby to its services: the query of a reader.
+ * From a standby's module to its services: a reader's query.
  *
  * @source aeron-cluster-codecs.xml template 1147
  */
@@ -77,7 +77,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** The arrival of the query, by the clock of StandbyMark. */
+  /** Arrival time of the query, on the clock of StandbyMark. */
   get timeMs(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -86,7 +86,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** A long query comes in chunks, with no other query between them. */
+  /** Whether this is the last chunk. A large query is sent in consecutive chunks. */
   get isLast(): boolean {
     return this.buffer.getInt32(this.offset + 16) === 1;
   }
@@ -95,7 +95,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 16, value ? 1 : 0);
   }
 
-  /** It grows with each query. A service names the last one that it has handled in ServiceCosts. */
+  /** Increases with each query. A service reports the last one that it handled in ServiceCosts. */
   get queryId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 20);
   }

@@ -63,7 +63,7 @@ export class RecordingLogEntryFlyweight implements Flyweight {
     return this;
   }
 
-  /** Of the log, or of a snapshot. */
+  /** Recording of the log or of a snapshot. */
   get recordingId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

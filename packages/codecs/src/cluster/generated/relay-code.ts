@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** RelayCode, generated from tools/codegen/tables/cluster/relay.layout.ts: change the table, never this file. */
 
-/** What has happened to a relayed session. From HELD until RELEASED, the gateway sends nothing for the caller. */
+/** A state change of a relayed session. From HELD until RELEASED, the gateway sends nothing for the caller. */
 export const RelayCode = {
   OPENED: 0,
   REJECTED: 1,

@@ -88,7 +88,7 @@ export class RelayEventFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** The gateway chooses it, and never uses it for another connection. */
+  /** Chosen by the gateway, and never reused for another connection. */
   get connectionId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -97,7 +97,7 @@ export class RelayEventFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** It is -1 unless the code is OPENED. */
+  /** -1 unless the code is OPENED. */
   get relayedSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 24);
   }

@@ -29,7 +29,7 @@ export interface RelayRequestFields {
 }
 
 /**
- * A gateway asks for the session of a connection. It asks each new leader again.
+ * A gateway requests a session for a connection. It repeats the request to each new leader.
  *
  * @source aeron-cluster-codecs.xml template 1160
  */
@@ -87,7 +87,7 @@ export class RelayRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** The gateway chooses it, and never uses it for another connection. */
+  /** Chosen by the gateway, and never reused for another connection. */
   get connectionId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }

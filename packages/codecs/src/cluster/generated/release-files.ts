@@ -14,7 +14,7 @@ export interface ReleaseFilesFields {
 }
 
 /**
- * The files that the services have deleted up to this position may leave the disk.
+ * The files that the services deleted up to this position may be removed from disk.
  *
  * @source aeron-cluster-codecs.xml template 1172
  */
@@ -53,7 +53,7 @@ export class ReleaseFilesFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Of the oldest snapshot that the member keeps. */
+  /** Position of the oldest snapshot that the member retains. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

@@ -17,7 +17,7 @@ export interface ReleaseResponsesFields {
 }
 
 /**
- * From the leading module to a service: no majority is against what it has done up to this position.
+ * From the leader's module to a service: no majority disagrees with its actions up to this position.
  *
  * @source aeron-cluster-codecs.xml template 1132
  */

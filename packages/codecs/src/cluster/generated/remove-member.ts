@@ -15,7 +15,7 @@ export interface RemoveMemberFields {
 }
 
 /**
- * Removed a member in old releases. Nobody sends it now.
+ * Removed a member in old releases. It is no longer sent.
  *
  * @source aeron-cluster-codecs.xml template 35
  */

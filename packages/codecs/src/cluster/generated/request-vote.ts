@@ -18,7 +18,7 @@ export interface RequestVoteFields {
 }
 
 /**
- * A candidate asks for a vote.
+ * A candidate requests a vote.
  *
  * @source aeron-cluster-codecs.xml template 51
  */
@@ -57,7 +57,7 @@ export class RequestVoteFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Leadership term of the last entry in the log of the sender. */
+  /** Leadership term of the last entry in the sender's log. */
   get logLeadershipTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -66,7 +66,7 @@ export class RequestVoteFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Position to which the candidate has the log. */
+  /** End position of the candidate's log. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

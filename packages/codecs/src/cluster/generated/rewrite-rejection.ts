@@ -26,7 +26,7 @@ export interface RewriteRejectionFields {
 }
 
 /**
- * The damage of a RewriteRequest is older than the log that the member keeps.
+ * The corrupt block of a RewriteRequest is older than the log that the member retains.
  *
  * @source aeron-cluster-codecs.xml template 1179
  */
@@ -83,7 +83,7 @@ export class RewriteRejectionFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.nameOffset - 4);
   }
 
-  /** Of the file. */
+  /** Name of the file. */
   get name(): string {
     return this.buffer.getAscii(this.nameOffset, this.nameLength);
   }

@@ -27,7 +27,7 @@ export interface RewriteRequestFields {
 }
 
 /**
- * No other member has delivered a damaged block. The member restarts if its log can write it again.
+ * No other member supplied a copy of a corrupt block. The member restarts if it can rewrite the block from its log.
  *
  * @source aeron-cluster-codecs.xml template 1178
  */
@@ -67,7 +67,7 @@ export class RewriteRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Of the last damaged block. */
+  /** End of the last corrupt block. */
   get end(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -94,7 +94,7 @@ export class RewriteRequestFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.nameOffset - 4);
   }
 
-  /** Of the file. */
+  /** Name of the file. */
   get name(): string {
     return this.buffer.getAscii(this.nameOffset, this.nameLength);
   }

@@ -23,7 +23,7 @@ export interface ScheduleTimerAtFields {
 }
 
 /**
- * As ScheduleTimer. The position tells whether the timer has already expired further on in the log.
+ * Like ScheduleTimer. The position determines whether the timer already expired later in the log.
  *
  * @source aeron-cluster-codecs.xml template 1008
  */
@@ -89,7 +89,7 @@ export class ScheduleTimerAtFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  /** End of the entry that the service handles. */
+  /** End of the entry that the service is processing. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }

@@ -22,7 +22,7 @@ export interface ScheduleTimerFields {
 }
 
 /**
- * A service schedules a timer, or moves it.
+ * A service schedules a timer, or reschedules it.
  *
  * @source aeron-cluster-codecs.xml template 31
  */
@@ -61,7 +61,7 @@ export class ScheduleTimerFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by the service; names the timer. */
+  /** Chosen by the service; identifies the timer. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

@@ -25,7 +25,7 @@ export interface ServiceAckFields {
 }
 
 /**
- * A service has reached a position and done what was asked for there.
+ * A service reached a position and performed the action requested there.
  *
  * @source aeron-cluster-codecs.xml template 33
  */

@@ -126,7 +126,7 @@ export class ServiceCostsSessions {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** Bytes of the log that the service has refused as invalid. */
+  /** Bytes of the log that the service rejected as invalid. */
   get rejectedLength(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -176,7 +176,7 @@ export interface ServiceCostsFields {
 }
 
 /**
- * What the messages and queries of each session have cost a service since its last report.
+ * The cost to a service of each session's messages and queries since its last report.
  *
  * @source aeron-cluster-codecs.xml template 1151
  */
@@ -225,7 +225,7 @@ export class ServiceCostsFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** The last query that it has handled. */
+  /** The last query that the service handled. */
   get queryId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

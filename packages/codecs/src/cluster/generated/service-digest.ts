@@ -28,7 +28,8 @@ export interface ServiceDigestFields {
 }
 
 /**
- * Hashes of what a service has done. It sends them to its consensus module, and that to the other members.
+ * Hashes of a service's actions. The service sends them to its consensus module, which forwards them to the other
+ * members.
  *
  * @source aeron-cluster-codecs.xml template 1130
  */
@@ -67,7 +68,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Position of the snapshot before, where the hashes begin. */
+  /** Position of the previous snapshot, where the hashed range starts. */
   get startPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -76,7 +77,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Where they end. */
+  /** Position where the hashed range ends. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -118,7 +119,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 28, value);
   }
 
-  /** Of timers, messages to the log, and failed callbacks. */
+  /** Hash of timers, messages to the log, and failed callbacks. */
   get actionHash(): number {
     return this.buffer.getInt32(this.offset + 32);
   }
@@ -127,7 +128,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 32, value);
   }
 
-  /** Of messages to clients, and closed sessions. */
+  /** Hash of messages to clients, and closed sessions. */
   get responseHash(): number {
     return this.buffer.getInt32(this.offset + 36);
   }
@@ -136,7 +137,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 36, value);
   }
 
-  /** Of the entries that the member has applied as leader. */
+  /** Hash of the entries that the member applied as leader. */
   get roleHash(): number {
     return this.buffer.getInt32(this.offset + 40);
   }
@@ -161,7 +162,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 48, value ? 1 : 0);
   }
 
-  /** The service has learnt the role of its member. */
+  /** Whether the service has read its member's role. */
   get usesRole(): boolean {
     return this.buffer.getInt32(this.offset + 52) === 1;
   }
@@ -178,7 +179,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 56, value ? 1 : 0);
   }
 
-  /** The sender was outvoted, and has not been confirmed since. */
+  /** Whether the sender diverged from the majority, and has not matched it since. */
   get isRebuilding(): boolean {
     return this.buffer.getInt32(this.offset + 60) === 1;
   }
@@ -187,7 +188,7 @@ export class ServiceDigestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 60, value ? 1 : 0);
   }
 
-  /** An answer is not answered. */
+  /** Whether this is a response, which gets no further response. */
   get isResponse(): boolean {
     return this.buffer.getInt32(this.offset + 64) === 1;
   }

@@ -25,7 +25,7 @@ export interface ServiceFileListFields {
 }
 
 /**
- * An entry in the snapshot of a service. It names some of the files that belong to that snapshot.
+ * An entry in the snapshot of a service. It lists some of the files that belong to that snapshot.
  *
  * @source aeron-cluster-codecs.xml template 1170
  */
@@ -74,7 +74,7 @@ export class ServiceFileListFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.linesOffset - 4);
   }
 
-  /** The version, a line NAME LENGTH CHECKSUM for each file, and FROM-TO for what is given up. */
+  /** The version, a line NAME LENGTH CHECKSUM for each file, and FROM-TO for abandoned ranges. */
   get lines(): string {
     return this.buffer.getAscii(this.linesOffset, this.linesLength);
   }

@@ -15,7 +15,7 @@ export interface ServicePositionFields {
 }
 
 /**
- * A service has applied the log up to here. The first one comes before its first acknowledgement.
+ * A service has applied the log up to here. The first is sent before its first acknowledgement.
  *
  * @source aeron-cluster-codecs.xml template 1006
  */

@@ -18,7 +18,7 @@ export interface ServiceTerminationPositionFields {
 }
 
 /**
- * Asks a service to end when it has reached a position.
+ * Asks a service to terminate when it reaches a position.
  *
  * @source aeron-cluster-codecs.xml template 42
  */

@@ -34,7 +34,7 @@ export interface SessionEventFields {
 }
 
 /**
- * Tells a client what happened to its session.
+ * Notifies a client of a state change of its session.
  *
  * @source aeron-cluster-codecs.xml template 2
  */
@@ -74,7 +74,7 @@ export class SessionEventFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Session that the cluster gave to the client when it connected. */
+  /** Session id that the cluster assigned to the client when it connected. */
   get clusterSessionId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -149,7 +149,7 @@ export class SessionEventFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.detailOffset - 4);
   }
 
-  /** What went wrong, or the ingress endpoints of the members for REDIRECT. */
+  /** The error message, or the ingress endpoints of the members for REDIRECT. */
   get detail(): string {
     return this.buffer.getAscii(this.detailOffset, this.detailLength);
   }

@@ -26,7 +26,7 @@ export interface SessionMessageHeaderFields {
 }
 
 /**
- * Stands in front of every application message: in ingress, egress, log, and from services.
+ * Precedes every application message: in ingress, egress, log, and from services.
  *
  * @source aeron-cluster-codecs.xml template 1
  */

@@ -35,7 +35,7 @@ export interface SessionOpenEventFields {
 }
 
 /**
- * A client has opened a session.
+ * A client opened a session.
  *
  * @source aeron-cluster-codecs.xml template 21
  */
@@ -84,7 +84,7 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** From the request of the client. */
+  /** From the client's request. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -152,7 +152,7 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.encodedPrincipalOffset - 4);
   }
 
-  /** Who the client is, from the authenticator. */
+  /** The client's principal, from the authenticator. */
   get encodedPrincipal(): Uint8Array {
     return this.buffer.subarray(this.encodedPrincipalOffset, this.encodedPrincipalLength);
   }

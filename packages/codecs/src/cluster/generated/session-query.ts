@@ -28,7 +28,7 @@ export interface SessionQueryFields {
 }
 
 /**
- * From the leading module to its services: a query that has passed the read barrier.
+ * From the leader's module to its services: a query that passed the read barrier.
  *
  * @source aeron-cluster-codecs.xml template 1143
  */
@@ -76,7 +76,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** A service answers when it has applied the log up to here. That is committed. */
+  /** A service responds once it has applied the log up to this position, which is committed. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -85,7 +85,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** It grows with each query. A service names the last one that it has handled in ServiceCosts. */
+  /** Increases with each query. A service reports the last one that it handled in ServiceCosts. */
   get queryId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }

@@ -22,7 +22,7 @@ export interface SnapshotMarkerFields {
 }
 
 /**
- * Begins or ends a snapshot, or a section of it.
+ * Starts or ends a snapshot, or a section of it.
  *
  * @source aeron-cluster-codecs.xml template 100
  */

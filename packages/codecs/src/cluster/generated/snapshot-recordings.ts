@@ -124,7 +124,7 @@ export class SnapshotRecordingsSnapshots {
     }
   }
 
-  /** In the archive of the member. */
+  /** Recording id in the member's archive. */
   get recordingId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

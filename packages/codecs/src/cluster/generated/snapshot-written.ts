@@ -16,7 +16,7 @@ export interface SnapshotWrittenFields {
 }
 
 /**
- * A service has ended a snapshot that it had acknowledged with the relevantId -2, and written beside the log.
+ * A service finished a snapshot that it had acknowledged with relevantId -2 and written in the background.
  *
  * @source aeron-cluster-codecs.xml template 1009
  */
@@ -63,7 +63,7 @@ export class SnapshotWrittenFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** -1 if the snapshot has failed. */
+  /** -1 if the snapshot failed. */
   get recordingId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

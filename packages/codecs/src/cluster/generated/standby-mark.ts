@@ -15,7 +15,7 @@ export interface StandbyMarkFields {
 }
 
 /**
- * From the module of a standby to its services: all that was committed at this time is before this position.
+ * From a standby's module to its services: everything that was committed at this time is before this position.
  *
  * @source aeron-cluster-codecs.xml template 1146
  */
@@ -62,7 +62,7 @@ export class StandbyMarkFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** By the monotonic clock of the module. */
+  /** Time on the module's monotonic clock. */
   get timeMs(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

@@ -125,7 +125,7 @@ export class StandbySnapshotSnapshots {
     }
   }
 
-  /** In the archive of the standby. */
+  /** Recording id in the standby's archive. */
   get recordingId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -193,7 +193,7 @@ export class StandbySnapshotSnapshots {
     return this.buffer.getInt32(this.archiveEndpointOffset - 4);
   }
 
-  /** Where the archive of the standby takes requests. */
+  /** Endpoint on which the standby's archive accepts requests. */
   get archiveEndpoint(): string {
     return this.buffer.getAscii(this.archiveEndpointOffset, this.archiveEndpointLength);
   }
@@ -258,7 +258,7 @@ export interface StandbySnapshotFields {
 }
 
 /**
- * A standby tells the members that it has taken a snapshot. Since version 11.
+ * A standby notifies the members that it took a snapshot. Since version 11.
  *
  * @source aeron-cluster-codecs.xml template 81
  */
@@ -298,7 +298,7 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset);
   }

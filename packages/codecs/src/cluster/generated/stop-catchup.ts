@@ -15,7 +15,7 @@ export interface StopCatchupFields {
 }
 
 /**
- * The leader tells a follower that the replay has ended.
+ * The leader notifies a follower that the replay finished.
  *
  * @source aeron-cluster-codecs.xml template 57
  */

@@ -18,7 +18,7 @@ export interface TerminationAckFields {
 }
 
 /**
- * A member tells the leader that it has reached the termination position.
+ * A member notifies the leader that it reached the termination position.
  *
  * @source aeron-cluster-codecs.xml template 76
  */

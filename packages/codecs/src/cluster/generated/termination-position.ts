@@ -18,7 +18,7 @@ export interface TerminationPositionFields {
 }
 
 /**
- * The leader asks a member to end when it has reached a position.
+ * The leader asks a member to terminate when it reaches a position.
  *
  * @source aeron-cluster-codecs.xml template 75
  */

@@ -23,7 +23,7 @@ export interface TimerEventFields {
 }
 
 /**
- * A timer has expired.
+ * A timer expired.
  *
  * @source aeron-cluster-codecs.xml template 20
  */

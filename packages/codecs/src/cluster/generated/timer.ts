@@ -61,7 +61,7 @@ export class TimerFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by the service; names the timer. */
+  /** Chosen by the service; identifies the timer. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

@@ -57,7 +57,7 @@ export class TransferLeadershipRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Chosen by who asks. The response carries it. */
+  /** Chosen by the requester. The response carries it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

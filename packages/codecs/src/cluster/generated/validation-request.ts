@@ -32,7 +32,7 @@ export interface ValidationRequestFields {
 }
 
 /**
- * The leading module asks its service whether a message may enter the log.
+ * The leader's module asks its service whether a message may enter the log.
  *
  * @source aeron-cluster-codecs.xml template 1153
  */
@@ -89,7 +89,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** It grows with each query. A service names the last one that it has handled in ServiceCosts. */
+  /** Increases with each query. A service reports the last one that it handled in ServiceCosts. */
   get queryId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
@@ -98,7 +98,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** A long message comes in chunks. */
+  /** Whether this is the last chunk. A large message is sent in chunks. */
   get isLast(): boolean {
     return this.buffer.getInt32(this.offset + 24) === 1;
   }
@@ -107,7 +107,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
   }
 
-  /** No majority has its storage reserve. */
+  /** Whether fewer than a majority of members have their storage reserve free. */
   get isDiskFull(): boolean {
     return this.buffer.getInt32(this.offset + 28) === 1;
   }

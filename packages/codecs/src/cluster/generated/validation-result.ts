@@ -16,7 +16,7 @@ export interface ValidationResultFields {
 }
 
 /**
- * Answers a ValidationRequest.
+ * Response to a ValidationRequest.
  *
  * @source aeron-cluster-codecs.xml template 1154
  */

@@ -19,7 +19,7 @@ export interface VoteFields {
 }
 
 /**
- * Answers a candidate.
+ * Response to a candidate's vote request.
  *
  * @source aeron-cluster-codecs.xml template 52
  */
@@ -67,7 +67,7 @@ export class VoteFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Leadership term of the last entry in the log of the sender. */
+  /** Leadership term of the last entry in the sender's log. */
   get logLeadershipTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -76,7 +76,7 @@ export class VoteFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** Position to which the voter has the log. */
+  /** End position of the voter's log. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }

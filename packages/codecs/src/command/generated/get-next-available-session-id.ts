@@ -23,7 +23,7 @@ export const GET_NEXT_AVAILABLE_SESSION_ID_BLOCK_LENGTH = 20;
 export const GET_NEXT_AVAILABLE_SESSION_ID_MIN_LENGTH = 20;
 
 /**
- * Asks for a session id that no publication of the stream uses.
+ * Requests a session id that no publication of the stream uses.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+
@@ -57,7 +57,7 @@ export class GetNextAvailableSessionIdMessageFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Assigned by the client. The answer contains it. */
+  /** Assigned by the client. The response contains it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

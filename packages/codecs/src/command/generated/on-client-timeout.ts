@@ -18,7 +18,7 @@ export const ON_CLIENT_TIMEOUT_BLOCK_LENGTH = 8;
 export const ON_CLIENT_TIMEOUT_MIN_LENGTH = 8;
 
 /**
- * The driver has removed a client that has sent no heartbeat in time.
+ * The driver removed a client that sent no heartbeat in time.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+

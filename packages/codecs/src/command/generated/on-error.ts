@@ -22,7 +22,7 @@ export const ON_ERROR_BLOCK_LENGTH = 12;
 export const ON_ERROR_MIN_LENGTH = 16;
 
 /**
- * The driver has refused a command.
+ * The driver rejected a command.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+
@@ -48,7 +48,7 @@ export class ErrorResponseFlyweight implements Flyweight {
     return this;
   }
 
-  /** Correlation id of the refused command. */
+  /** Correlation id of the rejected command. */
   get offendingCommandCorrelationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

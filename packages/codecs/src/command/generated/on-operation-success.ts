@@ -20,7 +20,7 @@ export const ON_OPERATION_SUCCESS_BLOCK_LENGTH = 8;
 export const ON_OPERATION_SUCCESS_MIN_LENGTH = 8;
 
 /**
- * A command has succeeded that has no other result.
+ * A command succeeded, and has no other result.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+

@@ -33,7 +33,7 @@ export const ON_PUBLICATION_ERROR_BLOCK_LENGTH = 64;
 export const ON_PUBLICATION_ERROR_MIN_LENGTH = 68;
 
 /**
- * A receiver has sent an error frame to a publication.
+ * A receiver sent an error frame to a publication.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+

@@ -25,7 +25,7 @@ export const ON_UNAVAILABLE_IMAGE_BLOCK_LENGTH = 20;
 export const ON_UNAVAILABLE_IMAGE_MIN_LENGTH = 24;
 
 /**
- * An image of a subscription has gone.
+ * An image of a subscription became unavailable.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+

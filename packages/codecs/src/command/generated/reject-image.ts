@@ -66,7 +66,7 @@ export class RejectImageFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Assigned by the client. The answer contains it. */
+  /** Assigned by the client. The response contains it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
@@ -84,7 +84,7 @@ export class RejectImageFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** Stream position at which the client has stopped. */
+  /** Stream position at which the client stopped. */
   get position(): number {
     return this.buffer.getInt64Unaligned(this.offset + 24);
   }

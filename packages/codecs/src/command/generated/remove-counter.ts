@@ -55,7 +55,7 @@ export class RemoveCounterFlyweight implements Flyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Assigned by the client. The answer contains it. */
+  /** Assigned by the client. The response contains it. */
   get correlationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

@@ -121,7 +121,7 @@ export const LOG_METADATA_BLOCK_LENGTH = 4096;
 
 /** One per partition, 8 bytes each: term id in the high half, tail in the low. */
 export const LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET = 0;
-/** How many terms were filled; selects the active partition. */
+/** Number of completed terms; selects the active partition. */
 export const LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET = 24;
 /** The largest int64 until known. */
 export const LOG_METADATA_END_OF_STREAM_POSITION_OFFSET = 128;
@@ -173,25 +173,25 @@ export const LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET = 496;
 export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
-/** Our extension: the driver has booked memory up to here. 0 means no bound. */
+/** Extension: the driver has reserved memory up to here. 0 means no limit. */
 export const LOG_METADATA_RESERVED_POSITION_OFFSET = 3760;
-/** Our extension: the bytes for which a publisher asks the driver. */
+/** Extension: the number of bytes that a publisher requests from the driver. */
 export const LOG_METADATA_REQUESTED_LENGTH_OFFSET = 3768;
-/** Our extension: 1 if the stream has less memory than it needs. */
+/** Extension: 1 if the stream has less memory than it needs. */
 export const LOG_METADATA_IS_MEMORY_STARVED_OFFSET = 3772;
-/** Our extension: all connected receivers have the stream up to here. */
+/** Extension: all connected receivers have received the stream up to here. */
 export const LOG_METADATA_ACKED_POSITION_OFFSET = 3776;
-/** Our extension: a receiver fell silent before it confirmed this position. */
+/** Extension: a receiver became unreachable before it acknowledged this position. */
 export const LOG_METADATA_ABANDONED_POSITION_OFFSET = 3784;
-/** Our extension: incremented to make the sender ask for receipts. */
+/** Extension: incremented to make the sender request receipts. */
 export const LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET = 3792;
-/** Our extension: 1 if the sender answers such requests. */
+/** Extension: 1 if the sender responds to receipt requests. */
 export const LOG_METADATA_HAS_RECEIPTS_OFFSET = 3796;
-/** Our extension: 1 if a closing driver waits for this stream. */
+/** Extension: 1 if a closing driver waits for this stream. */
 export const LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET = 3800;
-/** Our extension: the length of the next field. */
+/** Extension: the length of the next field. */
 export const LOG_METADATA_IDENTITY_LENGTH_OFFSET = 3804;
-/** Our extension: who publishes the stream, in ASCII. */
+/** Extension: the publisher's identity, in ASCII. */
 export const LOG_METADATA_IDENTITY_OFFSET = 3808;
-/** Our extension: who sleeps until this log changes. */
+/** Extension: the wait queues of threads that sleep until this log changes. */
 export const LOG_METADATA_WAIT_QUEUES_OFFSET = 3904;

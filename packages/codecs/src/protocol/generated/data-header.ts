@@ -176,7 +176,7 @@ export class DataHeaderFlyweight implements Flyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
-  /** A value of the application. 0 by default. */
+  /** An application-defined value. 0 by default. */
   get reservedValue(): bigint {
     return this.buffer.getBigInt64(this.offset + 24);
   }

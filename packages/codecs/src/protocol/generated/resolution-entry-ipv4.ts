@@ -96,7 +96,7 @@ export class ResolutionEntryIpv4Flyweight implements Flyweight {
     this.buffer.putUint16(this.offset + 2, value);
   }
 
-  /** Time since the last message of the driver, in ms. */
+  /** Time since the last message from the driver, in ms. */
   get ageInMs(): number {
     return this.buffer.getInt32(this.offset + 4);
   }

@@ -24,7 +24,7 @@ export const RESPONSE_SETUP_BLOCK_LENGTH = 20;
 export const RESPONSE_SETUP_MIN_LENGTH = 20;
 
 /**
- * Tells a requester the session id of its responses.
+ * Notifies a requester of the session id of its responses.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+
