@@ -4,7 +4,6 @@
 export {
   type ArgumentKind,
   assert,
-  Backoff,
   batchCallCount,
   batchHeaderLength,
   callEnd,

@@ -3,11 +3,12 @@
  * Asks an archive for the position of a recording. While the archive reports no position, the request is retried with
  * exponential backoff.
  */
-
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { Backoff } from '@aeron/core/internal';
 import type { ArchiveRequest } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';
+
+const INITIAL_BACKOFF_NS = 8_000_000;
+const MAX_BACKOFF_NS = 500_000_000;
 
 export class RecordedPosition {
   /** The archive's last response; -1 before the first one. */
@@ -15,7 +16,7 @@ export class RecordedPosition {
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
   #request: ArchiveRequest | undefined;
-  readonly #backoffNs = new Backoff(16_000_000, 500_000_000);
+  #backoffNs = INITIAL_BACKOFF_NS;
   #nextRequestNs = 0;
 
   constructor(session: ArchiveSession, recordingId: number) {
@@ -45,10 +46,11 @@ export class RecordedPosition {
       throw error;
     }
     if (relevantId === NULL_VALUE) {
-      this.#nextRequestNs = nowNs + this.#backoffNs.next();
+      this.#backoffNs = Math.min(2 * this.#backoffNs, MAX_BACKOFF_NS);
+      this.#nextRequestNs = nowNs + this.#backoffNs;
       return false;
     }
-    this.#backoffNs.reset();
+    this.#backoffNs = INITIAL_BACKOFF_NS;
     this.position = relevantId;
     return true;
   }

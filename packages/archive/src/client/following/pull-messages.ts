@@ -3,10 +3,8 @@
  * Turns a polled source into an async iteration. Nothing is read before it is requested, so a slow application slows
  * down only the replay. It yields to the event loop about once a millisecond.
  */
-
 import type { Image, Message } from '@aeron/client';
 import { hasInvokedAgents, MessageReader, onAbort, type ReadMode, Waiter } from '@aeron/client/internal';
-import { Backoff } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
@@ -42,8 +40,8 @@ export async function* pullMessages(
 ): AsyncGenerator<Message, undefined> {
   const waiter = new Waiter(client.aeron.waitSchedule.anyEventSource);
   const { platform } = client.config;
-  const backoffNs = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
-  let pauseEndNs = platform.clock.nanoTime() + backoffNs.next();
+  let pauseNs = INITIAL_BACKOFF_NS;
+  let pauseEndNs = platform.clock.nanoTime() + pauseNs;
   const removeListener = onAbort(signal, () => waiter.wake());
   try {
     await client.aeron.waitSchedule.yielder.yieldIfDue();
@@ -69,7 +67,8 @@ export async function* pullMessages(
         }
         const nowNs = platform.clock.nanoTime();
         if (nowNs >= pauseEndNs) {
-          pauseEndNs = nowNs + backoffNs.next();
+          pauseNs = Math.min(2 * pauseNs, MAX_BACKOFF_NS);
+          pauseEndNs = nowNs + pauseNs;
         }
         waiter.source = client.aeron.waitSchedule.anyEventSource;
         waiter.wakeAt(pauseEndNs);
