@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the address at which an archive on another machine can reach this client. */
+
 import { delay } from '@aeron/client/internal';
+import { isPrefixEqual, parseIpAddress } from '@aeron/codecs/internal';
 import {
   ConfigurationError,
   type NetworkInterface,
@@ -47,18 +49,14 @@ function chooseInterface(
   const candidates = interfaces.filter(
     ({ family, address }) => family === target.family && !address.startsWith('fe80:'),
   );
+  const targetBytes = parseIpAddress(target.address) ?? new Uint8Array();
   const [nearest] = candidates
     .filter(({ family, address, prefixLength }) =>
       family === 'IPv4'
-        ? networkOf(address, prefixLength) === networkOf(target.address, prefixLength)
+        ? isPrefixEqual(parseIpAddress(address) as Uint8Array, targetBytes, prefixLength)
         : address === target.address,
     )
     .sort((a, b) => b.prefixLength - a.prefixLength);
   const nonLoopback = candidates.filter(({ isLoopback }) => !isLoopback);
   return nearest ?? (nonLoopback.length === 1 ? nonLoopback[0] : undefined);
-}
-
-function networkOf(ipv4Address: string, prefixLength: number): number {
-  const number = ipv4Address.split('.').reduce((sum, part) => 256 * sum + Number(part), 0);
-  return Math.floor(number / 2 ** (32 - prefixLength));
 }

@@ -4,7 +4,7 @@ import type { Aeron, Counter } from '@aeron/client';
 import { addDescribedCounter, addLimitCounters, allKeyed, type LimitCounters } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, type ArchiveCounterName, histogramLabels } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
-import { AtomicCounter, assert, COMMIT, DutyCycleTracker, formatDurationNs, VERSION } from '@aeron/core/internal';
+import { AtomicCounter, COMMIT, DutyCycleTracker, formatDurationNs, VERSION } from '@aeron/core/internal';
 import { type ArchiveCounterDetails, archiveCounter, type FileIoCounterIds } from '../../common/archive-counters.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import type { ArchiveThread } from '../../config/idle-strategies.ts';
@@ -42,15 +42,14 @@ export async function addServerCounters(
 ): Promise<ServerCounters> {
   const add = (details: ArchiveCounterDetails): Promise<Counter> => addDescribedCounter(aeron, details);
   const plain = (name: ArchiveCounterName): Promise<Counter> => add(archiveCounter(name, archiveId));
-  const cycles = async (agent: ArchiveThread): Promise<CycleCounterIds> => {
-    const [max, exceeded, heartbeat] = await Promise.all(cycleCounters(agent, archiveId, config).map(add));
-    return { maxCycleTime: idOf(max), cycleTimeThresholdExceeded: idOf(exceeded), heartbeat: idOf(heartbeat) };
-  };
-  const fileIo = async (kind: 'WRITE' | 'READ'): Promise<FileIoCounterIds> => {
-    const names = [`MAX_${kind}_TIME`, `TOTAL_${kind}_BYTES`, `TOTAL_${kind}_TIME`] as const;
-    const [maxTime, totalBytes, totalTime] = await Promise.all(names.map(plain));
-    return { maxTime: idOf(maxTime), totalBytes: idOf(totalBytes), totalTime: idOf(totalTime) };
-  };
+  const addId = async (details: ArchiveCounterDetails): Promise<number> => (await add(details)).id;
+  const cycles = (agent: ArchiveThread) => addCycleCounters(addId, agent, archiveId, config);
+  const fileIo = (kind: 'WRITE' | 'READ'): Promise<FileIoCounterIds> =>
+    allKeyed({
+      maxTime: addId(archiveCounter(`MAX_${kind}_TIME`, archiveId)),
+      totalBytes: addId(archiveCounter(`TOTAL_${kind}_BYTES`, archiveId)),
+      totalTime: addId(archiveCounter(`TOTAL_${kind}_TIME`, archiveId)),
+    });
   const isDedicated = config.threadingMode === 'DEDICATED';
   const errorDetails = archiveCounter('ERRORS', archiveId);
   const { conductor, recorder, replayer, writes, reads, syncLatency, ...counters } = await allKeyed({
@@ -69,36 +68,34 @@ export async function addServerCounters(
     storageLow: plain('STORAGE_LOW'),
     syncLatency: Promise.all(
       histogramLabels(ARCHIVE_COUNTERS.SYNC_LATENCY.label).map((label) =>
-        add(archiveCounter('SYNC_LATENCY', archiveId, label)),
+        addId(archiveCounter('SYNC_LATENCY', archiveId, label)),
       ),
     ),
   });
   return {
     ...counters,
-    fileIo: { recorder: { ...writes, syncLatency: syncLatency.map(idOf) }, replayer: reads },
+    fileIo: { recorder: { ...writes, syncLatency }, replayer: reads },
     cycles: { conductor, ...(recorder && { recorder }), ...(replayer && { replayer }) },
   };
 }
 
-function cycleCounters(
+function addCycleCounters(
+  add: (details: ArchiveCounterDetails) => Promise<number>,
   agent: ArchiveThread,
   archiveId: bigint,
   config: ArchiveConfig,
-): readonly ArchiveCounterDetails[] {
+): Promise<CycleCounterIds> {
   const { threadingMode } = config;
   const { MAX_CYCLE_TIME, CYCLE_TIME_THRESHOLD_EXCEEDED, HEARTBEAT } = ARCHIVE_COUNTERS;
   const threshold = formatDurationNs(config[`${agent}CycleThresholdNs`]);
   const exceeded = `archive-${agent} ${CYCLE_TIME_THRESHOLD_EXCEEDED.label}: threshold=${threshold} ${threadingMode}`;
-  return [
-    archiveCounter('MAX_CYCLE_TIME', archiveId, `archive-${agent} ${MAX_CYCLE_TIME.label}: ${threadingMode}`),
-    archiveCounter('CYCLE_TIME_THRESHOLD_EXCEEDED', archiveId, exceeded),
-    archiveCounter('HEARTBEAT', archiveId, `archive-${agent} ${HEARTBEAT.label}`),
-  ];
-}
-
-function idOf(counter: Counter | undefined): number {
-  assert(counter !== undefined, 'counter was not added');
-  return counter.id;
+  return allKeyed({
+    maxCycleTime: add(
+      archiveCounter('MAX_CYCLE_TIME', archiveId, `archive-${agent} ${MAX_CYCLE_TIME.label}: ${threadingMode}`),
+    ),
+    cycleTimeThresholdExceeded: add(archiveCounter('CYCLE_TIME_THRESHOLD_EXCEEDED', archiveId, exceeded)),
+    heartbeat: add(archiveCounter('HEARTBEAT', archiveId, `archive-${agent} ${HEARTBEAT.label}`)),
+  });
 }
 
 /** Shows in counters how long the duty cycles of an agent take. */
