@@ -30,11 +30,11 @@ describe('a profile', () => {
     own(regExp, 300),
   ].join('\n');
 
-  it('leaves out the simulation with what it calls, the collector and the compiler, each of them once', () => {
+  it('excludes the simulation and its callees, the collector and the compiler, each once', () => {
     expect(profileOf(dump, perfMap)).toMatchObject({ simulation: 1300, collector: 900, compiler: 4600, counted: 3200 });
   });
 
-  it('divides the count among the functions that had the addresses last', () => {
+  it('attributes the count to the functions that last owned the addresses', () => {
     expect(Object.fromEntries(profileOf(dump, perfMap).functions)).toEqual({
       'offer client/dist/chunk.js:1:1': 120,
       'offer client/dist/chunk.js:1:1 > Runtime_Allocate': 200,
@@ -66,7 +66,7 @@ describe('the comparison with the baseline', () => {
     expect(lines.join()).toMatch(/24\.2\.0.*24\.1\.0/);
   });
 
-  it.each([{ nodeVersion: '26.1.0' }, { architecture: 'arm64' }])('is not made with %j, and says so', (origin) => {
+  it.each([{ nodeVersion: '26.1.0' }, { architecture: 'arm64' }])('is skipped with %j, and reports that', (origin) => {
     expect(conclusion({ ...origin, instructions: { raw: 9000 } })).toEqual({
       hasFailed: false,
       lines: [expect.stringContaining('not compared')],

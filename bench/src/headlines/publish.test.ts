@@ -39,7 +39,7 @@ describe('the published figures', () => {
     expect(pageOf(RECORD)).toContain('| request over IPC | µs | 3 (1–5) | 6 (6–6) |');
   });
 
-  it('count a lower rate as worse, and a lower time as better', () => {
+  it('count a lower throughput as worse, and a lower latency as better', () => {
     expect(compare(RECORD, AGAINST_JAVA.ipcRate).ratio).toEqual({ median: 0.5, min: 1 / 6, max: 5 / 6 });
     expect(compare(RECORD, AGAINST_JAVA.ipcTrip).ratio).toEqual({ median: 2, min: 1.2, max: 6 });
   });

@@ -46,7 +46,7 @@ describe('a row', () => {
   it.each([
     [RATE, 30, 20, 1.5],
     [TIME, 30, 20, 20 / 30],
-  ])('says how many times as good this implementation is, whichever way is better', (metric, ours, theirs, ratio) => {
+  ])('reports the speedup of this implementation, whether higher or lower is better', (metric, ours, theirs, ratio) => {
     const samples = samplesOf({ [OURS]: { [metric.id]: [ours] }, [JAVA]: { [metric.id]: [theirs] } });
     expect(rowsOf([workload(metric)], samples)[0]?.ratio).toBe(ratio);
   });

@@ -2,7 +2,7 @@
 import { WORKLOADS } from './all.ts';
 
 describe('the workloads', () => {
-  it('have metrics with names of their own', () => {
+  it('have metrics with unique names', () => {
     const ids = WORKLOADS.flatMap(({ metrics }) => metrics.map(({ id }) => id));
     expect(new Set(ids).size).toBe(ids.length);
   });

@@ -146,7 +146,7 @@ describe('control of event logging', () => {
     expect(() => ControlFile.open(scene.tool, DIRECTORY)).toThrow('magic=0');
   });
 
-  it('reaches the next driver of a directory after the previous one has ended', async () => {
+  it('reaches the next driver of a directory after the previous one exited', async () => {
     const scene = newScene();
     scene.memory.closeDirectory(scene.index);
     scene.driver.files.deleteTree(DIRECTORY);

@@ -93,7 +93,7 @@ describe('the event reader', () => {
     expect(counts.countOf('DRIVER', 'TEXT_DATA')).toBe(1);
   });
 
-  it('skips a record whose thread ended while writing it', () => {
+  it('skips a record whose thread exited while writing it', () => {
     const { memory, reader, events, counts, advance } = newLog();
     memory.ring.tryClaim(54, 20);
     events.log('TEXT_DATA', { value: 'a' });

@@ -16,7 +16,7 @@ function frameOf(epoch: number): AtomicBuffer {
 }
 
 describe('a frame with a frame checksum', () => {
-  it('is damaged by a change of any bit after its length', () => {
+  it('is corrupted by a change of any bit after its length', () => {
     const verifier = new FrameVerifier(STREAM, [spanOf(0, 1)]);
     const unnoticedBits: number[] = [];
     for (let bit = 32; bit < 8 * LENGTH; bit++) {
@@ -29,7 +29,7 @@ describe('a frame with a frame checksum', () => {
     expect(unnoticedBits).toEqual([]);
   });
 
-  it('is damaged by a change of its length, even within the alignment', () => {
+  it('is corrupted by a change of its length, even within the alignment', () => {
     const verifier = new FrameVerifier(STREAM, [spanOf(0, 1)]);
     expect(verifier.isIntact(frameOf(1), 0, LENGTH, 0)).toBe(true);
     expect(verifier.isIntact(frameOf(1), 0, LENGTH - 1, 0)).toBe(false);

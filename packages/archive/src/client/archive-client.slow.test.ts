@@ -30,7 +30,7 @@ describe('an ArchiveClient', () => {
     return count;
   };
 
-  it('hears once of each change when a full disk ends the recording of another client', async () => {
+  it('is notified once of each change when a full disk stops the recording of another client', async () => {
     const archive = await connect();
     const states: [boolean, number][] = [];
     archive.on('storageSpace', ({ isLow, failedRecordingCount }) => states.push([isLow, failedRecordingCount]));
@@ -53,7 +53,7 @@ describe('an ArchiveClient', () => {
     expect(late).toMatchObject({ isLow: false, failedRecordingCount: 1 });
   });
 
-  it('stays connected while nobody uses it', async () => {
+  it('stays connected while idle', async () => {
     const archive = await connect();
     const session = archive.session;
     // If nobody read them, the pings of 9 minutes would fill the response stream.
@@ -75,7 +75,7 @@ describe('an ArchiveClient', () => {
     await stage.until(() => sessionCount(archive) === 1);
   });
 
-  it('lets a consumer go on after the archive was stopped at any step of opening its replay', async () => {
+  it('lets a consumer resume after the archive was stopped at any step of opening its replay', async () => {
     const archive = await connect();
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await stage.settle(archive.awaitRecorded(recording.recordingId, await stage.settle(publication.offerAsync('a'))));
@@ -110,7 +110,7 @@ describe('an ArchiveClient', () => {
     expect(await stage.settle(Promise.resolve(listing))).toEqual([]);
   });
 
-  it('reports an outage of its driver once, and then its end', async () => {
+  it('reports an outage of its driver once, and then its exit', async () => {
     const codes: unknown[] = [];
     const errorHandler = (error: Error): void => void codes.push((error as AeronError).code);
     const { aeronDirectoryName } = stage.driver;
@@ -160,7 +160,7 @@ describe('an ArchiveClient', () => {
 
   const jumpsMs = variants([15_000, -15_000, 3_600_000], (jumpMs) => jumpMs < 0);
 
-  it.each(jumpsMs)('does not mind that the system clock jumps by %d ms', async (jumpMs) => {
+  it.each(jumpsMs)('tolerates a system clock jump of %d ms', async (jumpMs) => {
     const archive = await connect();
     const { session } = archive;
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
@@ -244,7 +244,7 @@ describe('an ArchiveClient', () => {
     expect(none).toEqual([]);
   });
 
-  it('gives up a request when its signal says so', async () => {
+  it('abandons a request when its signal aborts', async () => {
     const archive = await connect();
     const controller = new AbortController();
     const listing = archive.listRecordings(0, 10, { signal: controller.signal });

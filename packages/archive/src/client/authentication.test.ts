@@ -49,7 +49,7 @@ describe('authentication of an archive client', () => {
     return stage.settle(ArchiveClient.connect(options));
   };
 
-  it('sends credentials, and answers one challenge after another', async () => {
+  it('sends credentials, and responds to one challenge after another', async () => {
     const archive = await connect('name', 'half right', 'right');
     expect(questions).toEqual(['question after name', 'question after half right']);
     expect(await stage.settle(archive.listRecordings(0, 1))).toEqual([]);

@@ -85,7 +85,7 @@ it('a recording whose image is gone ends only when it has all frames of the log'
 });
 
 describe('background syncs', () => {
-  it('wait a moment for the end of a message, but not for ever', () => {
+  it('wait briefly for the end of a message, but not for ever', () => {
     const stage = startStage({ fileSyncLevel: 1 });
     const stream = newStream(stage);
     const counter = stage.record(stream, RECORDING);
@@ -103,7 +103,7 @@ describe('background syncs', () => {
     expect(stage.valueOf(counter)).toBe(stream.position);
   });
 
-  it('say how far a recording is durable, segment by segment', () => {
+  it('report how far a recording is durable, segment by segment', () => {
     const stage = startStage({ fileSyncIntervalNs: 50 * NS_PER_MS });
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
@@ -195,7 +195,7 @@ describe('a disk that fills up', () => {
     expect(stage.errors).toEqual([]);
   });
 
-  it('is told again once it has space', () => {
+  it('is reported again after it has had free space', () => {
     const stage = startStage({ lowStorageSpaceThreshold: 20 * MIB });
     wait(stage, 1);
     host.disk.volumeOf('/').capacity = 100 * MIB;
@@ -205,7 +205,7 @@ describe('a disk that fills up', () => {
 });
 
 describe('the next segment', () => {
-  it('is prepared from the middle of the present one on, and removed if nobody needs it', () => {
+  it('is prepared from the middle of the current segment, and removed if unused', () => {
     const stage = startStage();
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
@@ -219,7 +219,7 @@ describe('the next segment', () => {
   });
 });
 
-describe('a segment that somebody deletes while it is written', () => {
+describe('a segment that is deleted while it is written', () => {
   it('is restored at the next attempt if the disk fails at first, and is durable again', () => {
     const stage = startStage({ fileSyncIntervalNs: 10 * NS_PER_MS });
     const stream = newStream(stage);
@@ -294,7 +294,7 @@ describe('one duty cycle with two streams that have eight blocks waiting', () =>
     return recordings.map(({ stream, counter }) => stage.valueOf(counter) / stream.position);
   }
 
-  it('writes all of them if the recorder has its thread to itself', () => {
+  it('writes all of them if the recorder has a dedicated thread', () => {
     expect(recordedShares(true, 0)).toEqual([1, 1]);
   });
 

@@ -93,7 +93,7 @@ describe('a disk that turns read-only', () => {
     expect(await countMessages(recordingId)).toBe(2 * PER_SEGMENT + 1);
   });
 
-  it('does not keep the archive from giving up its directory', async () => {
+  it('does not keep the archive from releasing its directory', async () => {
     await open();
     const { recordingId } = await record(1);
     stage.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
@@ -158,7 +158,7 @@ it('a migration that can be neither finished nor undone is finished by the next 
   expect(await countMessages(destination)).toBe(3 * PER_SEGMENT);
 });
 
-it('data whose sync has failed is not called durable', async () => {
+it('data whose sync has failed is not reported as durable', async () => {
   await open();
   const { recordingId, position } = await record(1);
   stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
@@ -168,7 +168,7 @@ it('data whose sync has failed is not called durable', async () => {
   );
 });
 
-it('a torn frame ends a strict start, and is cut off and counted by a normal one', async () => {
+it('a torn frame fails a strict start, and is truncated and counted by a normal one', async () => {
   await open();
   const { recordingId } = await record(1);
   const file = stage.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write');

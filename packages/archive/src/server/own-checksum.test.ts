@@ -22,7 +22,7 @@ async function recorded(protectRecordings: boolean): Promise<ArchiveFixture> {
   return stage;
 }
 
-describe("an application's own checksum", () => {
+describe('a custom checksum', () => {
   it('is stored with each frame, and a replay finds a changed byte by it', async () => {
     const stage = await recorded(false);
     const { files } = stage.platform();

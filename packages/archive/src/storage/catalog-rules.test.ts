@@ -17,17 +17,17 @@ it('a truncation lowers the durable position, and a stop does not raise it', () 
   expect(nextMark(MARK, NULL_POSITION, endingAt(256), 7)?.durablePosition).toBe(128);
 });
 
-it('an extension does not make unsynced data durable, and notes the present boot', () => {
+it('an extension does not make unsynced data durable, and records the current boot', () => {
   expect(nextMark(MARK, 256, endingAt(NULL_POSITION), 8)).toEqual({ ...MARK, boot: 8 });
 });
 
-it('a truncation ends damage only if it removes the damaged frame', () => {
+it('a truncation clears corruption only if it removes the damaged frame', () => {
   const corruption = corruptionAt(64, 'corrupt');
   const remaining = [64, 96, NULL_POSITION].map((stopPosition) => remainingCorruption(corruption, { stopPosition }));
   expect(remaining).toEqual([undefined, corruption, corruption]);
 });
 
-it('a purge ends damage only if it removes the damaged frame, and the end is intact', () => {
+it('a purge clears corruption only if it removes the damaged frame, and the end is intact', () => {
   expect(remainingCorruption(corruptionAt(64, 'intact'), { startPosition: 64 })).toEqual(corruptionAt(64, 'intact'));
   expect(remainingCorruption(corruptionAt(64, 'intact'), { startPosition: 96 })).toBeUndefined();
   for (const end of ['corrupt', 'unknown'] as const) {

@@ -46,7 +46,7 @@ function corrupt(offset: number, bytes: Uint8Array): void {
 const idsOf = (catalog: Catalog) => [...catalog.matching()].map(({ recordingId }) => recordingId);
 
 describe('a catalog', () => {
-  it('keeps what it was told, also when it is opened again', () => {
+  it('keeps its entries, also when it is opened again', () => {
     const catalog = open();
     const first = catalog.add(RECORDING);
     const second = catalog.add({
@@ -65,7 +65,7 @@ describe('a catalog', () => {
     expect(again.problems).toEqual([]);
   });
 
-  it('gives no id twice, though recordings and even their entries are gone', () => {
+  it('never reuses an id, though recordings and even their entries are gone', () => {
     const catalog = open();
     catalog.add(RECORDING);
     catalog.add(RECORDING);
@@ -78,7 +78,7 @@ describe('a catalog', () => {
     expect(again.add(RECORDING).recordingId).toBe(2);
   });
 
-  it('refuses details that can not be true, and changes nothing then', () => {
+  it('refuses impossible values, and changes nothing then', () => {
     const catalog = open();
     expect(() => catalog.add({ ...RECORDING, termBufferLength: 1000 })).toThrow('termBufferLength=1000');
     const recording = catalog.add(RECORDING);
@@ -142,7 +142,7 @@ describe('a catalog', () => {
     expect(catalog.findLast({ streamId: 2, fromRecordingId: 2 })).toBeUndefined();
   });
 
-  it('forgets deleted recordings as soon as half of many are deleted', () => {
+  it('evicts deleted recordings as soon as half of many are deleted', () => {
     const catalog = open();
     for (let id = 0; id < 1200; id++) {
       catalog.add(RECORDING);

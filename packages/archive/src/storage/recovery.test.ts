@@ -109,7 +109,7 @@ describe('after a power failure on a system without posix_fallocate', () => {
     [2, 0],
     [3, 1],
     [5, 2],
-  ])('a recording is cut before the message that lost page %i, although it is no hole', (page, keptCount) => {
+  ])('a recording is truncated before the message that lost page %i, although it is no hole', (page, keptCount) => {
     const message = new Uint8Array(8192).fill(7);
     const positions = [0, ...record(message, message, message)];
     const file = platform.files.open(`${DIRECTORY}/0-0.rec`, 'read-write');
@@ -133,7 +133,7 @@ describe('after a power failure on a system without posix_fallocate', () => {
 });
 
 describe('after a crash of the archive', () => {
-  it('a recording ends behind its last frame', () => {
+  it('a recording ends after its last frame', () => {
     const frames = recordAndDie(SEGMENT_LENGTH + 10_000);
     const end = endPositionOf(frames.at(-1) as SentFrame);
     expect(recover()).toEqual([{ recordingId: 0, oldStopPosition: -1, stopPosition: end, loss: undefined }]);
@@ -151,7 +151,7 @@ describe('after a crash of the archive', () => {
   it.each([
     ['tells', SECTOR_LENGTH, 1],
     ['does not tell', PAGE_LENGTH, 32],
-  ])('a last frame that was cut off is dropped, if the file system %s what was written', (how, blockLength, step) => {
+  ])('a last frame that was truncated is dropped, if the file system %s what was written', (how, blockLength, step) => {
     const last = recordAndDie(30_000).at(-1) as SentFrame;
     const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice();
     platform =
@@ -180,7 +180,7 @@ describe('after a crash of the archive', () => {
     expect(catalog.find(0)?.stopPosition).toBe(stream.position);
   });
 
-  it('an error that passes hides no recording', () => {
+  it('a transient error hides no recording', () => {
     recordAndDie(1000);
     world.host('archive').disk.faults.failNext({ operation: 'read', pathIncludes: '0-0.rec' }, 'EIO');
     expect(recover()).toMatchObject([{ recordingId: 0, loss: undefined }]);
@@ -202,7 +202,7 @@ describe('after a crash of the archive', () => {
   });
 });
 
-it('repairs a recording at the second attempt, after the first one has removed a part of its remains', () => {
+it('repairs a recording at the second attempt, after the first one has removed a part of its trailing data', () => {
   catalog.add({ ...RECORDING, stopPosition: 0 });
   for (const index of [1, 2]) {
     platform.files.write(`${DIRECTORY}/0-${index * SEGMENT_LENGTH}.rec`, new Uint8Array(1));
@@ -292,7 +292,7 @@ describe('the tables of a repair', () => {
     ['COMMIT_FILE_LOST', { commitFileGeneration: 2 }, 2048, 'unknown', 2048],
     ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: false } }, 0, 'intact', 2048],
     ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: true } }, 0, 'corrupt', 2048],
-  ])('note damage by the row %s: case %#', (row, info, position, end, stopPosition) => {
+  ])('record damage by the row %s: case %#', (row, info, position, end, stopPosition) => {
     const plan = planProtectedRepair({ ...PROTECTED, ...info });
     expect(plan).toMatchObject({ corruptionRows: [row], corruption: { position, end }, stopPosition });
   });
@@ -304,7 +304,7 @@ describe('the tables of a repair', () => {
     });
   });
 
-  it('refuse to cut off what was confirmed', () => {
+  it('refuse to truncate acknowledged data', () => {
     const problem = 'must not truncate acknowledged data';
     expect(() => planProtectedRepair({ ...PROTECTED, intactPosition: 512 })).toThrow(problem);
     expect(() => planUnprotectedRepair({ ...PLAIN, ...afterPowerLoss, intactPosition: 512 })).toThrow(problem);

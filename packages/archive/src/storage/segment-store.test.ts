@@ -43,7 +43,7 @@ describe.each([true, false])('a file system that reports holes: %s', (reportsHol
   });
 });
 
-it('finds data in a file that was cut in the middle of a word', () => {
+it('finds data in a file that was truncated in the middle of a word', () => {
   const file = newSegment();
   file.truncate(TAIL_OFFSET);
   file.write(TAIL_OFFSET + 5, Uint8Array.of(1), 0, 1);

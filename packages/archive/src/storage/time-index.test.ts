@@ -35,7 +35,7 @@ describe('the time index of a recording', () => {
     return positionAtTime(new SegmentStore(platform.files, DIRECTORY), RECORDING, endPosition, epochMs);
   };
 
-  it('tells the last position that was reached before that millisecond', () => {
+  it('returns the last position that was reached before that millisecond', () => {
     const entries = Array.from({ length: 100 }, (_, i) => [1000 * (i + 1), 200 * (i + 1)] as const);
     recordPosition(100, entries);
     expect(positionAt(1000)).toBe(100);
@@ -65,7 +65,7 @@ describe('the time index of a recording', () => {
     expect([1001, 2001, 9000, 9001].map((time) => positionAt(time))).toEqual([200, 200, 200, 260]);
   });
 
-  it('knows nothing better than the start if there are no entries, unless whole segments are older', () => {
+  it('falls back to the start if there are no entries, unless whole segments are older', () => {
     expect(positionAt(Number.MAX_SAFE_INTEGER)).toBe(100);
     for (const basePosition of [0, 1000]) {
       platform.files.write(`${DIRECTORY}/${segmentFileName(RECORDING.recordingId, basePosition)}`, new Uint8Array(1));

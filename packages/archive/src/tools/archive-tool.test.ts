@@ -231,7 +231,7 @@ describe('under a running archive', () => {
 });
 
 describe('deleting', () => {
-  it('needs a yes', async () => {
+  it('needs confirmation', async () => {
     record(10_000);
     platform.files.write(`${DIRECTORY}/0-${10 * SEGMENT_LENGTH}.rec`, new Uint8Array(1));
     response = false;
@@ -245,7 +245,7 @@ describe('deleting', () => {
   it.each([
     ['delete-orphaned-segments', 'done'],
     ['retain', 'the recordings changed concurrently'],
-  ])('%s keeps what was recorded while it waited for the yes', async (command, outcome) => {
+  ])('%s keeps what was recorded while it waited for confirmation', async (command, outcome) => {
     record(10_000);
     const name = `0-${SEGMENT_LENGTH}.rec`;
     onQuestion = () => {
@@ -265,7 +265,7 @@ describe('deleting', () => {
     expect(platform.files.list(DIRECTORY)).toEqual(['1-0.rec', 'archive-mark.dat', 'archive.catalog']);
   });
 
-  it('retain keeps to its limits, and only says so in a dry run', async () => {
+  it('retain respects its limits, and only reports in a dry run', async () => {
     record(3 * SEGMENT_LENGTH - 10_000);
     record(10_000);
     const limits = { maxBytes: 2.5 * SEGMENT_LENGTH };

@@ -10,11 +10,11 @@ const OTHERS = [
   ...['128.0.0.1', '0.0.0.0', '::', '::11', '1::1', '0:1', '::ffff:128.0.0.1', '::ffff:7f:1', '::127.0.0.1', '::1]@a'],
 ];
 
-it('takes every notation of a loopback address, and no name that only looks like one', () => {
+it('accepts every notation of a loopback address, and no name that only looks like one', () => {
   expect([...LOOPBACK, ...OTHERS].filter(isLoopback)).toEqual(LOOPBACK);
 });
 
-it('takes an endpoint only with its port', () => {
+it('accepts an endpoint only with its port', () => {
   const endpoints = ['localhost:0', '127.0.0.2:9000', '[::1]:9000'];
   expect([...endpoints, 'localhost', '[::1]', '::1', 'a:9000', ''].filter(isLoopbackEndpoint)).toEqual(endpoints);
 });

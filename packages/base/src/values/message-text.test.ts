@@ -28,7 +28,7 @@ it('keeps the fields of its parts, also of one that has come from another thread
   expect([plainText(joined), fieldsOf(joined)]).toEqual(['x=1; id=1 path=a b', { id: 1, path: 'a b' }]);
 });
 
-it('gives an error and its record the fields of its message and of its cause', () => {
+it('gives an error and its log message the fields of its message and of its cause', () => {
   const cause = new AeronError('FILE_ACCESS', withFields`it is missing: path=${'My Orders'} step=${1}`);
   const error = new AeronError('CLUSTER', withFields`the start has failed: step=${2}`, { cause });
   expect(error.message).toBe('the start has failed: step=2');
@@ -44,7 +44,7 @@ it('gives a warning no stack', () => {
   expect(stacks).toEqual([cause.stack, undefined]);
 });
 
-it('knows a missing permission by its code, and not by a text', () => {
+it('recognises a missing permission by its code, not by its message', () => {
   const cause = Object.assign(new Error('denied'), { code: 'EACCES' });
   expect(isPermissionError(new AeronError('FILE_ACCESS', 'it has failed', { cause }))).toBe(true);
   expect(isPermissionError(new AeronError('FILE_ACCESS', 'it is missing: /data/EACCES'))).toBe(false);

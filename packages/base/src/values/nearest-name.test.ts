@@ -10,7 +10,7 @@ describe('findMisspeltNames', () => {
     ['aeron.term.buffer.lenght', 'aeron.term.buffer.length'],
     ['aeron.mtu.lengths', 'aeron.mtu.length'],
     ['Aeron.dir', 'aeron.dir'],
-  ])('takes %s for %s', (given, known) => {
+  ])('suggests for %s the name %s', (given, known) => {
     expect(findMisspeltNames([given], KNOWN)).toEqual([{ given, known }]);
   });
 

@@ -23,7 +23,7 @@ it('escapes what could control a terminal or begin a line, and nothing else', ()
   );
 });
 
-it('shortens a text to its limits, once, and keeps both ends', () => {
+it('truncates a string to its limits, once, and keeps both ends', () => {
   const limits = { maxLength: 100, maxLineCount: 6 };
   fc.assert(
     fc.property(texts, (middle) => {

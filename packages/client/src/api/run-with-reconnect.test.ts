@@ -58,7 +58,7 @@ async function fired(signal: AbortSignal): Promise<void> {
 }
 
 describe('Aeron.run', () => {
-  it('returns the result of the program and closes the client', async () => {
+  it('returns the result of the callback and closes the client', async () => {
     const run = new Run();
     let client: Aeron | undefined;
     const result = await run.settle(
@@ -72,7 +72,7 @@ describe('Aeron.run', () => {
     expect(client).toMatchObject({ isClosed: true, closeReason: undefined });
   });
 
-  it('rejects with the error of the program while the driver is running', async () => {
+  it('rejects with the error of the callback while the driver is running', async () => {
     const run = new Run();
     const program = async (): Promise<never> => {
       throw new Error('a bug');
@@ -81,7 +81,7 @@ describe('Aeron.run', () => {
     expect(run.errors).toEqual([]);
   });
 
-  it('runs the program again when the driver is back, and reports each failed search in between', async () => {
+  it('runs the callback again when the driver is back, and reports each failed search in between', async () => {
     const run = new Run();
     const reasons: unknown[] = [];
     const result = await run.settle(

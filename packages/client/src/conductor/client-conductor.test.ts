@@ -273,7 +273,7 @@ describe('liveness', () => {
     expect(harness.driver.counters.getCounterValue(counterId)).toBeGreaterThanOrEqual(first + 500);
   });
 
-  it('tells the driver in which thread the client runs, so that the driver can notice its end', async () => {
+  it('tells the driver in which thread the client runs, so that the driver can notice its exit', async () => {
     const driver = FakeDriver.started();
     const platform = driver.clientPlatform();
     const harness = ClientHarness.open({ platform }, driver);
@@ -411,7 +411,7 @@ describe('liveness', () => {
     expect(harness.errors).toHaveLength(1);
   });
 
-  it('emits close in the same turn in which an error closes the resources', async () => {
+  it('emits close in the same event loop iteration in which an error closes the resources', async () => {
     const { harness, publication } = await openWithImage({ useConductorAgentInvoker: true });
     const seen: string[] = [];
     harness.aeron.on('error', () => seen.push('error'));

@@ -22,7 +22,7 @@ describe('adding publications', () => {
     expect(publication.offer(AtomicBuffer.allocate(8))).toBe(64);
   });
 
-  it('waits for several answers at once, in any order', async () => {
+  it('waits for several answers concurrently, in any order', async () => {
     const harness = ClientHarness.open();
     harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const [first, second] = [harness.aeron.addPublication(CHANNEL, 1), harness.aeron.addPublication(CHANNEL, 2)];
@@ -129,7 +129,7 @@ describe('adding publications', () => {
     expect(harness.errors).toEqual([]);
   });
 
-  it('waits beyond the driver timeout while the driver answers earlier commands', async () => {
+  it('waits beyond the driver timeout while the driver responds to earlier commands', async () => {
     const harness = ClientHarness.open({ driverTimeoutMs: 500 });
     harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const ids: number[] = [];
@@ -212,7 +212,7 @@ describe('adding publications', () => {
 });
 
 describe('adding without waiting', () => {
-  it('returns null until the driver has answered, then the publication', () => {
+  it('returns null until the driver has responded, then the publication', () => {
     const harness = ClientHarness.open();
     const id = harness.aeron.asyncAddPublication(CHANNEL, 1);
     const exclusiveId = harness.aeron.asyncAddExclusivePublication(CHANNEL, 1);
@@ -424,7 +424,7 @@ describe('a driver that is too old for a command', () => {
   it.each([
     ['says nothing', 0, 'driver=0.0.0'],
     ['is one of 1.46.9', composeVersion(1, 46, 9), 'driver=1.46.9'],
-  ])('is not sent it: the driver %s', async (_which, version, text) => {
+  ])('does not receive it: the driver %s', async (_which, version, text) => {
     const harness = ClientHarness.open({}, oldDriver(version));
     const publication = await harness.settle(harness.aeron.addPublication(CHANNEL, 1));
     harness.driver.readCommands();
@@ -434,7 +434,7 @@ describe('a driver that is too old for a command', () => {
     expect(harness.driver.readCommands()).toEqual([]);
   });
 
-  it('is sent it from 1.47.0 on, which has no version of the control protocol yet', async () => {
+  it('receives it from 1.47.0 on, which has no version of the control protocol yet', async () => {
     const harness = ClientHarness.open({}, oldDriver(composeVersion(1, 47, 0)));
     const publication = await harness.settle(harness.aeron.addPublication(CHANNEL, 1));
     await harness.settle(publication.removeDestination(5));

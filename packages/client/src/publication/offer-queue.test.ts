@@ -63,7 +63,7 @@ describe('an awaited offer', () => {
     expect(fixture.loop.pendingCount).toBe(0);
   });
 
-  it('retries on each turn of the event loop first, then once per millisecond', async () => {
+  it('retries on each event loop iteration first, then once per millisecond', async () => {
     const fixture = new PublicationFixture();
     fixture.limit = 0;
     const pending = fixture.concurrent().offerAsync('x');

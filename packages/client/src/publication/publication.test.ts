@@ -102,7 +102,7 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
     expect(publication.positionBigInt).toBe(BigInt(publication.position));
   });
 
-  it('sends texts of every length as UTF-8', () => {
+  it('sends strings of every length as UTF-8', () => {
     const [fixture, publication] = make(kind);
     const lengths = [1, 7, 8, 15, 16, 17, 31, 32, 255, 256, 257, 900];
     const texts = lengths.flatMap((length) => [ascii(length), `${ascii(length - 1)}ü`, `漢${ascii(length - 1)}`]);

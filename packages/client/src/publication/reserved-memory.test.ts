@@ -79,7 +79,7 @@ it.each(Object.entries(WRITERS))('%s writes nothing beyond the booked memory', (
   }
 });
 
-it('a publisher asks for the memory of a long message, but not of one that is too long', () => {
+it('a publisher requests the memory of a large message, but not of one that is too large', () => {
   const { booking, publication, end } = reservedFixture(false);
   expect(() => publication.offer(BYTES)).toThrow('maxMessageLength');
   expect(booking.requestedLength).toBe(0);

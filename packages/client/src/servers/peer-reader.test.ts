@@ -48,7 +48,7 @@ it('a peer with many busy images gets no more than a peer with one, and its imag
 it.each([
   ['client:other', 10],
   ['client:many', 100],
-])('the empty images of a peer rest only while another peer sends: sender=%s', (identity, pollCount) => {
+])('the empty images of a peer idle only while another peer sends: sender=%s', (identity, pollCount) => {
   const many = Array.from({ length: 200 }, () => image('client:many', 0));
   const sender = image(identity, 0);
   const { poll } = pollerOf([sender, ...many]);

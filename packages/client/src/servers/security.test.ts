@@ -38,7 +38,7 @@ describe('SimpleAuthenticator', () => {
     ['ann:secret2', 'reject'],
     ['ann:secre', 'reject'],
     ['', 'reject'],
-  ])('answers the credentials "%s" with: %s', (credentials, decision) => {
+  ])('responds to the credentials "%s" with: %s', (credentials, decision) => {
     const simple = authenticator();
     const decisions: string[] = [];
     simple.onConnectRequest(1, bytes(credentials));
@@ -70,7 +70,7 @@ describe('SimpleAuthenticator', () => {
     expect(() => new SimpleAuthenticator([principal])).toThrow('encodedCredentials must be a Uint8Array');
   });
 
-  it('accepts again when the answer could not be sent, and only the session that showed credentials', () => {
+  it('accepts again when the answer could not be sent, and only the session that presented credentials', () => {
     const simple = authenticator();
     const decisions: string[] = [];
     simple.onConnectRequest(1, bytes('ann:secret'));
@@ -107,7 +107,7 @@ describe('SimpleAuthorisationService', () => {
     expect(ask('admin', PURGE_RECORDING)).toBe(true);
   });
 
-  it('refuses a rule about a type of every action', () => {
+  it('rejects a rule that names a type for all actions', () => {
     expect(() => new SimpleAuthorisationService([{ protocolId: ARCHIVE, type: 1, isAllowed: true }])).toThrow(
       'a rule for a type requires an actionId: protocolId=101 type=1',
     );

@@ -129,7 +129,7 @@ describe.each(Object.keys(KINDS))('%s', (kind) => {
     ['an end without a beginning', [END]],
     ['a middle without a beginning', [0, END]],
     ['a beginning after a beginning', [BEGIN, BEGIN, END]],
-  ])('copes with %s', (_name, flags) => {
+  ])('handles %s', (_name, flags) => {
     const { log, received, poll } = setUp();
     for (const [index, value] of flags.entries()) {
       log.append({ payload: bytes(32, index), flags: value });

@@ -602,7 +602,7 @@ describe('Image.pollBatched', () => {
     expect(imageWith([8000]).image.pollBatched(IGNORE as never, 100)).toBe(2);
   });
 
-  it('gives an assembler the same messages and positions, wherever limits and aborts cut them', () => {
+  it('gives an assembler the same messages and positions, wherever limits and aborts split them', () => {
     const cuts = fc.array(fc.record({ step: fc.integer({ min: 1, max: 6000 }), aborts: fc.boolean() }));
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 8000 }), { maxLength: 6 }), cuts, (lengths, polls) => {

@@ -152,7 +152,7 @@ describe('Subscription.messages', () => {
     expect(count).toBe(200);
   });
 
-  it('lets images take turns', async () => {
+  it('polls images round-robin', async () => {
     const fixture = new SubscriptionFixture();
     for (const sessionId of [1, 2]) {
       const { log } = fixture.addImage({ sessionId });
@@ -227,7 +227,7 @@ describe('Subscription.messages', () => {
     expect((await fixture.subscription.messages().next()).done).toBe(false);
   });
 
-  it('answers several pending calls in order', async () => {
+  it('resolves several pending calls in order', async () => {
     const fixture = new SubscriptionFixture();
     const { log } = fixture.addImage();
     const iterator = fixture.subscription.messages({ copy: true });
@@ -318,7 +318,7 @@ describe('Subscription.messages', () => {
     expect((await drive(fixture, next)).done).toBe(true);
   });
 
-  it('fails with endOnDisconnect if a publisher goes without ending its stream', async () => {
+  it('fails with endOnDisconnect if a publisher disappears without ending its stream', async () => {
     const fixture = new SubscriptionFixture();
     const { image } = fixture.addImage();
     const next = fixture.subscription

@@ -153,7 +153,7 @@ describe('Subscription life cycle', () => {
     ]);
   });
 
-  it('has a short text for logs', () => {
+  it('has a short string form for logs', () => {
     const fixture = withSessions(1, 0);
     expect(inspect(fixture.subscription)).toContain('Subscription{registrationId=42 isClosed=false isConnected=true');
     expect(inspect(fixture.subscription.imageAtIndex(0))).toMatch(/^Image\{correlationId=1001 sessionId=1 /);
@@ -181,7 +181,7 @@ describe('Subscription channel', () => {
     'aeron:udp?endpoint=localhost:4000',
     'aeron:udp?control=localhost:0|control-mode=manual',
     'aeron:udp?endpoint=localhost:0|control=localhost:1|control-mode=manual',
-  ])('is what it is where there is no wildcard port to resolve: %s', (channel) => {
+  ])('is unchanged where there is no wildcard port to resolve: %s', (channel) => {
     const { subscription } = new SubscriptionFixture(channel);
     subscription.onReady(5);
     expect(subscription.tryResolveChannelEndpointPort()).toBe(channel);

@@ -6,7 +6,7 @@ import { WaitSchedule } from './wait-schedule.ts';
 import { Waiter, waitUntil } from './waiter.ts';
 
 describe('Waiter', () => {
-  it('polls directly, then once per turn, then once per millisecond', async () => {
+  it('polls directly, then once per event loop iteration, then once per millisecond', async () => {
     const loop = new ManualLoop();
     const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource);
     let spins = 0;
@@ -45,7 +45,7 @@ describe('Waiter', () => {
     expect(countSpins()).toBe(10);
   });
 
-  it('ends the turn after a millisecond of work', async () => {
+  it('yields after a millisecond of work', async () => {
     const loop = new ManualLoop();
     const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anyEventSource);
     for (let i = 0; i < 100; i++) {

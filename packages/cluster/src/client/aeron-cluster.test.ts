@@ -49,7 +49,7 @@ describe('an AeronCluster', () => {
   });
 
   it.each([false, true])(
-    'ends with its session, and so does its own client: isAeronSupplied=%s',
+    'closes with its session, and so does its own client: isAeronSupplied=%s',
     async (isSupplied) => {
       const codes: string[] = [];
       const { member, cluster, untilWork } = await connected(
@@ -64,7 +64,7 @@ describe('an AeronCluster', () => {
     },
   );
 
-  it('closes its ingress when the egress ends, and ends if no new leader comes', async () => {
+  it('closes its ingress when the egress ends, and closes if no new leader comes', async () => {
     const { member, cluster, untilWork, expectEndAfter } = await connected();
     const { ingressPublication } = cluster;
     await member.close();
@@ -73,7 +73,7 @@ describe('an AeronCluster', () => {
     await expectEndAfter(NEW_LEADER_TIMEOUT_MS);
   });
 
-  it("ends if it can't reach the new leader", async () => {
+  it("closes if it can't reach the new leader", async () => {
     const onNewLeader = jest.fn();
     const { member, untilWork, expectEndAfter } = await connected({ onNewLeader });
     const leader = { leadershipTermId: 1, leaderMemberId: 1, ingressEndpoints: '1=localhost:9102' };
@@ -83,13 +83,13 @@ describe('an AeronCluster', () => {
     await expectEndAfter(MESSAGE_TIMEOUT_MS);
   });
 
-  it('ends at the maximum position', async () => {
+  it('closes at the maximum position', async () => {
     const { cluster } = await connected();
     cluster.trackIngressPublicationResult(MAX_POSITION_EXCEEDED);
     expect(cluster.isClosed).toBe(true);
   });
 
-  it('ends at the first poll after its Aeron client has closed', async () => {
+  it('closes at the first poll after its Aeron client has closed', async () => {
     const { stage, cluster } = await connected({}, true);
     await stage.settle(cluster.aeron.close());
     cluster.pollEgress();

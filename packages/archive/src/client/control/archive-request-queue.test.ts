@@ -21,7 +21,7 @@ function fixture() {
 }
 
 describe('pending requests', () => {
-  it('are sent in order, and a listing only holds back other listings', () => {
+  it('are sent in order, and a listing only delays other listings', () => {
     const { state, pending, add } = fixture();
     state.offerResult = BACK_PRESSURED;
     for (const [id, isListing] of [true, true, false, true, true].entries()) {

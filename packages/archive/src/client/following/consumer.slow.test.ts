@@ -46,7 +46,7 @@ describe('a named consumer', () => {
     return texts;
   };
 
-  it('goes on where it has ended, over restarts of the publisher', async () => {
+  it('resumes where it stopped, across restarts of the publisher', async () => {
     await open();
     const first = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await publish(first, 'a', 'b', 'c');
@@ -63,7 +63,7 @@ describe('a named consumer', () => {
     expect(await consume(6, { name: 'another' })).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
   });
 
-  it('reads a message again that was not dealt with', async () => {
+  it('redelivers a message that was not processed', async () => {
     await open();
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');
     const failing = (async () => {
@@ -87,7 +87,7 @@ describe('a named consumer', () => {
     expect(await consuming).toEqual(['new', 'newer']);
   });
 
-  it('reads on although the system clock jumps back', async () => {
+  it('keeps reading although the system clock jumps back', async () => {
     await open();
     const first = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await publish(first, 'a');
@@ -115,7 +115,7 @@ describe('a named consumer', () => {
     expect(await consume(1)).toEqual(['b']);
   });
 
-  it('refuses its name on another recording, and keeps its place in its own', async () => {
+  it('refuses its name on another recording, and keeps its position in its own recording', async () => {
     await open();
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'order 1', 'order 2');
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID + 1)), 'refund 1', 'refund 2');
@@ -137,7 +137,7 @@ describe('a named consumer', () => {
     expect(new Set(fileNames.map((name) => name.toLowerCase().normalize())).size).toBe(2 * names.length);
   });
 
-  it('ends with advice that works when retention has passed it', async () => {
+  it('fails with a working fix when retention has deleted its position', async () => {
     await open();
     const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await publish(recorded, 'first');
@@ -160,7 +160,7 @@ describe('a named consumer', () => {
     });
   });
 
-  it('has a whole checkpoint after a power failure', async () => {
+  it('has an intact checkpoint after a power failure', async () => {
     await open();
     const fingerprint = { sessionId: 0, spans: [] };
     const checkpoint = { recordingId: 3, streamId: 1, initialTermId: 2, startTimestamp: 1, position: 64, fingerprint };
@@ -172,7 +172,7 @@ describe('a named consumer', () => {
     expect(new CheckpointFile(stage.platform(), '/consumers', NAME).load()).toEqual(checkpoint);
   });
 
-  it('takes turns with many others to save, except for its first checkpoint', async () => {
+  it('staggers its saves with many other consumers, except for its first checkpoint', async () => {
     await open();
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');
     const { files } = archive.config.platform;
@@ -208,7 +208,7 @@ describe('a named consumer', () => {
     expect(() => archive.consume(0, {} as never)).toThrow('name=undefined');
   });
 
-  it.each(SEEDS)('deals with each message once, if its checkpoint is kept with the results: seed %i', async (seed) => {
+  it.each(SEEDS)('processes each message once, if its checkpoint is kept with the results: seed %i', async (seed) => {
     await open(seed);
     const random = new SeededRandom(seed);
     const results: string[] = [];

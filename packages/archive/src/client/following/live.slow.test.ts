@@ -76,7 +76,7 @@ describe('a recording with its live stream', () => {
     subscription.close();
   });
 
-  it.each(SEEDS)('is read without a gap, however often it changes between them: seed %i', async (seed) => {
+  it.each(SEEDS)('is read without a gap, however often it switches between them: seed %i', async (seed) => {
     const random = new SeededRandom(seed);
     await open(seed);
     const subscription = subscribe(random.pick(['aeron:ipc', 'aeron:udp?endpoint=localhost:0']), FROM_START);

@@ -75,7 +75,7 @@ describe('a PersistentSubscription', () => {
     [{ startPosition: 2 * END }, 'INVALID_START_POSITION', `endPosition=${END}`],
     [{ startPosition: 32 }, expect.any(String), 'does not point to a valid frame'],
     [{ liveChannel: 'aeron:udp?control=localhost:0' }, 'GENERIC', 'port=0'],
-  ])('with %j fails, and tells its listener once', async (options, reason, text) => {
+  ])('with %j fails, and notifies its listener once', async (options, reason, text) => {
     await (await open(options)).expectFailure(reason, text);
   });
 

@@ -100,7 +100,7 @@ describe('the messages of a recording', () => {
     expect(numbers).toEqual(upTo(200));
   });
 
-  it('survive the end of the archive', async () => {
+  it('survive an archive shutdown', async () => {
     await publish(100);
     publication.close();
     await stage.until(() => publication.isClosed);

@@ -43,7 +43,7 @@ describe('recording with an ArchiveClient', () => {
     expect(await stage.settle(readAll(recordingId))).toEqual(['recorded']);
   });
 
-  it('says that nobody publishes, and leaves nothing behind', async () => {
+  it('reports that there is no publisher, and leaves nothing behind', async () => {
     for (let attempt = 0; attempt < 50; attempt++) {
       await expect(stage.settle(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 100 }))).rejects.toMatchObject({
         code: 'TIMEOUT',
@@ -54,7 +54,7 @@ describe('recording with an ArchiveClient', () => {
     await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
   });
 
-  it('refuses the streams on which clients and archive talk', async () => {
+  it('refuses the streams on which clients and archive communicate', async () => {
     for (const streamId of [10, 20]) {
       const rejection = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('use another stream id') };
       await expect(archive.addRecordedPublication(CHANNEL, streamId)).rejects.toMatchObject(rejection);
@@ -62,7 +62,7 @@ describe('recording with an ArchiveClient', () => {
     }
   });
 
-  it('with extend, continues the newest recording of the same stream, or begins one', async () => {
+  it('with extendLatest, continues the newest recording of the same stream, or begins one', async () => {
     const append = async (channel: string, streamId: number, text: string, extend = true): Promise<number> => {
       const { publication, recording } = await stage.settle(
         archive.addRecordedPublication(channel, streamId, { extendLatest: extend }),
@@ -92,14 +92,14 @@ describe('recording with an ArchiveClient', () => {
     await expect(stage.settle(second)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
   });
 
-  it('refuses to go on with a recording that is active or unknown', async () => {
+  it('refuses to extend a recording that is active or unknown', async () => {
     const first = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     const resuming = archive.extendRecording(first.recording.recordingId, { timeoutMs: 100 });
     await expect(stage.settle(resuming)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
     await expect(stage.settle(archive.extendRecording(99))).rejects.toMatchObject({ errorCode: 'UNKNOWN_RECORDING' });
   });
 
-  it('goes on with a recording wherever it has stopped', async () => {
+  it('extends a recording wherever it has stopped', async () => {
     const lengths = {
       'in the middle of a term': 100,
       'at the end of a term': TERM_LENGTH / 8 - HEADER_LENGTH,

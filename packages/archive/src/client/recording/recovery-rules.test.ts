@@ -11,7 +11,7 @@ describe('an answer about position 128', () => {
     ['recorded', 'recorded', false, [128, 128, -1, true]],
     ['recorded', 'recorded', true, [64, -1, -1, false]],
   ] as const)(
-    'that is %s, from an archive that confirms up to %s, interrupted: %s',
+    'that is %s, from an archive that acknowledges up to %s, interrupted: %s',
     (stage, strongestStage, isInterrupted, expected) => {
       const confirmed = new AckedPositions(64);
       const isReleased = confirmed.onAck({ stage, position: 128, strongestStage, isInterrupted });
@@ -19,7 +19,7 @@ describe('an answer about position 128', () => {
     },
   );
 
-  it('is taken back by no later answer, but by a loss', () => {
+  it('is revoked by a loss, but not by a later response', () => {
     const confirmed = new AckedPositions(0);
     for (const position of [128, 64]) {
       confirmed.onAck({ stage: 'durable', position, strongestStage: 'durable', isInterrupted: false });

@@ -65,7 +65,7 @@ describe('a ReplayMerge', () => {
     published += publication.offer(`${published} `.padEnd(MESSAGE_LENGTH, '.')) > 0 ? 1 : 0;
   };
 
-  it('gets from the recording to the live stream without a gap, however many run at once', async () => {
+  it('gets from the recording to the live stream without a gap, however many run concurrently', async () => {
     stage.world.network.setLoopback({ lossRate: 0.01, jitterNs: 50_000 });
     await stage.until(() => {
       publish();
@@ -141,7 +141,7 @@ describe('a ReplayMerge', () => {
     expect(rejected.doWork()).toBe(0);
   });
 
-  it('fails if the archive replays too much already, and can be closed then', async () => {
+  it('fails if the archive is at its replay limit, and can be closed then', async () => {
     await stage.settle(archive.aeron.addSubscription('aeron:ipc', REPLAY_STREAM_ID));
     const { limitCounterId, ...fields } = replayFields(recordingId, 'aeron:ipc', REPLAY_STREAM_ID, {});
     for (let i = 0; i < MERGE_COUNT; i++) {

@@ -96,7 +96,7 @@ it('asks the recorder only for a position that is not durable', () => {
   ]);
 });
 
-it('confirms a position only when the catalog entry is on the disk too, and never takes it back', () => {
+it('acknowledges a position only when the catalog entry is on the disk too, and never revokes it', () => {
   const { confirmed, durability, recording, reply, stopAt } = start();
   reply(2048);
   expect(durability.poll(recording(), END)).toBe(0);
@@ -109,7 +109,7 @@ it('confirms a position only when the catalog entry is on the disk too, and neve
   expect(confirmed()).toBe(4096);
 });
 
-it('does not let a sync from before a truncation confirm the data that is written afterwards', () => {
+it('does not let a sync from before a truncation acknowledge the data that is written afterwards', () => {
   const { catalog, confirmed, durability, recording, reply } = start();
   reply(4096);
   confirmed();
@@ -122,7 +122,7 @@ it('does not let a sync from before a truncation confirm the data that is writte
   expect([confirmed(), durability.revisionOf(0)]).toEqual([2048, 1]);
 });
 
-it('refuses to take a confirmed position back without a truncation', () => {
+it('refuses to revoke an acknowledged position without a truncation', () => {
   const { catalog, confirmed, reply } = start();
   reply(2048);
   confirmed();
@@ -130,7 +130,7 @@ it('refuses to take a confirmed position back without a truncation', () => {
   expect(confirmed).toThrow('only a truncation may lower an acknowledged position');
 });
 
-it('confirms nothing more after a failed sync, even if another sync succeeds', () => {
+it('acknowledges nothing more after a failed sync, even if another sync succeeds', () => {
   const { catalog, commands, confirmed, durability, recording, reply } = start();
   reply(2048);
   durability.onSyncFailed(0);
@@ -200,7 +200,7 @@ describe('an extension', () => {
     expect(() => durability.poll(recording(), END)).toThrow('disk sync failed');
   });
 
-  it('after a failed sync first drops what lies behind the stop position', () => {
+  it('after a failed sync first drops what lies beyond the stop position', () => {
     const { catalog, durability, hasOldFrames, recording, segments, settled } = truncated();
     durability.onSyncFailed(0);
     expect(durability.pollExtendable(recording())).toBe(false);
@@ -224,7 +224,7 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     return { ...scene, rewrite: () => scene.durability.pollRewritten(scene.recording()) };
   }
 
-  it('is written again, one segment in each turn, and then survives a power failure', () => {
+  it('is written again, one segment per iteration, and then survives a power failure', () => {
     const { catalog, confirmed, rewrite, store, turns, world } = stopped();
     const step = () => [rewrite(), catalog.durablePosition(0), catalog.recoveryMark(0)?.boot === FAILED_SYNC_BOOT];
     turns.areFree = false;

@@ -30,7 +30,7 @@ async function subscribe(stage: ArchiveFixture): Promise<{ readonly events: Even
 describe('recording events', () => {
   const options = { recordingEventsEnabled: true, recordingEventsChannel: EVENTS_CHANNEL };
 
-  it('tell subscribers of each recording from start to stop', async () => {
+  it('notify subscribers of each recording from start to stop', async () => {
     const stage = await ArchiveFixture.open(options);
     const client = await RawArchiveClient.connect(stage);
     const subscriber = await subscribe(stage);
@@ -45,7 +45,7 @@ describe('recording events', () => {
     expect(new Set(progress.map(([kind]) => kind))).toEqual(new Set(['progress']));
   });
 
-  it('keep starts and stops for a subscriber that is slow, and hold up no recording', async () => {
+  it('keep starts and stops for a subscriber that is slow, and block no recording', async () => {
     const stage = await ArchiveFixture.open(options);
     const client = await RawArchiveClient.connect(stage);
     const subscriber = await subscribe(stage);

@@ -61,7 +61,7 @@ describe('authentication', () => {
     expect(archiveErrorCode(Number(relevantId))).toBe('AUTHENTICATION_REJECTED');
   });
 
-  it('ends the session of a rejected client, and nobody else hears of it', async () => {
+  it('closes the session of a rejected client, and notifies no other client', async () => {
     const stage = await ArchiveFixture.open({ authenticator });
     const admin = await RawArchiveClient.connect(stage, { encodedCredentials: bytes('admin:secret') });
     const stranger = await RawArchiveClient.open(stage);
@@ -84,7 +84,7 @@ describe('authentication', () => {
     expect(code).toBe(expected);
   });
 
-  it('does not ask the authenticator about a client that has not answered its challenge', async () => {
+  it('does not ask the authenticator about a client that has not responded to its challenge', async () => {
     const stage = await ArchiveFixture.open({
       authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession: (s) => s.challenge(bytes('question')) },
     });
@@ -141,7 +141,7 @@ describe('authentication', () => {
     expect(await (await RawArchiveClient.open(stage)).sendConnect()).toMatchObject({ code: ControlResponseCode.OK });
   });
 
-  it('serves nobody before the client was accepted', async () => {
+  it('serves no request before the client is accepted', async () => {
     const stage = await ArchiveFixture.open({ authenticator: new Questioner() });
     const client = await RawArchiveClient.open(stage);
     const challenge = await client.challengeTo(client.offerConnect());
@@ -165,7 +165,7 @@ describe('authentication', () => {
 describe('authorisation', () => {
   const { ListRecordingsRequest } = ARCHIVE_SCHEMA.messages;
 
-  it('refuses single actions', async () => {
+  it('refuses individual actions', async () => {
     const stage = await ArchiveFixture.open({
       authorisationService: {
         isAuthorised: (_protocolId, actionId) => actionId !== ListRecordingsRequest.templateId,
@@ -177,7 +177,7 @@ describe('authorisation', () => {
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
-  it.each([fail, async () => fail(), async () => false, () => 'no'])('takes %s as a refusal', async (isAuthorised) => {
+  it.each([fail, async () => fail(), async () => false, () => 'no'])('treats %s as a refusal', async (isAuthorised) => {
     const stage = await ArchiveFixture.open({ authorisationService: { isAuthorised: isAuthorised as never } });
     const client = await RawArchiveClient.connect(stage);
     expect(await client.request('ArchiveIdRequest', {})).toMatchObject({ errorMessage: 'unauthorised action' });
@@ -186,7 +186,7 @@ describe('authorisation', () => {
   it.each([
     ['denies', true],
     ['allows', false],
-  ])("a policy that %s exactly Java's actions decides each of our own requests alike", async (_, isRejected) => {
+  ])("a policy that %s exactly Java's actions decides each of the extension requests alike", async (_, isRejected) => {
     const isOwn = (templateId: number) => templateId >= 1000;
     const stage = await ArchiveFixture.open({
       authorisationService: { isAuthorised: (_protocolId, actionId) => isOwn(actionId) === isRejected },
@@ -204,7 +204,7 @@ describe('authorisation', () => {
     }
   });
 
-  it('lets a client connect that may do nothing', async () => {
+  it('lets a client connect that has no permissions', async () => {
     const stage = await ArchiveFixture.open({ authorisationService: DENY_ALL });
     const client = await RawArchiveClient.connect(stage);
     const rejected = await client.request('ArchiveIdRequest', {});
@@ -248,7 +248,7 @@ describe('a client that misbehaves', () => {
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
-  it('reads no responses: its requests wait, then its session ends, and others are served', async () => {
+  it('reads no responses: its requests wait, then its session closes, and others are served', async () => {
     const stage = await ArchiveFixture.open();
     const honest = await RawArchiveClient.connect(stage);
     const lazy = await RawArchiveClient.connect(stage);

@@ -78,7 +78,7 @@ describe('an archive with limits', () => {
   it.each([
     ['ahead', YEAR_MS],
     ['behind', -YEAR_MS],
-  ])('keeps data for its time, although the clock is a year %s for a while', async (_, stepMs) => {
+  ])('keeps data for its retention period, although the clock is a year %s for a while', async (_, stepMs) => {
     const { stage, client, segmentNames } = await open({ retentionMaxAgeNs: '10s' });
     const { host } = stage.platform().process;
     await recordStream(stage, client, { messageCount: 1, streamId: 6 });
@@ -180,7 +180,7 @@ describe('applyRetention', () => {
     expect(stage.errors).toEqual([]);
   });
 
-  it('refuses doubtful options, and a client that may not purge', async () => {
+  it('refuses suspicious options, and a client that may not purge', async () => {
     const { templateId } = ARCHIVE_SCHEMA.messages.PurgeRecordingRequest;
     const { stage, archive, segmentNames } = await connect({
       authorisationService: { isAuthorised: (_protocolId, actionId) => actionId !== templateId },

@@ -28,7 +28,7 @@ const LONG = { messageCount: 2000 };
 const LONG_SEGMENTS = ['0-0.rec', '0-262144.rec', '0-524288.rec', '0-786432.rec'];
 
 describe('truncating a recording', () => {
-  it('cuts it at a frame, and deletes the segments behind', async () => {
+  it('truncates it at a frame, and deletes the segments after it', async () => {
     const { stage, client, segmentNames } = await open();
     const { recordingId, positions } = await recordStream(stage, client, LONG);
     expect(segmentNames()).toEqual(LONG_SEGMENTS);
@@ -133,7 +133,7 @@ describe('the beginning of a recording', () => {
     expect(stage.errors).toEqual([]);
   });
 
-  it('can be purged although somebody is stuck there, if replays must get on', async () => {
+  it('can be purged despite a stalled replay, if replays must make progress', async () => {
     const stage = await ArchiveFixture.open({ segmentFileLength: SEGMENT_LENGTH, replayStallTimeoutNs: '10s' });
     const client = await RawArchiveClient.connect(stage);
     const { recordingId } = await recordStream(stage, client, LONG);
@@ -199,7 +199,7 @@ it('a purge waits for the disk in the background, and changes nothing before the
   expect(stage.errors).toEqual([]);
 });
 
-it('a full disk is no reason not to delete', async () => {
+it('a full disk does not prevent deletion', async () => {
   const { stage, client, segmentNames } = await open();
   const { recordingId } = await recordStream(stage, client, LONG);
   const volume = stage.host.disk.volumeOf(ARCHIVE_DIRECTORY);
@@ -211,7 +211,7 @@ it('a full disk is no reason not to delete', async () => {
   expect(volume.free).toBeGreaterThan(0);
 });
 
-it('deleting many files of several recordings keeps nobody waiting', async () => {
+it('deleting many files of several recordings blocks no client', async () => {
   const FILES = 100;
   const { stage, client } = await open();
   const { files } = stage.platform();

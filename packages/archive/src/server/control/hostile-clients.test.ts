@@ -32,7 +32,7 @@ describe('an archive', () => {
     expect(await replayMessages(stage, honest, recordingId)).toEqual(messagesFrom(0, 100));
   });
 
-  it('forgets clients that connect and leave, one after the other', async () => {
+  it('evicts clients that connect and leave, one after the other', async () => {
     const stage = await ArchiveFixture.open();
     const honest = await RawArchiveClient.connect(stage);
     for (let count = 0; count < CLIENTS; count++) {

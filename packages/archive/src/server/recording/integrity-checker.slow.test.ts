@@ -62,7 +62,7 @@ function failNextSegmentCall(wanted: string, code: string): void {
 }
 
 describe('group commit', () => {
-  it('confirms nothing during a stalled sync, serves on, and then covers all with one more sync', async () => {
+  it('acknowledges nothing during a stalled sync, keeps serving, and then covers all with one more sync', async () => {
     await open();
     const publication = await record();
     stage.host.disk.faults.syncMs = 200;
@@ -114,7 +114,7 @@ describe('a commit', () => {
     return paths;
   }
 
-  it('takes one sync at any length, and one later sync stores the confirmation of many', async () => {
+  it('takes one sync at any length, and one later sync stores the sync marker for many commits', async () => {
     await open();
     const publication = await record();
     await stage.advance(CONFIRMATION_MS);
@@ -128,7 +128,7 @@ describe('a commit', () => {
     await stage.throughout(4 * CONFIRMATION_MS, () => expect(syncs).toEqual(['0.commit']));
   });
 
-  it('is not confirmed if its sync fails', async () => {
+  it('is not acknowledged if its sync fails', async () => {
     await open();
     const publication = await record();
     stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
@@ -137,7 +137,7 @@ describe('a commit', () => {
     expect([await member.run(listCorruption), await member.read(0)]).toEqual([[], TEXTS]);
   });
 
-  it.each(['is lost in a power cut', 'fails to sync'])('stays if its confirmation %s', async (fate) => {
+  it.each(['is lost in a power cut', 'fails to sync'])('stays if its sync marker %s', async (fate) => {
     await open();
     const publication = await record();
     await stage.settle(member.client.awaitRecorded(0, publication.offer('last')));
@@ -168,7 +168,7 @@ describe('a commit', () => {
     expect(await member.run(listCorruption)).toMatchObject([{ intactPosition: END }]);
   });
 
-  it('that is the first of its segment is noticed as lost if a power cut right after it takes the file', async () => {
+  it('that is the first of its segment is detected as lost if a power failure right after it removes the file', async () => {
     await open();
     await record(['first']);
     await member.restart('lost', () => member.replaceFile('0-0.rec', undefined));
@@ -197,7 +197,7 @@ describe('a lack of file descriptors', () => {
     };
   }
 
-  it('is not called damage by the scrub', async () => {
+  it('is not reported as corruption by the scrub', async () => {
     const errorHandler = jest.fn();
     await open({ errorHandler });
     await record();
@@ -222,7 +222,7 @@ describe('a lack of file descriptors', () => {
 });
 
 describe('awaitDurable of a recording without protection', () => {
-  it.each(['restart', 'extension'])('keeps its word after a failed sync and the next %s', async (next) => {
+  it.each(['restart', 'extension'])('keeps its guarantee after a failed sync and the next %s', async (next) => {
     await open({}, false);
     await record();
     stage.host.disk.faults.failedSyncDropsData = true;
@@ -234,7 +234,7 @@ describe('awaitDurable of a recording without protection', () => {
     expect(await member.read(0)).toEqual(TEXTS);
   });
 
-  it('does not confirm a position that holds other data after a crash', async () => {
+  it('does not acknowledge a position that holds other data after a crash', async () => {
     await open({}, false);
     const publication = await record();
     const first = member.client;
@@ -252,7 +252,7 @@ describe('awaitDurable of a recording without protection', () => {
     expect(await stage.settle(member.client.awaitDurable(0, END))).toBe(END);
   });
 
-  it('does not confirm a position that another client has truncated and filled again during the wait', async () => {
+  it('does not acknowledge a position that another client has truncated and filled again during the wait', async () => {
     await open({}, false);
     await record();
     await member.connect();
@@ -281,7 +281,7 @@ describe('awaitDurable of a recording without protection', () => {
     expect(await stage.settle(outcome)).toMatch('may hold different data');
   });
 
-  it('does not confirm a position of a closed publication that another client has truncated and filled again', async () => {
+  it('does not acknowledge a position of a closed publication that another client has truncated and filled again', async () => {
     await open({}, false);
     (await record()).close();
     const first = member.client;
@@ -307,7 +307,7 @@ describe('damage', () => {
     }
   });
 
-  it('ends a replay, and is reported until it is cut off', async () => {
+  it('ends a replay, and is reported until it is truncated', async () => {
     await open();
     await record();
     await member.restart('stop', () => flip('0-0.rec', FRAME_LENGTH + 33));
@@ -390,7 +390,7 @@ describe('damage', () => {
     });
   });
 
-  it('of the last commit before a power failure is not taken for a torn tail', async () => {
+  it('of the last commit before a power failure is not mistaken for a torn tail', async () => {
     await open();
     const publication = await record();
     await stage.settle(member.client.awaitRecorded(0, publication.offer('last')));
@@ -398,7 +398,7 @@ describe('damage', () => {
     expect(await member.run(listCorruption)).toMatchObject([{ intactPosition: END, ackedPosition: -1 }]);
   });
 
-  it.each(SYNC_LEVELS)('of a stopped recording is not taken for a torn tail %s', async (_, options) => {
+  it.each(SYNC_LEVELS)('of a stopped recording is not mistaken for a torn tail %s', async (_, options) => {
     await open(options);
     const publication = await record();
     const end = publication.offer('last');
@@ -413,7 +413,7 @@ describe('damage', () => {
 
   const syncLevels = variants(SYNC_LEVELS, ([name]) => name === 'by default');
 
-  it.each(syncLevels)('is not taken for a torn tail, whenever the recording stops %s', async (_, options) => {
+  it.each(syncLevels)('is not mistaken for a torn tail, whenever the recording stops %s', async (_, options) => {
     const syncMs = 5;
     for (let delayMs = 0; delayMs <= 3 * syncMs; delayMs++) {
       await open(options);
@@ -443,7 +443,7 @@ describe('damage', () => {
     expect(await member.run(listCorruption)).toMatchObject([{ intactPosition: 0 }]);
   });
 
-  it('is reported where it can be cut off, if a file has lost only the padding of that frame', async () => {
+  it('is reported where it can be truncated, if a file has lost only the padding of that frame', async () => {
     await open();
     await record();
     const cut = (name: string): void =>

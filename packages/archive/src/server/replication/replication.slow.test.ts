@@ -150,7 +150,7 @@ describe('a replication', () => {
     expect(stage.errors).toEqual([]);
   });
 
-  it('stops when the client wants it to, and what was copied stays', async () => {
+  it('stops when the client requests it, and what was copied stays', async () => {
     const { stage, source, destination } = await openStage();
     const streamId = 1000;
     const publication = await stage.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));

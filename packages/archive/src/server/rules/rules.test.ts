@@ -5,7 +5,7 @@ import { recordingKey, strippedChannel } from './channels.ts';
 import { replayRange } from './replay-range.ts';
 
 describe('channels of requests', () => {
-  it('keep what says where the stream is, in the order and units of Java Aeron', () => {
+  it('keep the parameters that locate the stream, in the order and units of Java Aeron', () => {
     const channel =
       'aeron:udp?linger=5s|term-length=64k|mtu=1408|alias=orders|endpoint=localhost:8010|so-rcvbuf=131072|session-id=7|' +
       'init-term-id=1|term-id=2|term-offset=0|eos=false|rejoin=false|unknown=1';
