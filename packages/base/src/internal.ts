@@ -20,6 +20,7 @@ export * from './values/replicated-hashes.ts';
 export * from './values/warning-codes.ts';
 export * from './values/widen-strings.ts';
 export * from './waiting/async-context.ts';
+export * from './waiting/backoff.ts';
 export * from './waiting/deadline-timer.ts';
 export * from './waiting/event-loop-yielder.ts';
 export * from './waiting/on-abort.ts';

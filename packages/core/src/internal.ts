@@ -4,6 +4,7 @@
 export {
   type ArgumentKind,
   assert,
+  Backoff,
   batchCallCount,
   batchHeaderLength,
   callEnd,

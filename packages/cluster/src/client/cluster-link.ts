@@ -6,7 +6,7 @@
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
 import type { AeronError } from '@aeron/core';
-import { incarnationChangedError } from '@aeron/core/internal';
+import { Backoff, incarnationChangedError } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
 import { AeronCluster, BROADCAST_INTERVAL_NS } from './aeron-cluster.ts';
@@ -94,7 +94,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #lastSentNs = 0;
   #hasSent = false;
   #openedNs = 0;
-  #backoffNs = 0;
+  readonly #backoffNs = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
 
   /** @param permit the permit for the first attempt to connect. */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
@@ -189,9 +189,10 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     const isClosedByService = this.#knownCause === 'CLOSED_BY_SERVICE';
     if (isClosedByService) {
       const nowNs = this.#config.platform.clock.nanoTime();
-      const doubledNs = nowNs - this.#openedNs < MAX_BACKOFF_NS ? 2 * this.#backoffNs : 0;
-      this.#backoffNs = Math.min(Math.max(doubledNs, INITIAL_BACKOFF_NS), MAX_BACKOFF_NS);
-      this.retryAtNs = nowNs + this.#backoffNs;
+      if (nowNs - this.#openedNs >= MAX_BACKOFF_NS) {
+        this.#backoffNs.reset();
+      }
+      this.retryAtNs = nowNs + this.#backoffNs.next();
     }
     this.#listener.onSessionLost(reason, isClosedByService);
   }

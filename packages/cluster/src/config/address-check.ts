@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Resolves the host names of a cluster, and logs problems with their addresses. It never delays startup. */
 import {
+  Backoff,
   type ComponentLogger,
   isLoopback,
   type MessageText,
@@ -77,7 +78,7 @@ export class AddressCheck {
    * may be known only to the driver's own resolver, and the driver reports the names that it can't resolve. And a
    * member may list an external address, while its channel binds another.
    */
-  watch(logger: ComponentLogger, pollMs = FIRST_POLL_MS): void {
+  watch(logger: ComponentLogger, backoffMs = new Backoff(FIRST_POLL_MS, MAX_POLL_MS)): void {
     this.#timer = undefined;
     const { endpoints, resolved, isLocal } = this.view();
     const known = { endpoints: resolved, resolved, isLocal };
@@ -87,8 +88,7 @@ export class AddressCheck {
     // Whether loopback is an error depends on where the other members are, and their names may resolve only later.
     const isOpen = loopback.level === 'warning' && resolved.length < endpoints.length;
     if (this.isPending || isOpen) {
-      const poll = (): void => this.watch(logger, Math.min(2 * pollMs, MAX_POLL_MS));
-      this.#timer = this.#platform.scheduler.after(pollMs, poll, false);
+      this.#timer = this.#platform.scheduler.after(backoffMs.next(), () => this.watch(logger, backoffMs), false);
       for (const [host, lookup] of this.#lookups) {
         this.#lookups.set(host, isOpen && lookup.state === 'failed' ? this.#platform.dns.lookup(host) : lookup);
       }

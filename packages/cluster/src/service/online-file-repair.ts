@@ -10,6 +10,7 @@ import { RewriteRequestFlyweight } from '@aeron/codecs/internal-cluster';
 import {
   AeronError,
   AgentTerminationError,
+  Backoff,
   type ComponentLogger,
   type ErrorHandler,
   type Platform,
@@ -102,7 +103,7 @@ class UnverifiedFile {
   reportedLoss = '';
   foundNs = 0;
   retryAtNs = 0;
-  pauseNs = MIN_BACKOFF_NS;
+  readonly backoffNs = new Backoff(MIN_BACKOFF_NS, MAX_BACKOFF_NS);
 
   constructor(file: StoredFile) {
     this.file = file;
@@ -276,7 +277,7 @@ export class OnlineFileRepair implements CorruptionListener {
     this.#unverifiedFiles.set(name, unverified);
     unverified.needsCheck = true;
     unverified.foundNs = platform.clock.nanoTime();
-    unverified.pauseNs = MIN_BACKOFF_NS;
+    unverified.backoffNs.reset();
     this.#retryNow(unverified);
     return unverified;
   }
@@ -349,8 +350,7 @@ export class OnlineFileRepair implements CorruptionListener {
       return; // the file is still due, so another attempt follows immediately
     }
     unverified.tried = unverified.corrupt;
-    unverified.retryAtNs = platform.clock.nanoTime() + unverified.pauseNs;
-    unverified.pauseNs = Math.min(2 * unverified.pauseNs, MAX_BACKOFF_NS);
+    unverified.retryAtNs = platform.clock.nanoTime() + unverified.backoffNs.next();
     if (unverified.corrupt.length > 0) {
       this.#onStillCorrupt(unverified);
     } else if (!unverified.needsCheck) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Maintains the connection: presents and renews the token, detects a dead gateway, and reconnects. */
-import { AeronError, realTime, toError, withFields } from '@aeron/base/internal';
+import { AeronError, Backoff, realTime, toError, withFields } from '@aeron/base/internal';
 import {
   BYTES,
   type ControlFrame,
@@ -113,7 +113,7 @@ export class GatewayLink {
   #attempt: Attempt | undefined;
   /** Cancels the next attempt, or the renewal of the token. */
   #cancelTimer: (() => void) | undefined;
-  #backoffMs = MIN_BACKOFF_MS;
+  readonly #backoffMs = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
   /** The number of connection attempts that timed out since a gateway last responded. */
   #timeoutCount = 0;
   /** The time of the first rejection that may be final, since a gateway was last ready. */
@@ -180,14 +180,14 @@ export class GatewayLink {
     // The back-off is reset only when a connection has lasted, because a gateway may drop each connection right after
     // accepting it.
     if (++attempt.tickCount > IDLE_TIMEOUT_TICKS && attempt.wasReady) {
-      this.#backoffMs = MIN_BACKOFF_MS;
+      this.#backoffMs.reset();
     }
     const pass = 1 + Math.floor(this.#timeoutCount / (this.#config.urlCount ?? 1));
     const extendsTimeoutOnProgress = attempt.socket === undefined || pass % SLOW_PASS_INTERVAL === 0;
     const idleCount = ++attempt.idleTickCount;
     if (idleCount >= (extendsTimeoutOnProgress ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
-      this.#backoffMs = MIN_BACKOFF_MS; // the idle timeout was enough of a delay
+      this.#backoffMs.reset(); // the idle timeout was enough of a delay
       const text = withFields`${this.awaitedName} did not respond: waitedMs=${(idleCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
@@ -305,9 +305,7 @@ export class GatewayLink {
     this.close();
     // The delay is random, from half the back-off to the full back-off, so that a gateway's clients do not all
     // reconnect at the same time.
-    const delayMs = Math.ceil(this.#backoffMs * (0.75 + host.randomInt32() / 2 ** 33));
-    this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
-    this.#cancelTimer = host.after(delayMs, () => this.connect());
+    this.#cancelTimer = host.after(this.#backoffMs.next(host.randomInt32()), () => this.connect());
     this.#listener.onLost(cause, code);
   }
 }

@@ -3,12 +3,11 @@
  * Asks an archive for the position of a recording. While the archive reports no position, the request is retried with
  * exponential backoff.
  */
+
 import { NULL_VALUE } from '@aeron/client/low-level';
+import { Backoff } from '@aeron/core/internal';
 import type { ArchiveRequest } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';
-
-const INITIAL_BACKOFF_NS = 8_000_000;
-const MAX_BACKOFF_NS = 500_000_000;
 
 export class RecordedPosition {
   /** The archive's last response; -1 before the first one. */
@@ -16,7 +15,7 @@ export class RecordedPosition {
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
   #request: ArchiveRequest | undefined;
-  #backoffNs = INITIAL_BACKOFF_NS;
+  readonly #backoffNs = new Backoff(16_000_000, 500_000_000);
   #nextRequestNs = 0;
 
   constructor(session: ArchiveSession, recordingId: number) {
@@ -46,11 +45,10 @@ export class RecordedPosition {
       throw error;
     }
     if (relevantId === NULL_VALUE) {
-      this.#backoffNs = Math.min(2 * this.#backoffNs, MAX_BACKOFF_NS);
-      this.#nextRequestNs = nowNs + this.#backoffNs;
+      this.#nextRequestNs = nowNs + this.#backoffNs.next();
       return false;
     }
-    this.#backoffNs = INITIAL_BACKOFF_NS;
+    this.#backoffNs.reset();
     this.position = relevantId;
     return true;
   }

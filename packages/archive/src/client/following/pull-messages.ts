@@ -3,8 +3,10 @@
  * Turns a polled source into an async iteration. Nothing is read before it is requested, so a slow application slows
  * down only the replay. It yields to the event loop about once a millisecond.
  */
+
 import type { Image, Message } from '@aeron/client';
 import { hasInvokedAgents, MessageReader, onAbort, type ReadMode, Waiter } from '@aeron/client/internal';
+import { Backoff } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
@@ -40,8 +42,8 @@ export async function* pullMessages(
 ): AsyncGenerator<Message, undefined> {
   const waiter = new Waiter(client.aeron.waitSchedule.anyEventSource);
   const { platform } = client.config;
-  let pauseNs = INITIAL_BACKOFF_NS;
-  let pauseEndNs = platform.clock.nanoTime() + pauseNs;
+  const backoffNs = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
+  let pauseEndNs = platform.clock.nanoTime() + backoffNs.next();
   const removeListener = onAbort(signal, () => waiter.wake());
   try {
     await client.aeron.waitSchedule.yielder.yieldIfDue();
@@ -67,8 +69,7 @@ export async function* pullMessages(
         }
         const nowNs = platform.clock.nanoTime();
         if (nowNs >= pauseEndNs) {
-          pauseNs = Math.min(2 * pauseNs, MAX_BACKOFF_NS);
-          pauseEndNs = nowNs + pauseNs;
+          pauseEndNs = nowNs + backoffNs.next();
         }
         waiter.source = client.aeron.waitSchedule.anyEventSource;
         waiter.wakeAt(pauseEndNs);

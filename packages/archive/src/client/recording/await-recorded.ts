@@ -6,7 +6,7 @@
 
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { AeronError, type MessageText, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
+import { AeronError, Backoff, type MessageText, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -64,7 +64,7 @@ export class QueriedRecording {
   /** Cancels the requests when no caller waits any more, so that they don't keep the process alive. */
   readonly #idle = new AbortController();
   #session: ArchiveSession | undefined;
-  #backoffMs = INITIAL_BACKOFF_MS;
+  readonly #backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
 
   /**
    * @param session the control session to which the waits belong. If it is undefined, they belong to the next session.
@@ -140,11 +140,10 @@ export class QueriedRecording {
     if (count > 0 && this.#waiters.size === count) {
       await this.#whileRequested(
         position,
-        delay(this.#client.config.platform.scheduler, this.#backoffMs, this.#idle.signal),
+        delay(this.#client.config.platform.scheduler, this.#backoffMs.next(), this.#idle.signal),
       );
-      this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
     } else {
-      this.#backoffMs = INITIAL_BACKOFF_MS;
+      this.#backoffMs.reset();
     }
     this.#requestPosition(
       this.#waiters.all().reduce((lowest, each) => Math.min(lowest, toWirePosition(each.position)), Infinity),
@@ -264,7 +263,7 @@ export async function queryUntil<T>(
 ): Promise<T> {
   const { clock, scheduler } = config.platform;
   const deadlineNs = clock.nanoTime() + toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
-  for (let backoffMs = INITIAL_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
+  for (const backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS); ; ) {
     signal?.throwIfAborted();
     const response = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);
     if (response !== undefined) {
@@ -273,6 +272,6 @@ export async function queryUntil<T>(
     if (clock.nanoTime() >= deadlineNs) {
       throw timeoutError();
     }
-    await delay(scheduler, backoffMs, signal);
+    await delay(scheduler, backoffMs.next(), signal);
   }
 }

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Exponential backoff: the delay doubles from `min` up to `max`, in the caller's unit of time. */
+export class Backoff {
+  readonly #min: number;
+  readonly #max: number;
+  #current: number;
+
+  constructor(min: number, max: number) {
+    this.#min = min;
+    this.#max = max;
+    this.#current = min;
+  }
+
+  /** @param randomInt32 adds jitter: the result is then 50 to 100 % of the delay. Take it from the platform. */
+  next(randomInt32?: number): number {
+    const delay = this.#current;
+    this.#current = Math.min(2 * delay, this.#max);
+    return randomInt32 === undefined ? delay : Math.ceil(delay * (0.75 + randomInt32 / 2 ** 33));
+  }
+
+  reset(): void {
+    this.#current = this.#min;
+  }
+}
