@@ -56,7 +56,7 @@ it('passes the suite, as an ordinary bundle of the built package', async () => {
   expect(passed).toEqual(Object.keys(SUITE));
 });
 
-it("the fleet's page shows each trip once, and tells of an outage while it lasts @weekly", async () => {
+it("the fleet's page shows each trip once, and shows an outage while it lasts @weekly", async () => {
   fleet('journal');
   fleet('vehicle', '--trips', '2', '--pause', '0');
   await viewer.sees(/journal 0 .* taxi-1\/1 2 account-1/);

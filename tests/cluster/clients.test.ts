@@ -88,7 +88,7 @@ it('a client over UDP waits for a name that does not resolve yet, until its time
   expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/^TIMEOUT.*ENOTFOUND/) });
 });
 
-it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL @weekly', async () => {
+it('a process exits on its own when its thin client waits for nothing, and aeron-topics takes a URL @weekly', async () => {
   const url = leaderUrl();
   const script = `const client = await (await import('@aeron/thin-client')).connect({ url: '${url}' });
     await (await client.topic('notes')).publish('hello');`;
@@ -184,7 +184,7 @@ async function goThrough(name: string, fault: () => Promise<unknown>): Promise<v
   await Promise.all(runs.map((run) => run.check()));
 }
 
-it('both lose and repeat nothing when the leader is killed with its gateway', () =>
+it('both lose and duplicate nothing when the leader is killed with its gateway', () =>
   goThrough('failover', () => nodes.kill(leaderId())));
 
 it('both report an outage and its end once, and go on', async () => {

@@ -15,7 +15,7 @@ type Victim = 'leader' | 'follower' | 'all';
 
 jest.setTimeout(400_000);
 
-it('loses no confirmed message when the leader is killed, then a follower, and then all members', async () => {
+it('loses no acknowledged message when the leader is killed, then a follower, and then all members', async () => {
   await using nodes = await ClusterNodes.start({ properties: SHORT_TIMEOUTS.leader });
   await using ledger = await LedgerClient.start(nodes);
   for (const victim of ['leader', 'follower', 'all'] as const) {

@@ -14,7 +14,7 @@ jest.setTimeout(300_000);
 const ask = (client: ClusterClient, text: string, response = text) =>
   client.request(text, (message) => message.text().startsWith(response), { timeoutMs: 60_000 });
 
-it('goes on committing while its service blocks, and serves on after errors of its service', async () => {
+it('goes on committing while its service blocks, and keeps serving after errors of its service', async () => {
   await using nodes = await ClusterNodes.start(OPTIONS);
   const client = await nodes.connect();
   const gate = join(nodes.rootDirectory, 'gate');
@@ -37,7 +37,7 @@ it('goes on committing while its service blocks, and serves on after errors of i
   expect(await nodes.stop(0)).toMatchObject({ code: 0, stderr });
 });
 
-it('runs several services, gives the archive its own thread on request, and ends in order @weekly', async () => {
+it('runs several services, gives the archive its own thread on request, and shuts down gracefully @weekly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, { 'aeron.archive.threading.mode': 'SHARED' }, [service]);
   const client = await nodes.connect();
@@ -72,7 +72,7 @@ it('deletes old snapshots by default, because its service takes snapshots @weekl
   }
 });
 
-it('runs each part in a process of its own, and reports the end of a service in the words of Java Aeron @weekly', async () => {
+it('runs each part in a separate process, and reports the exit of a service in the words of Java Aeron @weekly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {}, ['--parts', 'driver']);
   const children = [];

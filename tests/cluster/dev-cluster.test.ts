@@ -129,7 +129,7 @@ it.each([
   expect(project.output).not.toContain('--help');
 });
 
-it('a save keeps the process and the data, but no code or variable, and does not wait for a rival', async () => {
+it('a save keeps the process and the data, but no code or variable, and does not wait for a competing process', async () => {
   await using project = new Project();
   const tsconfigFor = (directory: string) =>
     JSON.stringify({ compilerOptions: { paths: { '@/*': [`./${directory}/*`] } } });

@@ -50,7 +50,7 @@ async function responses(health: string, path: string, pattern: RegExp): Promise
   await until(ask, () => `${pattern} at ${path}, but got ${text}`, LIMIT_MS);
 }
 
-it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that is taken', async () => {
+it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that is in use', async () => {
   const [ofDriver, ofArchive] = [await freeAddress(), await freeAddress()];
   const settingsIn = (name: string) =>
     Object.entries({ ...SMALL, 'aeron.dir': join(directory, name) }).map(([key, value]) => `-D${key}=${value}`);

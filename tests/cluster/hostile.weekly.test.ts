@@ -61,7 +61,7 @@ function bundleAttacker(): string {
   return outfile;
 }
 
-it('an honest client keeps half its rate and exactly-once beside the hostile client and a flood of handshakes', async () => {
+it('an honest client keeps half its throughput and exactly-once beside the hostile client and a flood of handshakes', async () => {
   const attackerPath = bundleAttacker();
   await using nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir(), hasDriversInSharedMemory: true });
   const self = `${nodes.addresses[0]}`.replace('localhost', '127.0.0.1');

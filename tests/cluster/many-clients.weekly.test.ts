@@ -44,7 +44,7 @@ async function timeUntil(what: string, condition: () => boolean | Promise<boolea
 }
 
 itUnless(NOT_LINUX)(
-  '1,000 clients connect at once, stay while idle, and keep their sessions when the leader is killed',
+  '1,000 clients connect concurrently, stay while idle, and keep their sessions when the leader is killed',
   async () => {
     await using nodes = await ClusterNodes.plan({ parentDirectory: tmpdir(), hasDriversInSharedMemory: true });
     try {

@@ -61,7 +61,7 @@ it('a rollback redeploys the previous build, after the new one has taken snapsho
   expect(output.match(/.* (WARN|ERROR|FATAL) (?!.*\[LONG_PAUSE\]).*/g)).toBeNull();
 }, 300_000);
 
-it('a rollback of all members at once is rejected if a feature flag was turned on after the last snapshot', async () => {
+it('a rollback of all members together is rejected if a feature flag was turned on after the last snapshot', async () => {
   const service = join(directory, 'flagged.mjs');
   const build = (hasFlag: boolean): string => `export function createService() {
   let [total, isOn] = [0, false];

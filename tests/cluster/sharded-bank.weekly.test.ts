@@ -13,7 +13,7 @@ const PROGRAM = join(__dirname, '..', '..', 'samples', 'dist', 'sharded-bank.js'
 const LIMIT_MS = 120_000;
 
 it(
-  'a repeated transfer reaches the other shard once, when its relay comes',
+  'a retried transfer reaches the other shard once, when its relay comes',
   async () => {
     // Each node is a cluster of its own.
     await using nodes = await ClusterNodes.plan({ count: 2, parentDirectory: tmpdir() });

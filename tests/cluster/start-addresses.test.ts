@@ -44,7 +44,7 @@ const SENDS = `
     .then(({ aeronDirectoryName }) => Aeron.connect({ aeronDirectoryName, keepProcessAlive: true }))
     .then((aeron) => aeron.addPublication('aeron:udp?endpoint=10.78.0.9:4000|interface=127.0.0.1', 1));`;
 
-describeUnless(namespacesProblem())('a program with a wrong address', () => {
+describeUnless(namespacesProblem())('a command with a wrong address', () => {
   let directory: string;
   let started: Child | undefined;
 

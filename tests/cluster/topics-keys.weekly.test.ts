@@ -55,7 +55,7 @@ beforeAll(async () => {
 
 afterAll(() => nodes?.close());
 
-it('a client has no right until a member grants one', async () => {
+it('a client has no permission until a member grants one', async () => {
   expect(await tool('shop', 'create trips')).toMatch(/^1 .*permission denied.*aeron-topics grant shop /);
   expect(await tool('shop', 'grant shop all *')).toMatch(/^1 .*this call is for operators/);
   expect(await tool('node', 'grant shop create trip*')).toBe('0 CALLER PERMISSIONS TOPICS\nshop create trip*\n');
@@ -89,7 +89,7 @@ it('revoke ends a loop that runs', async () => {
   expect(await next).toMatchObject({ code: 'FORBIDDEN' });
 });
 
-it('remove-caller passes on or deletes what a caller holds', async () => {
+it('remove-caller transfers or deletes what a caller holds', async () => {
   expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4\.1 KiB .*\nshop 1 0 0 B/);
   expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers have access to a topic of this caller/);
   expect(await tool('node', 'remove-caller shop --new-owner office')).toBe(

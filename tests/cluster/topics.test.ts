@@ -91,7 +91,7 @@ it('a client that no member answers says that it has no key @weekly', async () =
   );
 });
 
-it('shows lag and dead letters in the tool, the metrics and the view, and sends the letters back', async () => {
+it('shows lag and dead letters in the tool, the metrics and the view, and redrives the dead letters', async () => {
   const stop = new AbortController();
   const seen: number[] = [];
   const working = trips.work('billing', { maxDeliveries: 1, signal: stop.signal }, ({ offset }) => {
@@ -142,7 +142,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
   await working;
 });
 
-it('says why a consumer is stuck, and gets it going @weekly', async () => {
+it('says why a consumer is stuck, and unblocks it @weekly', async () => {
   const hooks = await client.topic('hooks');
   let failureCount = 0;
   const working = hooks

@@ -52,7 +52,7 @@ it('a member names the entry, and skips it, but not one that it has applied', as
   expect(await client.add(undefined, wait)).toBe(2);
 });
 
-it('pino gets the records of all threads, and a hang that blocks it is reported on standard error', async () => {
+it('pino gets the log messages of all threads, and a hang that blocks it is reported on standard error', async () => {
   await using nodes = await ClusterNodes.plan({ count: 1 });
   const member = nodes.serve(0, join(__dirname, 'programs', 'logging-member.mjs'));
   await nodes.until(() => member.stderr.includes('[SERVICE_STALLED]'), 'the report of the hang');

@@ -137,7 +137,7 @@ it('inspect shows the calls of a running member, and its tables at any position'
   ]);
 });
 
-it('the logs of handlers go to standard error, and a reader that leaves ends the tool @weekly', async () => {
+it('the logs of handlers go to standard error, and a reader that leaves stops the tool @weekly', async () => {
   const scratch = join(nodes.rootDirectory, 'scratch');
   const args = [directory, 'inspect', deployed, 'calls', '--json', '--scratch-dir', scratch];
   const start = () => new Child(TOOL, args, { env: { ...process.env, SHOP_LOG: 'info' } });

@@ -44,7 +44,7 @@ const printed = (child: Child, pattern: RegExp) =>
     LIMIT_MS / 2,
   );
 
-it('three members repair one that goes wrong, count each call once through a kill, and end in order @weekly', async () => {
+it('three members repair one that diverges, count each call once through a kill, and shut down gracefully @weekly', async () => {
   await using nodes = await plan(3);
   const peers = nodes.addresses;
   const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { members: peers, step: 1 }));
@@ -104,7 +104,7 @@ it('clients with equal settings share a driver until the last one closes', async
   expect(existsSync(aeronDirectory)).toBe(false);
 });
 
-it('a single member that was killed ends its process rather than replay with a changed constant', async () => {
+it('a single member that was killed exits rather than replay with a changed constant', async () => {
   await using nodes = await plan(1);
   const peers = nodes.addresses;
   nodes.serve(0, MEMBER, { members: peers, step: 1 });
@@ -147,7 +147,7 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   expect((await backup.ended).stdout).toMatch(/^key accepted: key=member .*backup is complete/s);
 });
 
-it('serve tells why a member is refused, also if its service first notices the end of the media driver @weekly', async () => {
+it('serve reports why a member is refused, also if its service first notices the exit of the media driver @weekly', async () => {
   await using nodes = await plan(2);
   await printed(nodes.serve(0, MEMBER, { step: 1 }), /leads/);
   const errors: string[] = [];

@@ -150,7 +150,7 @@ describe('cluster-mark.dat', () => {
     );
   });
 
-  it('of Java Aeron can be taken over after a clean end', async () => {
+  it('of Java Aeron can be taken over after a clean shutdown', async () => {
     const platform = newPlatform();
     const content = goldenRow(golden, 'cluster-mark.dat');
     content.putInt64(16, -1);

@@ -101,7 +101,7 @@ describe(`records of log events, of Java Aeron ${golden.versions.modern}`, () =>
 
 describe(`events of Java Aeron ${golden.versions.classic}`, () => {
   it.each(named(golden.classic))(
-    'give its line after the way through our ring buffer: %s',
+    'give its line after passing through our ring buffer: %s',
     (_, { typeId, record, line }) => {
       const event = decoded(typeId, encoded(readClassicRecord(typeId, Buffer.from(record, 'hex'))));
       expect(inOlderWords(new ClassicText(catalogue, false).line(event))).toBe(line);

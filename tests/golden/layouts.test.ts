@@ -410,7 +410,7 @@ describe('descriptors of Java Aeron', () => {
     expect(cncVersionVolatile(javaBytes('CncMetadata'))).toBe(0x000200);
   });
 
-  it('has the same places in the log metadata', () => {
+  it('has the same offsets in the log metadata', () => {
     const log = AtomicBuffer.allocate(512);
     log.putInt64(LOG_METADATA_CORRELATION_ID_OFFSET, 90);
     log.putInt32(LOG_METADATA_INITIAL_TERM_ID_OFFSET, -28);

@@ -110,7 +110,7 @@ describe('SBE messages of the newest release', () => {
   const golden = readGolden('sbe.golden.json');
   const rows = Object.entries(golden);
 
-  it('are all there, and we have no others but our own extensions', () => {
+  it('are all there, and we have no others but our extensions', () => {
     const ours = [...MESSAGES.keys()].filter((id) => !EXTENSIONS.includes(id) && !OWN_CLUSTER_MESSAGE.test(id));
     expect(ours.sort()).toEqual(rows.map(([id]) => id).sort());
   });

@@ -65,7 +65,7 @@ function expectSame(own: AtomicBuffer, name: string): void {
 const ascii = (text: string): AtomicBuffer => new AtomicBuffer(new TextEncoder().encode(text));
 
 describe('the CnC file', () => {
-  it('has its sections in the same places, and the same length', () => {
+  it('has its sections at the same offsets, and the same length', () => {
     const metadata = {
       toDriverBufferLength: 1024 + 768,
       toClientsBufferLength: 1024 + 128,
@@ -146,7 +146,7 @@ describe('the broadcast buffer to clients', () => {
 });
 
 describe('counters', () => {
-  it('are the same after some were freed and their places used again', () => {
+  it('are the same after some were freed and their slots used again', () => {
     let nowMs = 1000;
     const metadata = AtomicBuffer.allocate(8 * 512);
     const values = AtomicBuffer.allocate(8 * 128);

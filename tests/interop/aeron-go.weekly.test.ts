@@ -88,7 +88,7 @@ it('records and replays', async () => {
 });
 
 it(
-  'runs a clustered service, which recovers from its snapshot and the log behind it',
+  'runs a clustered service, which recovers from its snapshot and the log after it',
   async () => {
     await sendAroundSnapshot();
     await kill();

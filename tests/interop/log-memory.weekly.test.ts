@@ -13,7 +13,7 @@ const MIB = 1024 * 1024;
 const RUN = { first: 0, count: 4000, minLength: 3000, maxLength: 4000, seed: 5 };
 
 itUnless(NOT_LINUX)(
-  'logs of Java clients hold at most 1 MiB when they rest, and carry messages afterwards',
+  'logs of Java clients hold at most 1 MiB when they are idle, and carry messages afterwards',
   async () => {
     const setting = new InteropFixture(JAVA_AERON_VERSION);
     try {

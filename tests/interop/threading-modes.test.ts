@@ -86,7 +86,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         }
       });
 
-      it('refuses to both', async () => {
+      it('rejects for both clients', async () => {
         // Older drivers have other codes.
         const code = kind === 'java' && version !== NEWEST_VERSION ? expect.any(Number) : 1;
         for (const client of [node, java]) {

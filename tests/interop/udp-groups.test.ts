@@ -269,7 +269,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       60 * SECONDS,
     );
 
-    describe('with receivers that soon give up a silent sender', () => {
+    describe('with receivers that soon time out an inactive sender', () => {
       let patient: [InteropClient, InteropClient];
 
       beforeAll(async () => {

@@ -147,7 +147,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       await closeAll();
     });
 
-    it('rcv-wnd and so-rcvbuf: limit of unconfirmed data; so-sndbuf', async () => {
+    it('rcv-wnd and so-rcvbuf: limit of unacknowledged data; so-sndbuf', async () => {
       await subscribe('s', '|so-rcvbuf=256k|rcv-wnd=192k');
       await publish('p', '|so-sndbuf=256k|term-length=1m|term-id=0|init-term-id=0|term-offset=0');
       await connected();
@@ -204,7 +204,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
         [...(await subscriber.counters()).values()].every(({ label }) => !label.includes(start)),
       );
 
-    describe('with a receiver that soon gives up a silent sender', () => {
+    describe('with a receiver that soon times out an inactive sender', () => {
       let patient: InteropClient;
 
       beforeAll(async () => {

@@ -169,7 +169,7 @@ run('check', 'rules', ALERTS_FILE);
 const tests = [
   testOf('healthy', {}, []),
   testOf('a lost leader is no error', { aeron_cluster_errors_total: '5+1', aeron_cluster_elections_total: '1+1' }, []),
-  testOf('a Java module has ended beside its driver', { aeron_cluster_up: '1 1 stale _' }, ['AeronMemberDown']),
+  testOf('a Java module has terminated beside its driver', { aeron_cluster_up: '1 1 stale _' }, ['AeronMemberDown']),
   testOf(
     'a Java member pauses',
     { aeron_cluster_pauses_total: '_', aeron_cluster_cycle_time_threshold_exceeded_total: '0+10' },

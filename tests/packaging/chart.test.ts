@@ -34,7 +34,7 @@ function render(...settings: string[]) {
 describeUnless(helm === undefined ? 'the test needs Helm or micromamba' : undefined)(
   'the chart, if Helm is there or micromamba can install it',
   () => {
-    it('demands keys, has the same pods for all replicas, and sets the variables that its programs read', () => {
+    it('demands keys, has the same pods for all replicas, and sets the variables that its commands read', () => {
       expect(() => render()).toThrow('the members need keys');
       const three = render('keys.secretName=keys');
       const { replicas, template } = render('keys.secretName=keys', 'replicas=5')('StatefulSet').spec;
@@ -74,7 +74,7 @@ describeUnless(helm === undefined ? 'the test needs Helm or micromamba' : undefi
       });
     });
 
-    it('limits memory, files, keys and network as it comes', () => {
+    it('limits memory, files, keys and network by default', () => {
       const chart = render('keys.secretName=keys');
       const { containers, initContainers, volumes } = chart('StatefulSet').spec.template.spec;
       const volumeOf = (name: string) => volumes.find((each: { name: string }) => each.name === name);

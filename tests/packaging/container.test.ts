@@ -65,7 +65,7 @@ describe('Dockerfile', () => {
   });
 
   it.each([...SERVERS, 'samples'])(
-    'creates an image %s that does not run as root, and whose program gets signals directly',
+    'creates an image %s that does not run as root, and whose process gets signals directly',
     (name) => {
       const image = stage(name);
       expect(named(image, 'USER').map(({ text }) => text)).toEqual(['node']);

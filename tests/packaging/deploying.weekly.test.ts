@@ -17,7 +17,7 @@ import { Project } from './support/project.ts';
 const TRACERS = ['@vercel/nft@1.11.23', 'older-nft@npm:@vercel/nft@0.29.4'];
 const LIMIT_MS = 5 * MINUTE_MS;
 
-describe('a deployed program', () => {
+describe('a deployed application', () => {
   const directory = temporaryDirectory();
   const shipped = { directory: join(directory, 'shipped') };
   let project: Project;

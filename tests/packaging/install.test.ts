@@ -63,7 +63,7 @@ describe('packed packages', () => {
   it.each([
     ['esm', 'mjs'],
     ['cjs', 'cjs'],
-  ] as const)('say in a bundle of format %s that a cluster member must be external @weekly', (format, extension) => {
+  ] as const)('report in a bundle of format %s that a cluster member must be external @weekly', (format, extension) => {
     const contents = `import { defineService, serve } from '@aeron/typed';
       serve(defineService({ version: 1, state: {} }), { self: 'localhost:9900', directory: 'member' });`;
     const { status, stderr } = together.attempt(`member.${extension}`, bundle(contents, format));

@@ -85,7 +85,7 @@ describe('aeronmd', () => {
     expect(existsSync(directory)).toBe(false);
   });
 
-  it('ends with the shell through which npx has started it', async () => {
+  it('exits with the shell through which npx has started it', async () => {
     const directory = newDirectory();
     const command = '"$0" "$@"; true'; // the last command would take the place of the shell
     const args = [process.execPath, AERONMD, `-Daeron.dir=${directory}`, '-Daeron.dir.delete.on.shutdown=true'];

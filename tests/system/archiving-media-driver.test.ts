@@ -84,7 +84,7 @@ describe('an archiving media driver', () => {
       await first.close();
     }));
 
-  it('shuts down completely when the archive or the media driver ends @weekly', () =>
+  it('shuts down completely when the archive or the media driver stops @weekly', () =>
     withFixture(async (stage) => {
       for (const end of [
         (it: ArchivingMediaDriver) => it.archive.close(),

@@ -29,7 +29,7 @@ async function started(stage: SystemFixture, start: Start, directory: string, co
 }
 
 describeOnLinux('a directory that is removed', () => {
-  it('ends aeronmd with an error, which spares the files of a driver that has replaced it', async () => {
+  it('stops aeronmd with an error, which spares the files of a driver that has replaced it', async () => {
     await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const first = await stage.startDriver(directory);
@@ -46,7 +46,7 @@ describeOnLinux('a directory that is removed', () => {
     });
   });
 
-  it.each(['archive', 'cluster'])('ends a member with an error: %s @weekly', async (name) => {
+  it.each(['archive', 'cluster'])('stops a member with an error: %s @weekly', async (name) => {
     await withFixture(async (stage) => {
       const directory = stage.createDirectory();
       const program = await started(stage, 'serve', directory);
@@ -162,7 +162,7 @@ itUnless(hasInterfaces ? undefined : 'the test needs network interfaces of its o
   ['auto', 'IPv6'],
   ['dgram', 'IPv4'],
   ['dgram', 'IPv6'],
-])('multicast comes back when its interface is made anew: %s, %s @weekly', (transport, family) =>
+])('multicast comes back when its interface is recreated: %s, %s @weekly', (transport, family) =>
   withFixture(async (stage) => {
     const args = [stage.newDirectory(), transport, family];
     const program = stage.start(join(PROGRAMS, 'interface-again.mjs'), args, { command: ['unshare', '-rn'] });

@@ -78,14 +78,14 @@ describe('the runner of blocks', () => {
     );
   });
 
-  it('keeps terminals running, reads their output, and ends them', async () => {
+  it('keeps terminals running, reads their output, and stops them', async () => {
     const terminals = reader('terminals');
     await terminals.run(only('```sh terminal\necho ready 17; sleep 60\n```'));
     await terminals.run(only('```text output\nready …\n```'));
     await terminals.close();
   });
 
-  it('ends what runs in a named terminal before it starts the next command there', async () => {
+  it('stops what runs in a named terminal before it starts the next command there', async () => {
     const terminals = reader('named');
     const inTerminal = (command: string) => terminals.run(only(`\`\`\`sh terminal="one"\n${command}\n\`\`\``));
     await inTerminal("trap 'echo first has ended > ended; exit' INT; echo ready; while :; do sleep 1; done");

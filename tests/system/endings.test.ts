@@ -8,7 +8,7 @@ jest.setTimeout(90_000);
 
 const CLEAN = { code: 0, stderr: '' };
 
-it('a program with its own driver delivers its last messages however it ends, and a reader without its driver fails', async () => {
+it('an application with its own driver delivers its last messages however it exits, and a reader without its driver fails', async () => {
   await withFixture(async (stage) => {
     const directory = stage.newDirectory();
     const driver = await stage.startDriver(directory);

@@ -282,7 +282,7 @@ describe('the log of a driver', () => {
   });
 });
 
-describe('a program with an embedded driver', () => {
+describe('an application with an embedded driver', () => {
   it.each(variants(['SHARED', 'DEDICATED'], (mode) => mode === 'SHARED'))(
     'logs its own events, in CommonJS: %s',
     async (mode) => {

@@ -210,7 +210,7 @@ describe('tokens', () => {
     expect(body).toMatchObject({ code: 'UNAUTHENTICATED', message: expect.stringContaining('maxValues=32') });
   });
 
-  it('of a key of zeros, for which anybody can sign, open no session', async () => {
+  it('of a key of zeros, for which anyone can sign, open no session', async () => {
     const kid = Buffer.alloc(32).toString('base64');
     const { page } = await start({ peersFile: write('zeros', `client ${kid} retired\n`) });
     const partOf = (fields: object) => Buffer.from(JSON.stringify(fields)).toString('base64url');
@@ -276,7 +276,7 @@ describe('tokens', () => {
     expect([renewed.first, await renewed.ping()]).toMatchObject([{ caller: 'shop' }, { type: 'ping' }]);
   });
 
-  it('are checked with fetched keys, and are not called invalid while there are none', async () => {
+  it('are checked with fetched keys, and are not reported as invalid while there are none', async () => {
     const { keys, sign } = await newProvider();
     const server = createServer(({ url }, response) => response.end(url === '/keys' ? keys : ''));
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -287,7 +287,7 @@ describe('tokens', () => {
     expect((await (await at('/down')).open(await sign())).first).toEqual(rejected('UNAVAILABLE'));
   });
 
-  it('are demanded beside an authenticator', async () => {
+  it('are required beside an authenticator', async () => {
     const { open } = await start({}, { hasAuthenticator: true });
     expect((await open(null)).first).toEqual(rejected('UNAUTHENTICATED', 'no token issuer'));
   });
@@ -320,7 +320,7 @@ it('a gateway without tokens refuses foreign pages and undeclared proxies', asyn
   expect((await open(null, { origin })).first).toMatchObject({ caller: '', expiresInMs: null });
 });
 
-it('without TLS it serves only its proxies, but tells anybody whether it is ready', async () => {
+it('without TLS it serves only its proxies, but tells any caller whether it is ready', async () => {
   const { url, page, entrance } = await start({ peersFile, proxies: ['10.0.0.0/8', '127.0.0.9'] });
   const options = { token: shop.token, headers: { 'x-forwarded-for': '10.0.0.1' } };
   expect((await http(page, options)).status).toBe(403);
@@ -356,7 +356,7 @@ it('only a port that was chosen must be free', async () => {
   expect(other.errors).toEqual([expect.stringContaining(`localhost:${other.port} instead`)]);
 });
 
-it('it tells its clients that it is ending', async () => {
+it('it tells its clients that it is shutting down', async () => {
   const { open, close, sessions } = await start();
   const peer = await open(null);
   await close();
@@ -415,7 +415,7 @@ describe('a hostile peer', () => {
     expect(await until(() => honest.frames[0]?.length, 'the echo')).toBe(frame.length);
   });
 
-  it('pays for the pongs between its fragments, which stay in memory with them', async () => {
+  it('is charged for the pongs between its fragments, which stay in memory with them', async () => {
     const { socket, next } = await (await start()).open(null);
     for (let count = 0; count < 20; count++) {
       socket.send(Buffer.of(1), { fin: false });
@@ -425,7 +425,7 @@ describe('a hostile peer', () => {
     expect(await next()).toEqual(rejected('INVALID_MESSAGE', 'fragments'));
   });
 
-  it('pays for the memory of short answers, until they have left', async () => {
+  it('is charged for the memory of short answers, until they have left', async () => {
     const { open, sessions } = await start();
     await open(null);
     const [peer] = sessions;
@@ -434,7 +434,7 @@ describe('a hostile peer', () => {
     await until(() => peer?.bufferedLength === 0, 'an empty buffer');
   });
 
-  it('loses its unread answers with its connection, because they count for nobody then', async () => {
+  it('loses its unread answers with its connection, because they count against no quota then', async () => {
     const { open, sessions } = await start();
     const { closed, frames } = await open(null);
     const [peer] = sessions;
@@ -443,7 +443,7 @@ describe('a hostile peer', () => {
     expect([await closed, frames.length]).toEqual([1006, 0]);
   });
 
-  it('pays for the objects in its JSON, which take far more memory than their text', async () => {
+  it('is charged for the objects in its JSON, which take far more memory than their text', async () => {
     const { url } = await start();
     const json = Array(65_000).fill({});
     // This relay opens no session, so the requests wait.
@@ -451,7 +451,7 @@ describe('a hostile peer', () => {
     expect((await Promise.race(responses)).status).toBe(429);
   });
 
-  it('is cut off for a long frame, a long body, and for data before its token', async () => {
+  it('is disconnected for a long frame, a long body, and for data before its token', async () => {
     const { url, open, dial } = await start({ peersFile });
     const [long, early, wordy] = [await open(eve.token), await dial(), await dial()];
     long.socket.send(Buffer.alloc(MAX_FRAME_LENGTH + 1, 1));
@@ -466,7 +466,7 @@ describe('a hostile peer', () => {
     }
   });
 
-  it('is cut off for a flood of pipelined requests', async () => {
+  it('is disconnected for a flood of pipelined requests', async () => {
     const socket = await (await start()).raw('GET /openapi.json HTTP/1.1\r\nhost: localhost\r\n\r\n'.repeat(500));
     await until(() => socket.closed, 'the end of the connection');
   });
@@ -498,13 +498,13 @@ describe('a hostile peer', () => {
     flood.forEach((socket) => void socket.destroy());
   });
 
-  it('is cut off for a control frame with many values', async () => {
+  it('is disconnected for a control frame with many values', async () => {
     const { socket, next } = await (await start()).dial();
     socket.send(encodeControlFrame({ type: 'open', token: null, more: Array(100).fill({}) } as never));
     expect(await next()).toEqual(rejected('INVALID_MESSAGE', 'too many values'));
   });
 
-  it('that shows no token in time is cut off', async () => {
+  it('that presents no token in time is disconnected', async () => {
     await until(() => slowPeers.every(({ closed }) => closed), 'the deadline');
   });
 });

@@ -44,8 +44,8 @@ it('the handler of a responder begins in the async context in which it was added
   }
 });
 
-describeUnless(NOT_POSIX)('a program', () => {
-  it('takes a signal that arrives twice for one request, and ends at once on a later one', async () => {
+describeUnless(NOT_POSIX)('a process', () => {
+  it('treats a signal that arrives twice as one request, and exits immediately on a later signal', async () => {
     const child = new Child(program('slow-stop.mjs'));
     await child.untilPrinted(/ready/);
     child.signal('SIGINT');

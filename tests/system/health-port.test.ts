@@ -72,7 +72,7 @@ it.each(['', 'GET /hea', REQUEST])(
   },
 );
 
-itUnless(NOT_LINUX)('a crowd from one address does not displace a slow probe from another', async () => {
+itUnless(NOT_LINUX)('a flood of connections from one address does not displace a slow probe from another', async () => {
   const { socketWith } = await open();
   const probe = await socketWith('', '127.0.0.2');
   const first = received(await socketWith(''));

@@ -98,7 +98,7 @@ onLinux('--log-level hides the lower levels', async () => {
 it.each([
   ['WAITING', /^server: TIMEOUT: too late\n$/],
   ['STARTED', /^\S+Z ERROR server: TIMEOUT: too late \[TIMEOUT\]\n$/],
-])('the error that ends a server is a record only after its start: %s', async (code, line) => {
+])('the error that stops a server is a log message only after its start: %s', async (code, line) => {
   child = new Child(FAILING, ['--log-level=warn'], { env: { ...process.env, LAST_CODE: code } });
   expect(await child.ended).toMatchObject({ code: 1, stderr: expect.stringMatching(line) });
 });

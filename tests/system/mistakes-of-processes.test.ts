@@ -149,7 +149,7 @@ console.log('ends');
     });
   });
 
-  it('a wait keeps a program alive that invokes its client, also after an image has arrived during another wait', async () => {
+  it('a wait keeps a process alive that invokes its client, also after an image has arrived during another wait', async () => {
     await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       await stage.startDriver(directory);

@@ -47,7 +47,7 @@ async function run(stage: SystemFixture, start: Start, ending: Ending, place: re
   return (held?.files ?? []).filter((path) => path.endsWith('/cnc.dat')).map(dirname);
 }
 
-describeOnLinux('a program that does not close', () => {
+describeOnLinux('an application that does not close', () => {
   it.each(variants(STARTS, (start) => start === 'MediaDriver.launchEmbedded' || start === 'serve and connect'))(
     '%s',
     async (start) => {

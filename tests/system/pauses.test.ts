@@ -11,7 +11,7 @@ import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 const SHORT = { ...SHORT_TIMEOUTS.client, 'aeron.timer.interval': '100ms' };
 
 describeOnLinux('a pause beyond the liveness timeout', () => {
-  it('ends neither an archiving driver nor a member', async () => {
+  it('terminates neither an archiving driver nor a member', async () => {
     const starts = ['ArchivingMediaDriver.launchEmbedded', 'serve and connect'] as const;
     await withFixture(async (stage) => {
       await Promise.all(starts.map((start) => expectToSurvivePauses(stage, start, SHORT_TIMEOUT_MS + 700, SHORT)));

@@ -9,7 +9,7 @@ useShippedTimeouts();
 
 describeOnLinux('a pause of 20 s', () => {
   it.concurrent.each(STARTS)(
-    'does not end %s',
+    'does not terminate %s',
     (start) => withFixture((stage) => expectToSurvivePauses(stage, start, 20_000)),
     200_000,
   );

@@ -151,7 +151,7 @@ beforeAll(async () => {
 
 afterAll(() => stage.close());
 
-it('every program has a row', () => {
+it('every command has a row', () => {
   expect(Object.keys(ROWS).sort()).toEqual(Object.keys(PROGRAMS).sort());
 });
 
@@ -214,7 +214,7 @@ describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd'))('%
   it('names a wrong option, and ends with status 2', () =>
     expectUsageError(name, `${badValue.replace('soon', '1s')} --nonsense`, '--nonsense'));
 
-  it('ends quietly if nobody reads its output', async () => {
+  it('exits quietly if its output is not read', async () => {
     const child = start(name, '--help');
     child.process.stdout?.destroy();
     expect(await child.ended).toMatchObject({ code: 0, stderr: '' });
@@ -260,7 +260,7 @@ it('a duration without a unit is refused, because 7 ns would delete everything',
   expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('Expected a duration') });
 });
 
-it('a signal interrupts a tool with 128 and its number, and ends a server with 0', async () => {
+it('a signal interrupts a tool with 128 and its number, and stops a server with 0', async () => {
   const tool = start('aeron-stat', '-d DRIVER --json');
   const view = start('aeron-view', 'DRIVER --json');
   await until(() => tool.stdout.includes('\n') && view.stdout.includes('\n'), 'the output of both');

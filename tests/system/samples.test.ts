@@ -148,7 +148,7 @@ describe('every sample', () => {
     expect(sample.output).toContain('rate-subscriber: DRIVER_TIMEOUT: ');
   });
 
-  it('exits with an error when its driver ends @weekly', async () => {
+  it('exits with an error when its driver stops @weekly', async () => {
     const own = await MediaDriver.launchEmbedded();
     const sample = new Sample('rate-subscriber', ['-p', own.aeronDirectoryName, '-c', 'aeron:ipc']);
     await sample.untilPrinted(/totals 0 messages/);

@@ -117,7 +117,7 @@ describe('an identity provider', () => {
     ['one', 'two'],
     ['same', 'same'],
     [undefined, undefined],
-  ])('may sign with a new key at once: kid=%s,%s', async (first, second) => {
+  ])('may sign with a new key immediately: kid=%s,%s', async (first, second) => {
     const { provider, sign, statusOf } = await startWithProvider(first);
     // A busy machine may delay the fetch, which gives "not now", but never a refusal.
     const verdictOn = (token: string) =>
@@ -139,7 +139,7 @@ describe('an identity provider', () => {
     expect([new Set(await Promise.all(strangers)), provider.fetchCount]).toEqual([new Set([503]), 2]);
   });
 
-  it('is asked for a new key even while forged tokens take all places to wait', async () => {
+  it('is asked for a new key even while forged tokens take all waiting slots', async () => {
     const { jwks, sign } = await startWithProvider();
     const options = { provider: { jwks, issuer: 'login', audience: 'events' } };
     const plan = resolveGatewayConfig(options, { defaultPort: 0, hasAuthenticator: false, rules: NO_RULES });
@@ -242,7 +242,7 @@ describe('a forward proxy', () => {
   });
 });
 
-it('a token may travel in clear if the program allows it', async () => {
+it('a token may travel in plaintext if the application allows it', async () => {
   const options = {
     url: 'http://192.0.2.1',
     token: 't',

@@ -155,7 +155,7 @@ describe('a tool', () => {
     });
   });
 
-  itUnless(whyNoPermissions)('says who may look', async () => {
+  itUnless(whyNoPermissions)('reports which user has access', async () => {
     const closed = join(parent, 'closed');
     mkdirSync(closed);
     writeFileSync(cncFilePath(closed), readFileSync(cncFilePath(directory)));

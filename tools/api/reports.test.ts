@@ -32,7 +32,7 @@ describe('no internal hook is public', () => {
   });
 });
 
-it('every option of an application that is a duration or a size takes a text', () => {
+it('every option of an application that is a duration or a size accepts a string', () => {
   const names = readdirSync(API).filter((name) => !/^(core|codecs|agent)|-(low-level|tool|metrics)\./.test(name));
   const numbersOnly = names.flatMap(
     (name) => readFileSync(join(API, name), 'utf8').match(/^ +readonly \w+(Ms|Ns|Length|Bytes)\?: number\b.*/gm) ?? [],

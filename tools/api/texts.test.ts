@@ -12,7 +12,7 @@ function textsOf(report: string): string[] {
   return literals.filter((literal) => /\s/.test(literal.replaceAll(/\$\{.*?\}/g, '')));
 }
 
-it.each(readdirSync(API))('%s has no text as a literal type', (name) => {
+it.each(readdirSync(API))('%s has no string as a literal type', (name) => {
   expect(textsOf(readFileSync(join(API, name), 'utf8'))).toEqual([]);
 });
 
@@ -22,6 +22,6 @@ it.each([
   ["readonly TOO_STALE: 'It can\\'t be.';", 1],
   ["type Role = 'leader' | 'follower';", 0],
   ["// Warning: the symbol 'A b' isn't exported", 0],
-])('the search for texts in %s finds %i', (line, count) => {
+])('the search for strings in %s finds %i', (line, count) => {
   expect(textsOf(line)).toHaveLength(count);
 });

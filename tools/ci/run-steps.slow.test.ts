@@ -70,7 +70,7 @@ describe('steps of CI', () => {
     expect(readFileSync(join(logDirectory, 'talking.log'), 'utf8')).toMatch(/^42$/m);
   });
 
-  it('fail when a program does not exist', () => {
+  it('fail when a command does not exist', () => {
     const program = `await runSteps([{ name: 'missing', command: ['no-such-program'], limitMs: 1000 }], ${OPTIONS});`;
     expect(runScript('runSteps', program).stdout).toMatch(/ENOENT[\s\S]*\n0 passed, 1 failed\n$/);
   });

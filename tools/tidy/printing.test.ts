@@ -29,6 +29,6 @@ it('a file that writes to the console has a row that says what cleans its text',
   expect(namesWith(pattern).sort()).toEqual(Object.keys(PRINTERS));
 });
 
-it('no file has a function of its own that replaces control characters', () => {
+it('no file has its own function that replaces control characters', () => {
   expect(namesWith(/(replace\(|const \w+ = )\/[^\n]*(\\p\{Cc\}|\\x1f)[^\n]*\/g/)).toEqual(['base/values/printable.ts']);
 });

@@ -99,7 +99,7 @@ describe('tidy', () => {
     ['tests/system/a.test.ts', "start({ 'aeron.image.liveness.timeout': '1s' });", ['timeouts']],
     ['tests/interop/a.ts', "start({ clientLivenessTimeoutNs: '1s' });", ['timeouts']],
     ['tests/sim/a.test.ts', "start({ 'aeron.image.liveness.timeout': '1s' });", []],
-  ])('refuses hidden conditions and impatient tests: %s %s', (path, body, expected) => {
+  ])('refuses hidden conditions and tests with short timeouts: %s %s', (path, body, expected) => {
     expect(findingsFor(path, body)).toEqual(expected);
   });
 

@@ -436,7 +436,7 @@ describe.each(Object.entries(STRUCTS))('%s', (prefix, { members, size }) => {
   });
 });
 
-it('keeps our own fields of a log behind the last field of the C struct', () => {
+it('keeps the extension fields of a log after the last field of the C struct', () => {
   const last = SHARED_MEMORY.LOG_METADATA?.members.at(-1)?.offset ?? Number.NaN;
   const own = OWN_FIELDS.filter((name) => name.startsWith('LOG_METADATA_')).map((name) => Number(CONSTANTS[name]));
   expect(Math.min(...own)).toBeGreaterThanOrEqual(last + int64);

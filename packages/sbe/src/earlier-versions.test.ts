@@ -107,7 +107,7 @@ describe('an earlier version', () => {
 });
 
 describe('encode and decode', () => {
-  it('give the same values back, as a copy', () => {
+  it('return the same values, as a copy', () => {
     const bytes = Buffer.from(Order.encode({ ...ORDER, price: 5, memo: '€€€' }));
     const values = Order.decode(bytes);
     bytes.fill(0);

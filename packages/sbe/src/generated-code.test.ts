@@ -87,7 +87,7 @@ it('shows its fields in console.log', () => {
   expect(inspect(write(REQUIRED))).toContain('word=ab');
 });
 
-it('keeps its place in a group while the message is read and printed', () => {
+it('keeps its position in a group while the message is read and printed', () => {
   const order = write(REQUIRED);
   const cursor = order.rows;
   const seen = Array.from(order.rows, (row: { a: number }) => {

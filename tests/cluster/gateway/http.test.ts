@@ -92,7 +92,7 @@ it('publishes once for each key, and exchanges values with Node', async () => {
   expect((await ok('/topics/trips/messages?from=offset:1')).messages).toMatchObject([{ offset: 1, value: json }]);
 });
 
-it('keeps to the encoding of a topic', async () => {
+it('respects the encoding of a topic', async () => {
   await ok('/topics/raw/messages', undefined, {
     body: Buffer.of(255),
     headers: { 'content-type': 'application/octet-stream' },
@@ -172,7 +172,7 @@ it('takes work at one gateway, and reports at the other', async () => {
   expect((await client.admin.inspect('jobs', 'mail')).instances).toEqual([]);
 });
 
-it('a message on which nobody reports becomes a dead letter', async () => {
+it('a message without a report becomes a dead letter', async () => {
   await ok('/topics/poison/messages', 1);
   const letter = await until(async () => {
     await ok('/topics/poison/consumers/mail/take', { deadline: 500, wait: 0, maxDeliveries: 1 });
@@ -227,7 +227,7 @@ it.each<[string, number, string, HttpOptions]>([
   expect(await call(path, options)).toMatchObject({ status, body: { code, outcome: 'not-applied' } });
 });
 
-it('a stream and a row of publishes go on when the leader changes', async () => {
+it('a stream and a series of publishes go on when the leader changes', async () => {
   await ok('/topics/steady/messages', 0);
   const stream = await follow('/topics/steady/messages?');
   const leaderMemberId = client.cluster.session?.leaderMemberId;

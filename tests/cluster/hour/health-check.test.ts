@@ -14,7 +14,7 @@ it.each<[string, Point['measure'], (minute: number) => number, boolean]>([
   expect(trendsOf(points, 60)).toMatchObject([{ isStable }]);
 });
 
-it('only a kill excuses the warnings that follow it, but no stack', () => {
+it('only a kill exempts the warnings that follow it, but no stack', () => {
   const line = (minute: number, text: string) => ({ name: 'a', minute, text });
   const alarming = [line(9.9, 'WARNING: early'), line(10.1, '    at main (a.js:1)'), line(12, 'a peer is silent')];
   const lines = [

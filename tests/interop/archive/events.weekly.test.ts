@@ -25,7 +25,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
 const setting = new ArchiveInteropFixture();
 afterEach(() => setting.close(), 60 * SECONDS);
 
-it.each(SIDES)('an archive of kind %s tells a client of kind %s of a recording', async (archiveKind, clientKind) => {
+it.each(SIDES)('an archive of kind %s notifies a client of kind %s of a recording', async (archiveKind, clientKind) => {
   const user = await setting.user(clientKind, localAddress(await setting.archive(archiveKind, { settings: SETTINGS })));
   await user.client.addSubscription('events', EVENTS_CHANNEL, EVENTS_STREAM_ID);
   await user.client.awaitImages('events', 1);

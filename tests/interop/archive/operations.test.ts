@@ -121,7 +121,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     await user.client.closePublication('p');
   });
 
-  it('records whoever publishes to a stream, and replays all of it', async () => {
+  it('records every publisher of a stream, and replays all of it', async () => {
     const subscriptionId = await user.archive.startRecording(CHANNEL, streamId, 'LOCAL');
     expect(await user.archive.listRecordingSubscriptions(0, 10, 'ipc', streamId)).toEqual([
       { subscriptionId, streamId, strippedChannel: expect.stringContaining('aeron:ipc') },
@@ -255,7 +255,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     await user.client.closeSubscription('replay');
   });
 
-  it('cuts recordings at both ends and deletes them', async () => {
+  it('truncates recordings at both ends and deletes them', async () => {
     const segments = 5;
     const messages = { ...SEGMENT_OF_MESSAGES, count: segments * SEGMENT_OF_MESSAGES.count };
     const { recordingId } = await recordStream(user, streamId, messages);

@@ -247,7 +247,7 @@ const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
   ['node', 'java'],
 ];
 
-describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archiveKind, clientKind) => {
+describe.each(SIDES)('an archive of kind %s denies a client of kind %s', (archiveKind, clientKind) => {
   const setting = new ArchiveInteropFixture();
   let user: ArchiveUser;
   let recorded: Recorded;
@@ -326,7 +326,7 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
   });
 });
 
-it.each(SIDES)('an archive of kind %s refuses a client of kind %s to record on a full disk', async (...sides) => {
+it.each(SIDES)('an archive of kind %s rejects a client of kind %s that records on a full disk', async (...sides) => {
   const [archiveKind, clientKind] = sides;
   const setting = new ArchiveInteropFixture();
   try {

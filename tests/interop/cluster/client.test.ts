@@ -38,7 +38,7 @@ describe('a ClusterClient of a Java cluster', () => {
     return response.text().slice(0, 20);
   };
 
-  it('gets an answer to each message, also to long ones, and stays connected while it is silent', async () => {
+  it('gets an answer to each message, also to long ones, and stays connected while it is idle', async () => {
     await using client = await connect();
     const { session } = client;
     expect(session).toMatchObject({ leaderMemberId: 0 });
@@ -49,7 +49,7 @@ describe('a ClusterClient of a Java cluster', () => {
     expect(client.session).toEqual(session);
   });
 
-  it('brings many messages in order', async () => {
+  it('delivers many messages in order', async () => {
     await using client = await connect();
     const messages = client.messages();
     const texts = Array.from({ length: 300 }, (_, i) => `message ${i}`);

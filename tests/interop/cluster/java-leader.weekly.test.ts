@@ -90,7 +90,7 @@ it('exports the same metrics for a Java member as for ours', async () => {
   );
 });
 
-it('catches up again and again at half of the rate that the cluster carries, and no replays clash', async () => {
+it("catches up again and again at half of the cluster's throughput, and no replays clash", async () => {
   using load = new Load(await nodes.connect());
   await load.measure(); // warms up
   load.messagesPerMs = (await load.measure()) / 2;

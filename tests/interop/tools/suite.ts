@@ -143,7 +143,7 @@ export function describeTools(driverKind: DriverKind): void {
       await compare(['driver-tool', 'pid'], ['DriverTool', 'pid'], asItIs);
     });
 
-    it('all tools print exactly the same for the directory of an ended driver @weekly', async () => {
+    it('all tools print exactly the same for the directory of a stopped driver @weekly', async () => {
       const left = `${directory}-left`;
       // The named pipes of our driver can't be copied, and no tool reads them.
       cpSync(directory, left, { recursive: true, filter: (path) => path !== join(directory, 'wake') });

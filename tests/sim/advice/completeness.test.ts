@@ -92,7 +92,7 @@ function exists({ kind, name }: Mention): boolean {
   return table === undefined ? new RegExp(`'${name}'|^ +${name}: `, 'm').test(program) : Object.hasOwn(table, name);
 }
 
-it('each command and each option that a text names exists', () => {
+it('each command and each option that a message names exists', () => {
   expect(MENTIONS.filter((each) => each.kind !== 'fix' && !exists(each))).toEqual([]);
 });
 

@@ -6,7 +6,7 @@ import { runSeeds } from '../run-seeds.ts';
 const BUDGET_MS = 5000;
 const SEEDS_MIN = 3;
 
-it('loses nothing that was confirmed, whatever fails around the archive', async () => {
+it('loses nothing that was acknowledged, whatever fails around the archive', async () => {
   const range = { first: 1, count: SEEDS_MIN, budgetMs: BUDGET_MS };
   const { failures, actions } = await runSeeds('archive', range);
   expect(failures).toEqual([]);
@@ -19,7 +19,7 @@ it('repeats a run exactly for the same seed', async () => {
   expect(await runSeed('archive', 7)).toEqual(await runSeed('archive', 7));
 });
 
-it('keeps recordings right, or reports their damage, while they are truncated, purged and replicated', async () => {
+it('keeps recordings correct, or reports their damage, while they are truncated, purged and replicated', async () => {
   const { failures, actions } = await runSeeds('archive-changes', { first: 1, count: 6, budgetMs: 0 });
   expect(failures).toEqual([]);
   expect(['truncate', 'purge segments', 'replicate', 'reported'].filter((name) => !actions.has(name))).toEqual([]);

@@ -149,7 +149,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   const endings = variants(['stop', 'kill'] as const, (ending) => ending === 'kill');
 
   it.each(endings)(
-    'after a %s and a start, calls and loops go on within 3 s, and a publication with resume loses nothing',
+    'after a %s and a start, calls and loops go on within 3 s, and a publication with autoRecover loses nothing',
     async (end) => {
       const { world, stage, start, vault, client, read } = await open({ hasKeys });
       const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001, { autoRecover: true }));
@@ -195,7 +195,7 @@ it('an archive that stalls or pings rarely keeps its session, and a lost one is 
   expect(reports.join()).toMatch(/lost the connection to the archive.*reconnected to the archive: outageMs=\d+$/);
 });
 
-it('one request confirms all waiting positions, and a far position holds up no other', async () => {
+it('one request acknowledges all waiting positions, and a far position holds up no other', async () => {
   const { stage, client } = await open();
   const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
   await stage.settle(client.awaitRecorded(0, 0));
@@ -219,7 +219,7 @@ it('one request confirms all waiting positions, and a far position holds up no o
   }
 });
 
-it('a client that closes says if the archive has not confirmed its last messages', async () => {
+it('a client that closes says if the archive has not acknowledged its last messages', async () => {
   const { stage, vault, client, reports } = await open();
   const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
   await stage.settle(publication.offerAsync('last'));
@@ -296,7 +296,7 @@ it('a copy that follows an active recording gets the times of what is old, and o
   }
 });
 
-it('an archive says once that its age limit does not reach the last segment of a slow stream', async () => {
+it('an archive reports once that its age limit does not reach the last segment of a slow stream', async () => {
   const { stage, client, publish, notices } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
   const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
   await publish(client, recorded, 'personal data');

@@ -223,7 +223,7 @@ it('the archive opens no channel that the client could not use itself', async ()
   await stage.throughout(2000, () => expect([...victims, overheard].filter((one) => one.isConnected)).toEqual([]), 5);
 });
 
-it('a grant gives its right for its scope, and a replica only reads', async () => {
+it('a grant gives its permission for its scope, and a replica only reads', async () => {
   const grants = ['guest:read:stream=1001', 'guest:change:stream=1002', 'shop:read:owner=guest'];
   const { stage, connect, record, read, list, ask } = await open({ grants });
   const [shop, guest, backup] = [await connect('shop'), await connect('guest'), await connect('backup')];

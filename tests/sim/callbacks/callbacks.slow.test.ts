@@ -336,7 +336,7 @@ describe('a service', () => {
     });
   });
 
-  it("a client's keyOf and match can't take an answer with a promise", () =>
+  it("a client's correlationIdOf and match can't accept a response with a promise", () =>
     withService([], async (cluster) => {
       const errors: string[] = [];
       const asker = await cluster.connect({

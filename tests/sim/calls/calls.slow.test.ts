@@ -94,7 +94,7 @@ describe('each public call', () => {
   it.each([
     ['while it works', false],
     ['while it fails at once', true],
-  ])('lets the event loop turn in a loop, %s', async (_, isDriverLost) => {
+  ])('lets the event loop run in a loop, %s', async (_, isDriverLost) => {
     const scene = await openFixture();
     const calls = await prepared(scene, 'fair');
     if (isDriverLost) {
@@ -160,7 +160,7 @@ describe('a loop over a recording', () => {
     expect(await scene.stage.settle(loops, 10)).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_DISCONNECTED']);
   });
 
-  it('ends normally when the program closes its client', async () => {
+  it('ends normally when the application closes its client', async () => {
     const scene = await openFixture();
     const loops = Promise.all(loopsOf(scene));
     await scene.stage.advance(300);

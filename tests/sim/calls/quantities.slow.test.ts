@@ -96,7 +96,7 @@ describe.each([
   ['durations', DURATION_READERS, DURATIONS_MS],
   ['sizes', SIZE_READERS, SIZES],
 ])('%s', (_, readers, values) => {
-  it.each(Object.entries(readers))('%s takes every unit, and names a malformed text', (_name, read) => {
+  it.each(Object.entries(readers))('%s accepts every unit, and names a malformed string', (_name, read) => {
     expect(Object.keys(values).map(read)).toEqual(Object.values(values));
     for (const text of MALFORMED) {
       expect(() => read(text)).toThrow(text);
@@ -143,7 +143,7 @@ describe('a call that waits', () => {
   };
 
   it.each(Object.entries(CALLS))(
-    '%s ends after the time that a text says, and rejects a malformed one',
+    '%s ends after the time that a string specifies, and rejects a malformed one',
     async (_, call) => {
       const { clock } = scene.aeron.platform;
       const outcomeOf = (text: string) => scene.stage.settle(call(scene, text).then(String, String));

@@ -248,7 +248,7 @@ describe('a reader of a recording', () => {
     await expect(taking(scene, scene.client().consume(0, options))(1)).rejects.toMatchObject(CHANGED);
   });
 
-  it('fails when a new archive gives out the id of a finished recording later on', async () => {
+  it('fails when a new archive reuses the id of a finished recording later on', async () => {
     const scene = await openFixture();
     const { stage } = scene;
     const options = { name: 'a', checkpoints: '/checkpoints', saveIntervalMs: 10 };

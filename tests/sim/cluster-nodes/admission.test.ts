@@ -144,7 +144,7 @@ it('keeps the sessions that share a publication with one that is held back', () 
     expect(counterOf(cluster, 'CLIENT_TIMEOUTS')).toBe(0);
   }));
 
-it('handles what a held-back client has delivered before it closes, and then ends its session', () =>
+it('handles what a held-back client has delivered before it closes, and then closes its session', () =>
   run({}, async (cluster, _light, connect) => {
     const heavy = await connect();
     for (let i = 0; i < 100; i++) {
@@ -202,7 +202,7 @@ it('keeps a lone caller busy over a long distance', () =>
   }));
 
 it.each([30, 7000])(
-  'keeps invalid messages of %d bytes out of the log, and still takes the valid messages of that caller',
+  'keeps invalid messages of %d bytes out of the log, and still accepts the valid messages of that caller',
   (length) =>
     run({}, async (cluster, _light, connect) => {
       const heavy = await connect();

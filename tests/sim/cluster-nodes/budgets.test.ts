@@ -85,7 +85,7 @@ it('a stream with a very long term counts as several streams', () =>
 
 const TERM_LIMIT = { 'aeron.driver.peer.max.term.length': '128m' };
 
-it('a publisher is told why its stream is refused, and a place is free again when a stream has gone', () =>
+it('a publisher is told why its stream is refused, and a slot is free again when a stream has gone', () =>
   onMember(
     { ...TERM_LIMIT, 'aeron.driver.peer.max.streams': '3' },
     async ({ cluster, member, remote, errorFrames }) => {
@@ -149,7 +149,7 @@ it('padding takes no memory, and peers get only a part of the free space', () =>
     await cluster.until(() => errorFrames.some((text) => text.includes('the file system is full')));
   }));
 
-it('a gap that is never filled is asked for seldom', () =>
+it('a gap that is never filled is rarely requested', () =>
   onMember(
     {},
     async ({ cluster, member }) => {
@@ -195,7 +195,7 @@ it('one address leaves a tenth of the sessions to others, also after an election
     expect((await attack(cluster, false, 'calls', 1500)).client.openedCount).toBe(1);
   }));
 
-it('ingress has places for the images of each peer, of which a long term takes several', () =>
+it('ingress has slots for the images of each peer, of which a long term takes several', () =>
   onMember({ 'aeron.cluster.ingress.channel': 'aeron:udp?peer-images=4' }, async (scene) => {
     const { cluster, member, remote, errorFrames } = scene;
     const add = (termLength: string) => remote.addExclusivePublication(`${INGRESS}|term-length=${termLength}`, 101);

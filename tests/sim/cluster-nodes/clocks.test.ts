@@ -78,7 +78,7 @@ it('follows a quorum forward, runs on when all clocks go back, and ends no sessi
     expect(leader.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
   }));
 
-it('makes up for a downtime at once, although one member is missing and another has lost its clock', () =>
+it('compensates for a downtime at once, although one member is missing and another has lost its clock', () =>
   play(3, async (cluster, error) => {
     const [first, second] = cluster.nodes as [SimulatedNode, SimulatedNode];
     await error();

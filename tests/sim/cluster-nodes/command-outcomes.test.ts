@@ -42,7 +42,7 @@ it('a removal that waits for a leader is withdrawn by Ctrl-C', () =>
     expect(await client.members()).toHaveLength(3);
   }));
 
-it('at whatever time a change is interrupted, the tool tells the truth', () =>
+it('at whatever time a change is interrupted, the tool reports the true outcome', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     const outcomes = new Set<string>();
@@ -82,7 +82,7 @@ it('an added name that does not resolve gets a warning', () =>
     expect((await tool(cluster, leader, ['add-member', '10.9.9.9:9000']))[1]).not.toContain('does not resolve');
   }));
 
-it('members shows, at any member, who leads, who is reachable and who is behind', () =>
+it('members shows, at any member, who leads, who is reachable and who lags', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();

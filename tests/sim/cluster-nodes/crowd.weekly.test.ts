@@ -8,7 +8,7 @@ import { count, createCounter } from './counter-service.ts';
 const CLIENT_COUNT = 36;
 const TIMEOUT_MS = 8000;
 
-it('the clients of one thread connect in turns, keep their sessions through a failover, and return after a blackout', () =>
+it('the clients of one thread connect in sequence, keep their sessions through a failover, and return after a blackout', () =>
   simulate({ service: createCounter, stepMs: 8 }, async (cluster) => {
     const first = await cluster.connect();
     const shared = { aeron: first.aeron, platform: first.config.platform };
@@ -31,7 +31,7 @@ it('the clients of one thread connect in turns, keep their sessions through a fa
     expect(new Set(await Promise.all(clients.map((client) => count(client)))).size).toBe(CLIENT_COUNT);
   }));
 
-it('overdue attempts keep their turns while others succeed, but do not hold up the rest for long', () =>
+it('overdue attempts keep their permits while others succeed, but do not hold up the rest for long', () =>
   simulate({ service: createCounter, nodes: 1, stepMs: 16 }, async (cluster) => {
     const first = await cluster.connect();
     const shared = { aeron: first.aeron, platform: first.config.platform, connectTimeoutMs: 60_000 };
@@ -50,7 +50,7 @@ it('overdue attempts keep their turns while others succeed, but do not hold up t
     expect(timeoutCount).toBe(2);
   }));
 
-it('a session waits for its turn as long as the new leader contacts others of its Aeron client', () =>
+it('a session waits for its permit as long as the new leader contacts others of its Aeron client', () =>
   simulate({ service: createCounter, stepMs: 8 }, async (cluster) => {
     const first = await cluster.connect();
     const shared = { aeron: first.aeron, platform: first.config.platform, newLeaderTimeoutNs: TIMEOUT_MS * 1e6 };

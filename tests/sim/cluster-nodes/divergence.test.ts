@@ -70,7 +70,7 @@ it.each(differences)('a %s that differs in %s rebuilds its state, without any sn
   }),
 );
 
-it('a member that is outvoted again warns once that it discards its log', async () => {
+it('a member that diverges again warns once that it discards its log', async () => {
   let oddName = '';
   const { trace } = await simulate({ ...options, stepMs: 4 }, async (cluster) => {
     await add(await cluster.connect());
@@ -128,7 +128,7 @@ describe('members with different versions that disagree', () => {
   const disagreements = ({ errors }: SimulatedNode): string[] =>
     errors.filter((error) => isAeronError(error, 'CLUSTER_VERSIONS_DIVERGED')).map(({ message }) => message);
 
-  it('say that first, keep their data, and agree again when the deployment is undone', async () => {
+  it('report that first, keep their data, and agree again when the deployment is rolled back', async () => {
     const { trace } = await simulate({ ...options, ...earlier, stepMs: 4 }, async (cluster) => {
       await add(await cluster.connect());
       const upgraded = await nodeWith(cluster, 'FOLLOWER');
@@ -175,7 +175,7 @@ describe('members with different versions that disagree', () => {
     expect(trace.filter((line) => line.includes('REPAIR_NEEDED'))).toEqual([]);
   });
 
-  it('say that first if one of them has sent fewer messages to the log', () => {
+  it('report that first if one of them has sent fewer messages to the log', () => {
     const offering = (): Sum => ({
       ...createSum(),
       onSessionMessage(session) {

@@ -97,7 +97,7 @@ it('applies only what is committed, on all members, and restarts from its snapsh
     expect(extensions.map(({ loadedCount }) => loadedCount)).toEqual([2, 2, 2]);
   }));
 
-it('talks to clients, survives an error in ingress, and ends with one in the log', () =>
+it('talks to clients, survives an error in ingress, and terminates at an error in the log', () =>
   simulate({ service: [], nodes: 1, module, allowsNodeFailures: true }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const { control, calls } = leading(cluster);

@@ -89,7 +89,7 @@ it('neither uses nor deletes the log of another cluster, if only the archive is 
   });
 });
 
-it('a member whose empty log was filled from another member takes it for its own at the next start', () =>
+it('a member whose empty log was filled from another member accepts it as its own at the next start', () =>
   run(1, async (cluster, [leader, emptied]) => {
     const client = await cluster.connect();
     await count(client);
@@ -142,7 +142,7 @@ async function goBack(cluster: Cluster, [leader, witness, lagging]: Node[] & [No
   return completed;
 }
 
-it('a member whose archive has gone back by a moment elects nobody', () =>
+it('a member whose archive has gone back by a moment elects no leader', () =>
   run(1, async (cluster, roles) => {
     const completed = await goBack(cluster, roles, '/data/archive/');
     await cluster.until(() => hasReported(roles[1], 'the log is missing committed entries'));

@@ -67,7 +67,7 @@ it('drops the log, or long datagrams', () =>
     }
   }));
 
-it('still sees a node whose driver has paused for longer than a client may be silent', () =>
+it('still sees a node whose driver has paused for longer than a client may be inactive', () =>
   simulate({ service, nodes: 3 }, async (cluster) => {
     const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
     // `node.aeron` pauses with the driver, so it misses 10.02 s. That would close a client in another process.

@@ -40,7 +40,7 @@ it.each(['leader', 'follower'])('a client that was given only the %s goes on wit
   }),
 );
 
-it('clients stay with their incarnation while one of its members answers, and say when they change', () =>
+it('clients stay with their incarnation while one of its members answers, and report when they change', () =>
   simulateService({ service, stepMs: 20 }, async ({ cluster, connect }) => {
     const forked = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
     const [first, second] = cluster.nodes.filter((node) => node !== forked) as [SimulatedNode, SimulatedNode];

@@ -176,7 +176,7 @@ it('a member with an empty disk bootstraps no new cluster with one that has only
 it.each<[string, readonly string[]]>([
   ['beside new state copies', []],
   ['alone', STATE_COPIES],
-])('a member that has lost its disk elects nobody if its first vote comes back %s', (_, deletedPaths) =>
+])('a member that has lost its disk elects no leader if its first vote comes back %s', (_, deletedPaths) =>
   run(async (cluster, [leader, witness, lagging]) => {
     const client = await cluster.connect();
     await count(client);
@@ -216,7 +216,7 @@ it('a member that has copied snapshots copies the rest of their term, and not th
     expect([content.includes('before'), content.includes('after')]).toEqual([false, true]);
   }));
 
-it('a member gets over an unreadable sector in each of its files', () =>
+it('a member recovers from an unreadable sector in each of its files', () =>
   run(async (cluster, [, node]) => {
     const completed = await count(await cluster.connect());
     await cluster.snapshot();
@@ -230,7 +230,7 @@ it('a member gets over an unreadable sector in each of its files', () =>
     }
   }));
 
-it('a member gets over an unreadable catalog before it has any recording', () =>
+it('a member recovers from an unreadable catalog before it has any recording', () =>
   run(async (cluster, [, node]) => {
     const completed = await count(await cluster.connect());
     node.wipeDisk();

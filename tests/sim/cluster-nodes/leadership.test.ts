@@ -49,7 +49,7 @@ describe('a dead leader', () => {
       expect(errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_ELECTION' }));
     }));
 
-  it('is awaited for as long as an explicit timeout says', () =>
+  it('is awaited for as long as an explicit timeout specifies', () =>
     play(
       async (scene) => {
         scene.leader.kill();
@@ -148,7 +148,7 @@ async function keepAsking(scene: Scene, durationMs: number): Promise<number> {
 }
 
 describe('a slow disk', () => {
-  it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is repeated', (syncMs) =>
+  it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is retried', (syncMs) =>
     play(async (scene) => {
       const { cluster, client, leader } = scene;
       const before = await count(client);
@@ -223,7 +223,7 @@ describe('a leader that clients can not reach', () => {
 });
 
 // The requests are short, so the log still reaches the followers, and the leader goes on committing.
-describe('an MTU black hole that only an answer meets', () => {
+describe('an MTU black hole that only an answer hits', () => {
   const LONG_RESPONSE = 'x'.repeat(2000);
   const BURST_COUNT = 100;
   const createTalker = (): ClusteredService => ({

@@ -81,7 +81,7 @@ it.each([
   }),
 );
 
-it('members whose disks are all full at once lose nothing, and serve again when there is space', () =>
+it('members whose disks are all full at the same time lose nothing, and serve again when there is space', () =>
   simulate(
     { service, seed: SEED, allowsNodeFailures: true, properties: { 'aeron.cluster.storage.reserve.bytes': '0' } },
     async (cluster) => {
@@ -101,7 +101,7 @@ it('members whose disks are all full at once lose nothing, and serve again when 
     },
   ));
 
-it('with a storage reserve, full members take no messages, but keep sessions, elect and take snapshots', () => {
+it('with a storage reserve, full members accept no messages, but keep sessions, elect and take snapshots', () => {
   const properties = { 'aeron.cluster.storage.reserve.bytes': '4m', 'aeron.cluster.session.timeout': '3s' };
   return simulate({ service, seed: SEED, properties }, async (cluster) => {
     const client = await cluster.connect();

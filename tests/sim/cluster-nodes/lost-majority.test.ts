@@ -51,7 +51,7 @@ const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL'
 
 const survivors = variants(['follower', 'standby'], (kind) => kind === 'follower');
 
-it.each(survivors)('a %s that has missed calls begins a new cluster, which refuses the old one', (kind) =>
+it.each(survivors)('a %s that has missed calls bootstraps a new cluster, which refuses the old one', (kind) =>
   simulateService({ service, stepMs: 8, properties }, async ({ cluster, connect }) => {
     const client = await connect();
     await client.add();

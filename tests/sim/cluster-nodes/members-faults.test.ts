@@ -161,7 +161,7 @@ it('a removed member that is started again does not repair a member with its old
     await cluster.until(() => initialMember.isReady && initialMember.service.count === completed);
   }));
 
-it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data', () =>
+it('a removed member can bootstrap a new cluster, and then no longer tells a supervisor to delete its data', () =>
   run({ nodes: 2 }, async (cluster, client) => {
     const [initialMember, removed] = cluster.nodes as [Node, Node];
     const completed = await count(client);

@@ -223,7 +223,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     await expectService(cluster, client);
   }));
 
-it('a member without a majority names the silent voters, also to a tool that would remove them', () => {
+it('a member without a majority names the unreachable voters, also to a tool that would remove them', () => {
   const lines: string[] = [];
   return run({ stepMs: 20, log: (line) => lines.push(line) }, async (cluster) => {
     // A leader would answer for itself until it has noticed the loss.
@@ -240,7 +240,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
   });
 });
 
-it('members move by a new address in their settings, all at once, or by a request', () =>
+it('members move by a new address in their settings, all together, or by a request', () =>
   run({}, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [first, second] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
@@ -425,7 +425,7 @@ describe('an initial member that has lost its disk, and whose settings name no p
     }));
 });
 
-it('a directory that has bootstrapped a cluster of its own refuses to join another one', () =>
+it('a directory that has bootstrapped its own cluster refuses to join another one', () =>
   run({ nodes: 1, allowsNodeFailures: true }, async (cluster) => {
     const [initialMember] = cluster.nodes as [Node];
     await initialMember.stop();
@@ -437,7 +437,7 @@ it('a directory that has bootstrapped a cluster of its own refuses to join anoth
     await cluster.recover();
   }));
 
-it('an empty member believes only the cluster that its settings name', () => {
+it('an empty member trusts only the cluster that its settings name', () => {
   const lines: string[] = [];
   return run({ nodes: 1, allowsNodeFailures: true, log: (line) => lines.push(line) }, async (cluster, client) => {
     const added = cluster.addNode();
@@ -462,7 +462,7 @@ it('an empty member believes only the cluster that its settings name', () => {
   });
 });
 
-it('refuses addresses at which no member can be reached, and bears a name that does not resolve', () =>
+it('refuses addresses at which no member can be reached, and tolerates a name that does not resolve', () =>
   run({}, async (cluster, client) => {
     const five = (first: string): string => `${first},d:2,d:3,d:4,d:5`;
     const wrong = ['0.0.0.0:9000', '[::]:9000', '224.0.1.1:9000', '10.0.0.256:9000', 'localhost:9000', 'a=b:9000'];

@@ -112,7 +112,7 @@ function logBytesOf({ leader }: SimulatedCluster): number {
 }
 
 it.each([false, true])(
-  'unread answers stay within the quota of their client, and stop nobody: hasKeys=%s',
+  'unread answers stay within the quota of their client, and block no other client: hasKeys=%s',
   (hasKeys) => {
     const prepare = (cluster: SimulatedCluster): void => {
       limitTo(96)(cluster);

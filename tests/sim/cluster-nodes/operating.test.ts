@@ -146,7 +146,7 @@ it('bounds the disk use, and members with new disks rejoin and lead', () =>
     }
   }));
 
-it('keeps the disks bounded while a member is away, which then forms a majority with one other', () =>
+it('keeps the disks bounded while a member is down, which then forms a majority with one other', () =>
   withAdviceFixture(RETENTION, async (site) => {
     const { cluster, followers, leader } = site;
     const [away, other] = followers;
@@ -174,7 +174,7 @@ it('does not lose entries that only a stopped member still has', () =>
     await site.expectEqualServices();
   }));
 
-it('says what is missing after a purge by hand, and repairs it', () =>
+it('says what is missing after a purge that was done manually, and repairs it', () =>
   withAdviceFixture({}, async (site) => {
     const { cluster, followers, leader } = site;
     await followers[0].stop();

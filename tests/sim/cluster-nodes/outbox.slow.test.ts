@@ -49,7 +49,7 @@ function relayBatches(cluster: SimulatedCluster, maxCount: number): Promise<void
 }
 
 it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
-  'each sale is in the feed once, despite repetitions, lost relays and power failures: seed %d',
+  'each sale is in the feed once, despite retries, lost relays and power failures: seed %d',
   (seed) =>
     simulate({ service: createService, seed, stepMs: 8 }, async (cluster) => {
       const { clock } = cluster.world.platform('node0');
@@ -123,7 +123,7 @@ it('an old relay forwards the fields that a newer service has added', () => {
   });
 });
 
-it('an answer is forgotten only when no copy of its request can be handled', () => {
+it('an answer is discarded only when no duplicate of its request can be handled', () => {
   const service = createService();
   const resultAt = (nowMs: number, requestId: number, deadlineMs: number): Result | undefined => {
     let result: Result | undefined;

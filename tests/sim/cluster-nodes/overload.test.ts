@@ -75,7 +75,7 @@ it('keeps leader and session during a snapshot that takes longer than their time
     expect(client.session).toEqual(session);
   }));
 
-it('starts without a member whose name is unknown, and takes it in later', () =>
+it('starts without a member whose name is unknown, and admits it later', () =>
   simulate(OPTIONS, async (cluster) => {
     const late = cluster.nodes[2] as SimulatedNode;
     late.kill();

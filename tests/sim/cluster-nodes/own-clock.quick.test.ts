@@ -19,7 +19,7 @@ function service(): ClusteredService {
   };
 }
 
-it("an application's own clock gives the timestamps and expires the timers, but can't turn time back", () => {
+it("a custom clock gives the timestamps and expires the timers, but can't turn time back", () => {
   let nowUs = START_US;
   const lines: string[] = [];
   const clusterClock: ClusterClock = { timeUnit: 'MICROS', time: () => nowUs };

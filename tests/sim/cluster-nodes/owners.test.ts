@@ -178,7 +178,7 @@ it('an extension knows the principal of a session from a snapshot', () => {
   });
 });
 
-it('after a restart of the whole cluster nobody inherits a session, and its owner gets a new one', () =>
+it('after a restart of the whole cluster no other client inherits a session, and its owner gets a new one', () =>
   simulate({ service, nodes: 1, properties: KEY_PROPERTIES, prepare }, async (cluster) => {
     const other = await otherClient(cluster, KEY_PROPERTIES);
     const client = await cluster.connect();

@@ -172,7 +172,7 @@ it('a new leader takes no snapshot before its last one is stored, and serves cli
   });
 });
 
-it('a follower stores its snapshot before it ends, although the leader has finished long before', () => {
+it('a follower stores its snapshot before it terminates, although the leader has finished long before', () => {
   const gates = new Map<unknown, Promise<void>>();
   const service = () => {
     const counter = createCounter();

@@ -64,7 +64,7 @@ it('a member does not lose its authenticator by accident', () => {
   });
 });
 
-it('a member whose code lacks a permission ends, and names it', () => {
+it('a member whose code lacks a permission terminates, and names it', () => {
   const open = defineService({ version: 1 }).query('secret', v.void(), () => 1);
   const service = open.allow('secret', () => false);
   return simulateService({ service, stepMs: 20, allowsNodeFailures: true }, async ({ cluster, connect, deploy }) => {

@@ -152,7 +152,7 @@ it("a query can't act on the cluster", () =>
     expect(hasReported(await cluster.awaitLeader(), 'scheduleTimer is not possible in onQuery')).toBe(true);
   }));
 
-it('a service that stalls holds the client back, and loses nothing', () =>
+it('a service that stalls throttles the client, and loses nothing', () =>
   simulate({ service }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();

@@ -159,7 +159,7 @@ it.each(corruptions)('a running follower gets an intact log back after it was %s
   }),
 );
 
-it('a running member whose archive directory is deleted ends, and the next start repairs it', () =>
+it('a running member whose archive directory is deleted terminates, and the next start repairs it', () =>
   withAdviceFixture(
     3,
     async (site) => {
@@ -171,7 +171,7 @@ it('a running member whose archive directory is deleted ends, and the next start
     true,
   ));
 
-it('two of five members repair frame headers at once, and then delete their old logs', () =>
+it('two of five members repair frame headers concurrently, and then delete their old logs', () =>
   withAdviceFixture(5, async (site) => {
     const [first, second] = site.followers;
     await Promise.all([first.stop(), second.stop()]);

@@ -41,7 +41,7 @@ it.each([true, false])('a capture shows payload and credentials only without key
   ),
 );
 
-it('playing a capture back changes nothing, also after restarts', () =>
+it('replaying a capture changes nothing, also after restarts', () =>
   secured(async (cluster) => {
     const tap = new Wiretap(cluster.world);
     const client = await cluster.connect();
@@ -137,7 +137,7 @@ it('a client cannot have the leader write to a member, or answer without securit
     expect(await count(client)).toBe(1);
   }));
 
-it('a connect request with a long text is not kept', () =>
+it('a connect request with a long string is not kept', () =>
   simulate({ service: createCounter, nodes: 1, properties: KEY_PROPERTIES, prepare: giveKeys }, async (cluster) => {
     await cluster.connect(); // it starts the driver of the clients
     const leader = await cluster.awaitLeader();
@@ -161,6 +161,6 @@ it('a client can run with the key of a member', () =>
     async (cluster) => expect(await count(await cluster.connect())).toBe(1),
   ));
 
-it('a run under faults and attacks keeps its promises', async () => {
+it('a run under faults and attacks keeps its guarantees', async () => {
   expect((await runSeed('cluster-secure', 1)).actions.get('attack')).toBeGreaterThan(100);
 });

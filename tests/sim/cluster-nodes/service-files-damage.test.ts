@@ -60,7 +60,7 @@ it('members and a standby repair one file from each other while they run, also w
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
 
-it('without any copy the cluster serves and replaces a member, until a backup repairs one block and one is given up', () =>
+it('without any copy the cluster serves and replaces a member, until a backup repairs one block and one is abandoned', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [wiped, other] = site.followers;

@@ -43,7 +43,7 @@ it.each(Array.from({ length: 6 }, (_, index) => SEED + index))(
     }),
 );
 
-it('a quiet cluster takes the two snapshots that a deleted file waits for', () =>
+it('an idle cluster takes the two snapshots that a deleted file waits for', () =>
   withFileFixture(
     { nodes: 1, properties: { 'aeron.cluster.retention.snapshots': '2' }, timeLimitMs: 700_000 },
     async (site) => {
@@ -92,7 +92,7 @@ it('a power cut at any point of a repair in a running member harms no other bloc
     }
   }));
 
-it('a replaced member whose sources end during its copy does not use the snapshots before it has their files', () =>
+it('a replaced member whose sources stop during its copy does not use the snapshots before it has their files', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [node, other] = site.followers;

@@ -103,7 +103,7 @@ it('a member alone repairs from its log what lies after a snapshot, and otherwis
     await site.expectWhole();
   }));
 
-it('the scrub finds a flipped bit that nobody reads, and the repair passes over a source with a damaged copy', () =>
+it('the scrub finds a flipped bit that is never read, and the repair passes over a source with a damaged copy', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);
@@ -138,7 +138,7 @@ it('members that each lack other files repair each other, in whatever order they
     await site.expectWhole();
   }));
 
-it('a member whose files differ is outvoted at the next snapshot, and writes them again', () =>
+it('a member whose files differ is found to diverge at the next snapshot, and writes them again', () =>
   withFileFixture({ ...PURGING, checksDeterminism: false }, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;

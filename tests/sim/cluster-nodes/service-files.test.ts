@@ -9,7 +9,7 @@ import { contentOf, createService } from './file-service.ts';
 
 const RETAINING = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
 
-it('a start reads no file, cuts them back to its snapshot, and replays the rest, also after a power cut', () =>
+it('a start reads no file, truncates the files to its snapshot, and replays the rest, also after a power cut', () =>
   withFileFixture({}, async (site) => {
     const { cluster } = site;
     await site.append('a', 100_000, 3);

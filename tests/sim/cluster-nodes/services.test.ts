@@ -39,7 +39,7 @@ function service(): ClusteredService {
 const echo = (client: ClusterClient, text: string) =>
   client.request(JSON.stringify(['send', text]), (message) => message.text() === text);
 
-it('no message of a client ends a member, or causes an election', () =>
+it('no message of a client terminates a member, or causes an election', () =>
   simulate(
     { service, allowsServiceErrors: true, properties: { 'aeron.cluster.log.channel': 'aeron:udp?term-length=64k' } },
     async (cluster) => {

@@ -139,7 +139,7 @@ it('a stranger over UDP is not taken for a client over IPC whose publication has
     },
   ));
 
-it('a leader that knows a session only from a snapshot does not authorise it as nobody', () => {
+it('a leader that knows a session only from a snapshot does not authorise it as anonymous', () => {
   const isAuthorised = (_schema: number, _action: number, _type: unknown, who: Uint8Array) => text(who) !== 'guest';
   const module = () => ({ ...secured(), authorisationService: { isAuthorised } });
   return simulate({ service, module }, async (cluster) => {
@@ -229,7 +229,7 @@ it('a client learns whether the network has failed or the cluster was restarted'
     expect(await count(client)).toBe(1);
   }));
 
-it('a suspension holds messages back, and costs no session', () =>
+it('a suspension defers messages, and costs no session', () =>
   simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '1500ms' } }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const client = await cluster.connect();
@@ -253,7 +253,7 @@ it('a session has a counter, and the service answers with the parameters of the 
     },
   ));
 
-it('a leader whose ingress port is taken serves clients as soon as it is free', () =>
+it('a leader whose ingress port is in use serves clients as soon as it is free', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     node.kill();

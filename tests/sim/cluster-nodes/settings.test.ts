@@ -206,7 +206,7 @@ describe('a changed number of services', () => {
     }
   }
 
-  it('is refused by its name after a purge, and going back works', () =>
+  it('is refused by its name after a purge, and a rollback works', () =>
     simulate(options, async (cluster) => {
       const { nodes } = cluster;
       restartWith(nodes, 1);
@@ -238,7 +238,7 @@ describe('a changed number of services', () => {
       expect(await count(await cluster.connect())).toBe(2);
     }));
 
-  it('has a way on if only one member has purged its log', () =>
+  it('can be recovered if only one member has purged its log', () =>
     simulate(options, async (cluster) => {
       const { nodes } = cluster;
       const purging = nodes[0] as (typeof nodes)[number];
@@ -264,7 +264,7 @@ describe('a changed number of services', () => {
       expect(advice).toContain('with empty directories');
     }));
 
-  it('works while the log is whole, and a spare service can replace the new one', () =>
+  it('works while the log is complete, and a spare service can replace the new one', () =>
     simulate(options, async (cluster) => {
       restartWith(cluster.nodes, 1);
       await count(await cluster.connect());
@@ -303,7 +303,7 @@ it('a member gives a reason at each moment at which it is not ready', () =>
     });
   }));
 
-describe('a member that begins a new cluster with another MTU', () => {
+describe('a member that bootstraps a new cluster with another MTU', () => {
   const options = { service, properties: { 'aeron.cluster.appointed.leader.id': '0' } };
 
   async function startOddMember(cluster: SimulatedCluster): Promise<SimulatedNode> {

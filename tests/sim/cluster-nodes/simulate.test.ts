@@ -44,7 +44,7 @@ it('notices that a cluster has lost applied entries', async () => {
   await expect(run).rejects.toThrow('the cluster lost part of its log');
 });
 
-it('ends a script that waits for ever', async () => {
+it('stops a script that waits for ever', async () => {
   const run = simulate({ service: createTally, nodes: 1, timeLimitMs: 1000 }, () => new Promise(() => undefined));
   await expect(run).rejects.toThrow('timeLimitMs=1000');
 });

@@ -54,7 +54,7 @@ it('a failover is in time although one survivor is still syncing entries that th
     { stepMs: 2, syncMs: 1000 },
   ));
 
-it('a leader that was cut off is replaced, truncates its log, and follows', () =>
+it('a leader that was partitioned is replaced, truncates its log, and follows', () =>
   play(async (scene) => {
     const { client, cluster, leader } = scene;
     await expectOneBallot(scene, () => {

@@ -74,7 +74,7 @@ it('a follower that is too late for the live log catches up, without an error or
     expect(failuresOf(follower)).toEqual([]);
   }));
 
-it('a leader stays while it writes its snapshot, although the others have ended theirs long ago', () => {
+it('a leader stays while it writes its snapshot, although the others have finished theirs long ago', () => {
   let wait: (service: ClusteredService) => Promise<void> | undefined;
   const service = (): ClusteredService => ({
     ...createCounter(),
@@ -94,7 +94,7 @@ it('a leader stays while it writes its snapshot, although the others have ended 
   });
 });
 
-it('a snapshot counts although one member is away, and the other one needs 40 s longer for its own', () => {
+it('a snapshot counts although one member is down, and the other one needs 40 s longer for its own', () => {
   let wait: (service: ClusteredService) => Promise<void> | undefined;
   const service = (): ClusteredService => ({
     ...createCounter(),

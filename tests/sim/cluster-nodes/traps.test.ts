@@ -10,7 +10,7 @@ import { variants } from '../../support/variants.ts';
 import { expectService } from './expect-service.ts';
 import { createTally as service } from './tally-service.ts';
 
-it('a session has no gap in either direction, however long its client was cut off', () => {
+it('a session has no gap in either direction, however long its client was partitioned', () => {
   const numbering = (): ClusteredService => {
     const counts = new Map<number | undefined, number>();
     return {

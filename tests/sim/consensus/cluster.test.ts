@@ -13,7 +13,7 @@ const ELECTION_SEEDS = variants(
   (seed) => seed <= 10,
 );
 
-it('agrees on one log and goes on serving clients, whatever crashes or is cut off', async () => {
+it('agrees on one log and goes on serving clients, whatever crashes or is partitioned', async () => {
   const actions = new Map<string, number>();
   for (const seed of SEEDS) {
     const summary = await runSeed('cluster', seed);
@@ -40,6 +40,6 @@ it('loses nothing in storms of broken elections', async () => {
   }
 });
 
-it('lives the same life again for the same seed', async () => {
+it('repeats a run exactly for the same seed', async () => {
   expect(await runSeed('cluster', 7)).toEqual(await runSeed('cluster', 7));
 });

@@ -52,7 +52,7 @@ describe('a leadership transfer', () => {
     expect(transferLeadership(cluster, 0, 2)).toBeLessThan(500);
   });
 
-  it('is given up if the transferee does not catch up', () => {
+  it('is abandoned if the transferee does not catch up', () => {
     const cluster = started(3, { settings: DEFAULTS });
     const termId = cluster.member(0).rules.leadershipTermId;
     cluster.kill(1);
@@ -104,22 +104,25 @@ describe('a member with a new disk', () => {
     return entry;
   }
 
-  it.each([false, true])('does not elect a member that lacks what it once confirmed: restarts=%s', (restarts) => {
-    const cluster = started(3);
-    const entry = commitWithout2(cluster);
-    cluster.replaceDisk(1);
-    cluster.partition([0, 1], [1, 2]);
-    cluster.until('its start', () => cluster.processOf(1) !== undefined);
-    cluster.kill(0);
-    if (restarts) {
-      cluster.kill(1);
-      cluster.start(1);
-    }
-    cluster.run(5000);
-    expect(cluster.leaders).toHaveLength(0);
-    cluster.reunite();
-    expect(cluster.has(2, entry)).toBe(true);
-  });
+  it.each([false, true])(
+    'does not elect a member that is missing entries that it once acknowledged: restarts=%s',
+    (restarts) => {
+      const cluster = started(3);
+      const entry = commitWithout2(cluster);
+      cluster.replaceDisk(1);
+      cluster.partition([0, 1], [1, 2]);
+      cluster.until('its start', () => cluster.processOf(1) !== undefined);
+      cluster.kill(0);
+      if (restarts) {
+        cluster.kill(1);
+        cluster.start(1);
+      }
+      cluster.run(5000);
+      expect(cluster.leaders).toHaveLength(0);
+      cluster.reunite();
+      expect(cluster.has(2, entry)).toBe(true);
+    },
+  );
 
   it('does not follow a leader that it has voted out', () => {
     const cluster = started(3);

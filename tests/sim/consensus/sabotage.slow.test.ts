@@ -48,7 +48,7 @@ describe('the simulation of clusters notices', () => {
     expect(await findFault((seed) => new ClusterSimulation(seed))).toMatch(/^\([abc]\)/);
   });
 
-  it('empty terms that are forgotten', async () => {
+  it('empty terms that are discarded', async () => {
     removeEmptyTerms();
     expect(await findFault((seed) => new ElectionStorm(seed))).toMatch(/^\(a\)/);
   });

@@ -122,7 +122,7 @@ it('does not support an earlier leader after a vote for a later one', () => {
 });
 
 describe('partial partitions', () => {
-  it('do not disturb a leader that a majority can hear', () => {
+  it('do not disturb a leader that a majority can reach', () => {
     const cluster = new ScriptedCluster(3);
     const leadershipTermId = cluster.elect(0, 1, 2);
     cluster.network.cut(0, 1);
@@ -136,7 +136,7 @@ describe('partial partitions', () => {
     expect(cluster.member(0).rules.leadershipTermId).toBe(leadershipTermId);
   });
 
-  it('end the leadership of a member that nobody can talk to, though all hear it', () => {
+  it('end the leadership of a member that no member can reach, though all receive from it', () => {
     const cluster = new ScriptedCluster(3);
     cluster.elect(0, 1, 2);
     cluster.network.cut(1, 0);
@@ -203,7 +203,7 @@ describe('a snapshot', () => {
     cluster.reunite();
   });
 
-  it('that takes longer than a leader may be silent costs no election', () => {
+  it('that takes longer than a leader may be unreachable costs no election', () => {
     const cluster = new ScriptedCluster(3);
     const leadershipTermId = cluster.elect(0, 1, 2);
     for (const process of cluster.processes) {
@@ -254,7 +254,7 @@ it('follows a new leader with a service that is far behind', () => {
   cluster.reunite();
 });
 
-it('restarts from its snapshots after all members have ended', () => {
+it('restarts from its snapshots after all members have stopped', () => {
   const cluster = new ScriptedCluster(3);
   cluster.elect(0, 1, 2);
   for (const { service } of cluster.processes) {

@@ -13,7 +13,7 @@ describe('mutated and random frames and commands', () => {
     fuzzRound(seed, FRAMES_AND_COMMANDS);
   });
 
-  it('report the seed that repeats a failure', () => {
+  it('report the seed that reproduces a failure', () => {
     expect(new FuzzFailure(77, 'sender', new Error('why')).message).toMatch(
       /sender failed with seed=77: Error: why[\s\S]*npm run sim -- --fuzz \d+ --first 77$/,
     );

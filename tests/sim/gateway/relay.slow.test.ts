@@ -215,7 +215,7 @@ it('shares filtered events only among the connections of one caller, also when t
     expect(loops.map(({ items }) => items.map(({ offset }) => offset))).toEqual([[0], [0, 2], [0, 2], [1]]);
   }));
 
-it('reads a backlog with several queries on their way, then joins the shared read, unless the right has gone', () =>
+it('reads a backlog with several queries in flight, then joins the shared read, unless the permission is revoked', () =>
   run(async ({ cluster, gateways, operator }) => {
     const news = await operator.topic('news');
     await Promise.all(range(3000).map(() => news.publish('x'.repeat(50))));
@@ -259,7 +259,7 @@ async function openRawFollower({ cluster, gateways, operator }: Stage) {
   return { socket, lengths, ask };
 }
 
-it('keeps the session of the gateway when one caller makes many shared reads catch up at once', () => {
+it('keeps the session of the gateway when one caller makes many shared reads catch up concurrently', () => {
   const script = async (stage: Stage): Promise<void> => {
     const { cluster, operator } = stage;
     const { lengths, ask } = await openRawFollower(stage);
@@ -298,7 +298,7 @@ it('copies a shared message for the loops of a connection only as fast as that r
     await cluster.until(() => lengths.length === 400);
   }));
 
-it('begins more shared reads than fit into its window, and stops them all when their caller hangs up', () =>
+it('begins more shared reads than fit into its window, and stops them all when their caller disconnects', () =>
   run(async (stage) => {
     const { cluster, operator } = stage;
     const { socket, lengths, ask } = await openRawFollower(stage);

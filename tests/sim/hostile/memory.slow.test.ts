@@ -76,7 +76,7 @@ it.each([
   sessions.remove(image);
 });
 
-it('peers that never finish their messages lose their images, and a modest one goes on', async () => {
+it('peers that never finish their messages lose their images, and a peer well under quota goes on', async () => {
   const rejected: string[] = [];
   const delivered: string[] = [];
   const quotas = new PeerQuotas('ARCHIVE_ASSEMBLY', { increment: () => undefined });
@@ -182,7 +182,7 @@ describe('a service', () => {
 });
 
 describe('an archive', () => {
-  it('keeps no long texts of its clients', async () => {
+  it('keeps no long strings of its clients', async () => {
     const stage = await ArchiveFixture.open();
     const aeron = await connect(stage);
     const requests = await stage.settle(aeron.addExclusivePublication('aeron:ipc', 10));

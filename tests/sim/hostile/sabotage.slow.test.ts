@@ -49,7 +49,7 @@ it.each([
   ['aeron.consumers', 'served'],
   ['aeron.configure', 'changed'],
   ['aeron.grant', 'changed'],
-])('notices that %s needs no right', (call, invariant) => {
+])('notices that %s needs no permission', (call, invariant) => {
   replace(Guard.prototype, 'requirePermission', (require, name, subject) => name === call || require(name, subject));
   return expectFinding(invariant, hasNoRights);
 });
@@ -89,7 +89,7 @@ it('notices dead letters that neither a quota nor a low disk stops', () => {
   return expectFinding('disk', (plan) => buries(plan) && plan.disk === 'full');
 });
 
-it('notices held messages that count for the quota of another key', () => {
+it('notices leased messages that count for the quota of another key', () => {
   replace(OwnerUsage.prototype, 'freeLengthOf', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
   return expectFinding('worker', hoards);
 });

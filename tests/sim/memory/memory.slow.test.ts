@@ -48,7 +48,7 @@ it.each([{ limitMiB: 80 }, { limitMiB: 81 }, { limitMiB: 4096 }, {}])(
   },
 );
 
-it("quiet images with long windows don't spend the quota of their peer, and a busy one gets its window", async () => {
+it("idle images with long windows don't spend the quota of their peer, and a busy one gets its window", async () => {
   const { driver, add } = await launch({ fileSystemMiB: 50 });
   // Their least windows take 7 MiB of a quota of 19. If whole windows took the half for growth, none could grow.
   const streams = add(40, `${UDP}|term-length=2m|rcv-wnd=1m|so-rcvbuf=1m`);
@@ -88,7 +88,7 @@ it('the conductor zeroes a long backlog in steps, without another wake-up', asyn
   expect(zeroedBytes()).toBeGreaterThan(12 * MIB);
 });
 
-it('a busy stream among idle ones soon has its whole window, and gives it up when it rests', async () => {
+it('a busy stream among idle ones soon has its whole window, and releases it when it is idle', async () => {
   const { driver, add, repeat } = await launch({ limitMiB: 256 });
   add(80, 'aeron:ipc?term-length=1m');
   const stream = driver.add(LONG_IPC);
@@ -124,7 +124,7 @@ it.each([{ limitMiB: 64 }, { fileSystemMiB: 26 }])(
   },
 );
 
-it('when the budget is exceeded, only publishers that do not ask for memory are stopped', async () => {
+it('when the budget is exceeded, only publishers that do not request memory are stopped', async () => {
   const { world, driver, repeat } = await launch({ fileSystemMiB: 64 });
   const ours = driver.add(LONG_IPC);
   // The driver takes a client without wake pipes for a Java or C client.

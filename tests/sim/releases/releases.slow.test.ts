@@ -52,7 +52,7 @@ it('the log of the newest level has each built-in call', async () => {
   expect(missing.map((name) => `The call ${name} is new. ${ADVICE}`)).toEqual([]);
 });
 
-it('a constant is pinned by its numbers, and not by its texts or its layout', () => {
+it('a constant is pinned by its numbers, and not by its messages or its layout', () => {
   const pinned = constantsOf("const LIMIT = { count: 4 * KIB, doc: 'too many' };");
   expect(constantsOf("export const LIMIT = {\n/** Why. */ count: 4*KIB,\ndoc: 'so many',\n};")).toEqual(pinned);
   expect(constantsOf("const LIMIT = { count: 5 * KIB, doc: 'too many' };")).not.toEqual(pinned);
@@ -81,7 +81,7 @@ async function replayWith(name: string, change: (source: string) => string) {
   return readFileSync(outfile, 'utf8');
 }
 
-it('passes with all texts reworded', async () => {
+it('passes with all messages reworded', async () => {
   expect((await replayWith('reworded', reworded)).split('(reworded)').length).toBeGreaterThan(300);
 });
 

@@ -3,7 +3,7 @@
 import { as, authenticator, follow, range, run, texts } from './fixture.ts';
 
 describe('a single consumer', () => {
-  it('has one active instance, and the next goes on behind the last message that was done @weekly', () =>
+  it('has one active instance, and the next goes on after the last message that was done @weekly', () =>
     run(async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');
       const instances = await Promise.all(range(2).map(async () => (await connect()).topic('t')));
@@ -127,7 +127,7 @@ describe('shared work', () => {
       await cluster.snapshot();
     }));
 
-  it('retries with back-off, holds up only the key that fails, and keeps dead letters that can be sent back', () =>
+  it('retries with back-off, holds up only the key that fails, and keeps dead letters that can be redriven', () =>
     run(async ({ client, cluster, reports }) => {
       const topic = await client.topic('t');
       await topic.publish('poison', { key: 'a', id: 'p', headers: { source: 'x' } });
@@ -269,7 +269,7 @@ it('each topic says who may publish, read, consume and manage it', () => {
   );
 });
 
-it('passes on the name of an instance that has ended together with the leader, in spite of bursts and snapshots @weekly', () =>
+it('transfers the name of an instance that has crashed together with the leader, in spite of bursts and snapshots @weekly', () =>
   run(async ({ client, cluster, connect }) => {
     const [first, second] = [await connect(), await connect()];
     const orders = await client.topic('orders');

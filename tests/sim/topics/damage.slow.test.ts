@@ -108,7 +108,7 @@ it('a replay gives the same results, dead letters too, after a file that the wor
     expect(await readAll(clicks)).toEqual({ offsets: without(...range(26)) });
   }, SINGLE));
 
-it('a worker that was given a damaged message gives it back, and that counts as no delivery', () =>
+it('a worker that was given a damaged message releases it, and that counts as no delivery', () =>
   run(async (stage) => {
     const [node] = stage.cluster.nodes as [Node];
     await workOff(stage, await stage.client.topic('clicks', { maxBytes: '1m' }));
@@ -121,7 +121,7 @@ it('a worker that was given a damaged message gives it back, and that counts as 
     expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
   }, SINGLE));
 
-it('verify has the members asked again, so it finds no damage just after a repair of a follower', () =>
+it('verify queries the members again, so it finds no damage just after a repair of a follower', () =>
   run(
     async (stage) => {
       const { client, cluster } = stage;
@@ -195,7 +195,7 @@ it('readers notice nothing if the growing file of the leader is that of another 
     { stepMs: 8 },
   ));
 
-it('new damage beside a message without any copy is repaired, and not given up with it', () =>
+it('new damage beside a message without any copy is repaired, and not abandoned with it', () =>
   run(
     async (stage) => {
       const { client, cluster } = stage;

@@ -77,7 +77,7 @@ it('keeps the messages of seven producers once and in their order, for three rea
     await cluster.snapshot();
   }));
 
-it('gives the next leader the loops that have begun at a leader that is cut off', () =>
+it('gives the next leader the loops that have begun at a leader that is partitioned', () =>
   run(
     async ({ client, cluster }) => {
       const topic = await client.topic('t');
@@ -161,7 +161,7 @@ it('reads from the start, an offset, a time, a checkpoint and now', () =>
     await expect(texts(topic.read({ from }))).rejects.toMatchObject({ code: 'INCARNATION_CHANGED' });
   }));
 
-it('ends a live loop whose last message a restore has taken, although its oldest read fits the backup', () =>
+it('ends a live loop whose last message a restore has removed, although its oldest read fits the backup', () =>
   run(
     async ({ client, cluster, connect }) => {
       const machine = new MemberMachine(cluster as Cluster, (cluster as Cluster).nodes[0] as MemberMachine['node']);
@@ -184,7 +184,7 @@ it('ends a live loop whose last message a restore has taken, although its oldest
     { nodes: 1, stepMs: 16 },
   ));
 
-it('deletes by age from a slow topic, also if the limit comes later, and tells a reader of the gap', () =>
+it('deletes by age from a slow topic, also if the limit comes later, and notifies a reader of the gap', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('slow');
     const before = new Date(client.cluster.config.platform.clock.epochMs() - 1000);
@@ -275,7 +275,7 @@ it('at a full disk refuses to publish, but reads, consumes and deletes', () =>
     { properties: { 'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH) } },
   ));
 
-it('confirms the publishes of a client that closes without waiting for them', () =>
+it('acknowledges the publishes of a client that closes without waiting for them', () =>
   run(async ({ client, connect }) => {
     const job = await connect();
     const topic = await job.topic('t');
@@ -286,7 +286,7 @@ it('confirms the publishes of a client that closes without waiting for them', ()
     await expect(topic.publish('late')).rejects.toMatchObject({ code: 'CLOSED', outcome: 'not-applied' });
   }));
 
-it('a publish waits for as long as its timeout says, also beside those with the default', () =>
+it('a publish waits for as long as its timeout specifies, also beside those with the default', () =>
   run(async ({ client, cluster }) => {
     const orders = await client.topic('orders');
     await orders.publish('first');

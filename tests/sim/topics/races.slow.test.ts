@@ -3,7 +3,7 @@
 import { BACKUP, BackupFixture, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 import { follow, range, run } from './fixture.ts';
 
-it('a live read does not skip in silence after a restore', () =>
+it('a live read does not skip silently after a restore', () =>
   run(
     async ({ client, cluster, connect }) => {
       const stage = new BackupFixture(cluster as never);
@@ -215,7 +215,7 @@ it('after a reset no two workers hold one key within the deadline', () =>
     { nodes: 1 },
   ));
 
-it('dead letters that were sent back are not dropped in silence', () =>
+it('dead letters that were redriven are not dropped silently', () =>
   run(
     async ({ client, cluster }) => {
       const topic = await client.topic('t');
@@ -238,7 +238,7 @@ it('dead letters that were sent back are not dropped in silence', () =>
     { nodes: 1 },
   ));
 
-it('publishes are confirmed in the order of the calls, also if the first one was made when the turn of the event loop was over', () =>
+it('publishes are acknowledged in the order of the calls, also if the first one was made when the turn of the event loop was over', () =>
   run(
     async ({ client }) => {
       const topic = await client.topic('t');

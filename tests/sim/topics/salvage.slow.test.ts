@@ -129,7 +129,7 @@ it('a dry run changes nothing, and an interrupted salvage can be repeated', () =
     await stage.cluster.until(() => recordingsOf(node, /rec$/).length === 3);
   }, SINGLE));
 
-it('without any intact start, salvage changes nothing, and names the other ways @weekly', () =>
+it('without any intact start, salvage changes nothing, and names the other options @weekly', () =>
   run(async (stage) => {
     const node = await fillAndKill(stage);
     recordingsOf(node, /^[1-4]-0.rec$/).forEach((path) => void node.disk.delete(path));

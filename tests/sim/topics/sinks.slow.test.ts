@@ -108,7 +108,7 @@ it('a spare takes over from a sink that stops, and from one that has lost its se
     expect(await first.orders.consumers()).toMatchObject([{ offset: 300, isActive: false }]);
   }));
 
-it('a sink goes on after a restore, which takes back its position with its effects', () =>
+it('a sink goes on after a restore, which reverts its position with its effects', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
     const stage = new BackupFixture(cluster as never);

@@ -136,7 +136,7 @@ it('why says that a worker is lost, while the worker still holds its message', (
     { nodes: 1 },
   ));
 
-it.each([-HOUR_MS, HOUR_MS])("aeron-topics takes ages by the cluster's clock, which is off by %d ms", (offsetMs) =>
+it.each([-HOUR_MS, HOUR_MS])("aeron-topics measures ages by the cluster's clock, which is off by %d ms", (offsetMs) =>
   run(
     async ({ client, cluster }) => {
       const [node] = cluster.nodes;
@@ -222,7 +222,7 @@ const CHECKPOINTS = [
 ] as const;
 const checkpoints = variants(CHECKPOINTS, ([kind]) => kind === 'its program stores');
 
-it.each(checkpoints)('shows what has ended a consumer whose checkpoint %s, and skip gets it going', (kind, expected) =>
+it.each(checkpoints)('shows what has stopped a consumer whose checkpoint %s, and skip unblocks it', (kind, expected) =>
   run(async ({ client, cluster }) => {
     const unchecked = await client.topic('orders', { schema: v.unknown() });
     const orders = await client.topic('orders', { schema: v.number() });

@@ -80,7 +80,7 @@ it('the command line publishes what the readers of a topic can decode @weekly', 
     expect(await texts((await client.topic('lines')).read({ end: 'now' }))).toEqual(['one', '{}']);
   }, ALONE));
 
-it('a program starts after an operator has configured its topic, and undoes nothing @weekly', () =>
+it('an application starts after an operator has configured its topic, and undoes nothing @weekly', () =>
   run(async ({ client, cluster, reports }) => {
     const start = async (name: string) =>
       (await client.topic(name, { maxAge: '7d', maxBytes: '10g', access: { read: ['ann'] } })).info();
@@ -97,7 +97,7 @@ it('a program starts after an operator has configured its topic, and undoes noth
     expect(await tool(client, 'create cabs', { maxAge: '2d' })).toContain('exists with different settings');
   }, ALONE));
 
-it('the settings are the same in whichever order the programs start, and a further start adds nothing to the log @weekly', () =>
+it('the settings are the same in whichever order the applications start, and a further start adds nothing to the log @weekly', () =>
   run(async ({ client, cluster }) => {
     const programs: TopicOptions<typeof Trip | undefined>[] = [
       { maxBytes: null },
@@ -118,7 +118,7 @@ it('the settings are the same in whichever order the programs start, and a furth
     expect(cluster.entryCount).toBe(entryCount);
   }, ALONE));
 
-it('the start of a program deletes no message', () =>
+it('the start of an application deletes no message', () =>
   run(async ({ client, cluster, reports }) => {
     const topic = await client.topic('t');
     await topic.publish('old');

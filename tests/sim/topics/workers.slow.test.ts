@@ -79,7 +79,7 @@ describe('finished work counts', () => {
     }, ONE),
   );
 
-  it('after its deadline, also while another worker repeats it, and each repeat has its reason @weekly', () =>
+  it('after its deadline, also while another worker processes it again, and each redelivery has its reason @weekly', () =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const [topic, output] = [await client.topic('t'), await client.topic('out')];
@@ -286,7 +286,7 @@ describe('a bad message harms only its key', () => {
   it.each([
     ['waits for a retry', true],
     ['waits for a worker', false],
-  ])('if it was sent back, and its dead letter is deleted while it %s @weekly', (_, isTried) =>
+  ])('if it was redriven, and its dead letter is deleted while it %s @weekly', (_, isTried) =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const topic = await client.topic('t', { maxAge: '2s' });
@@ -468,7 +468,7 @@ describe('a stage', () => {
     }, ONE));
 });
 
-it('a lone message reaches its handler after one entry, and a run of one key needs few @weekly', () =>
+it('a lone message reaches its handler after one entry, and a batch of one key needs few @weekly', () =>
   run(async (stage) => {
     const { client, cluster } = stage;
     const topic = await client.topic('t');

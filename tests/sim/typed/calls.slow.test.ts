@@ -27,7 +27,7 @@ async function untilApplied(cluster: SimulatedCluster, count: number): Promise<v
 }
 
 describe('a command', () => {
-  it('of a batch whose answers are larger than their memory is answered, because the batch confirms them as it goes', () => {
+  it('of a batch whose answers are larger than their memory is answered, because the batch acknowledges them as it goes', () => {
     const service = defineService({ version: 1, limits: { responseMemoryBytes: 1024 ** 2 } }).command(
       'echo',
       v.string(),
@@ -137,7 +137,7 @@ describe('a command', () => {
     });
   });
 
-  it('says "unknown" once it was sent, and "not applied" before', async () => {
+  it('reports "unknown" once it was sent, and "not applied" before', async () => {
     await simulateService({ service: bankV1, nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
       muteCluster(cluster);
@@ -155,7 +155,7 @@ describe('a command', () => {
     });
   });
 
-  it('of a forgotten client is sent again only if no earlier copy can have run', async () => {
+  it('of an expired client is sent again only if no earlier copy can have run', async () => {
     await simulateService({ service: bankWith({ responseMemoryBytes: 6000 }) }, async ({ cluster, connect }) => {
       const client = await connect();
       const other = await connect();
@@ -294,7 +294,7 @@ describe('events', () => {
     });
   });
 
-  it('reach several waiting loops across a failover, and a name goes on behind the last finished one', async () => {
+  it('reach several waiting loops across a failover, and a name goes on after the last finished one', async () => {
     await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
       const client = await connect();
       await client.transfer(pay(0));

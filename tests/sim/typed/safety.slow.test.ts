@@ -35,7 +35,7 @@ async function deployHelpers({ cluster, deploy }: ServiceSimulation<Shape>) {
 }
 
 describe('a leader that differs', () => {
-  it('does not say "not applied" of a command that the others have applied', () =>
+  it('does not report "not applied" for a command that the others have applied', () =>
     simulateService(differing, async (simulation) => {
       const onLeader = await deployHelpers(simulation);
       const client = await simulation.connect();
@@ -56,7 +56,7 @@ describe('a leader that differs', () => {
     }));
 });
 
-it('a query is sent to the next leader only if the last one has ended soon after it @weekly', () =>
+it('a query is sent to the next leader only if the last one has stopped soon after it @weekly', () =>
   simulateService({ service: release(() => 1), stepMs: 4 }, async ({ cluster, connect }) => {
     const client = await connect();
     const crashed = cluster.leader as SimulatedNode;
@@ -104,7 +104,7 @@ it('random numbers of different entries have no values in common', () => {
   });
 });
 
-describe('events for a consumer that is away', () => {
+describe('events for a consumer that is offline', () => {
   const serviceWith = (whenEventsFull: 'drop' | 'reject', eventDiskBytes: number) =>
     defineService({
       version: 1,

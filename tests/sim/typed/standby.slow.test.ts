@@ -77,7 +77,7 @@ async function take<Event>(events: AsyncIterable<Event>, count: number): Promise
 
 const dataOf = (events: readonly { readonly data: number }[]): number[] => events.map(({ data }) => data);
 
-it('answers without an entry in the log, tells a growing age without a leader, and refuses to write', () =>
+it('answers without an entry in the log, reports a growing age without a leader, and refuses to write', () =>
   run({}, async ({ cluster, client, reader, standby, voters, connectStandby }) => {
     await client.add();
     await cluster.advance(2000);
@@ -119,7 +119,7 @@ it('answers without an entry in the log, tells a growing age without a leader, a
     expect(reader.cluster.session?.clusterSessionId).toBe(clusterSessionId);
   }));
 
-it('shows nothing that is not committed, and takes no deposed leader for a proof of its age', () =>
+it('shows nothing that is not committed, and accepts no deposed leader as proof of its age', () =>
   run({}, async ({ cluster, client, connect, reader, standby }) => {
     await client.add();
     await cluster.advance(1000);
@@ -136,7 +136,7 @@ it('shows nothing that is not committed, and takes no deposed leader for a proof
     await (await connect()).add();
   }));
 
-it('takes no idle leader without a quorum for a proof of its age', () =>
+it('accepts no idle leader without a quorum as proof of its age', () =>
   run({}, async ({ cluster, reader, standby }) => {
     await cluster.advance(1000);
     cluster.partition(await cluster.awaitLeader(), standby);
@@ -181,7 +181,7 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
     expect(dataOf(await next)).toEqual([5]);
   }));
 
-it('goes on after a restart with no older state, and tells its readers of its promotion', () =>
+it('goes on after a restart with no older state, and notifies its readers of its promotion', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const events = take(reader.events.read(), 3);
     await client.add();
@@ -218,7 +218,7 @@ it('tells its readers after a crash that their sessions are gone', () =>
     expect(cluster.nowMs - startMs).toBeLessThan(7000);
   }));
 
-it('never tells too low an age, and loses no event, under random faults', () =>
+it('never reports too low an age, and loses no event, under random faults', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const { random } = cluster;
     /** By count. A command is committed before its answer arrives. */
@@ -353,7 +353,7 @@ describe('security', () => {
       await cluster.until(() => responses.length === 1);
     }));
 
-  it('closes the session of a reader that sends a command, takes no answer, or is silent', () =>
+  it('closes the session of a reader that sends a command, reads no response, or is inactive', () =>
     run({ nodes: 1 }, async ({ cluster, reader, standby, connectStandby }) => {
       const reasons: string[] = [];
       reader.cluster.on('sessionLost', ({ message }) => reasons.push(message));

@@ -194,7 +194,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('keeps every promise to clients under random faults', () => runRandomBank(1, 6000));
+  it('keeps every guarantee to clients under random faults', () => runRandomBank(1, 6000));
 });
 
 describe('what a snapshot stores under a name', () => {
@@ -341,7 +341,7 @@ describe('changed code under an unchanged version', () => {
     );
   });
 
-  it('does not keep a member from being repaired after the others have outvoted it', async () => {
+  it('does not keep a member from being repaired after it has diverged', async () => {
     const glitch = { fee: 0n };
     await simulateService({ service: bankV1, checksDeterminism: false }, async ({ cluster, connect, deploy }) => {
       const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;

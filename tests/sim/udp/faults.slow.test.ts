@@ -88,7 +88,7 @@ describe('a faulty network', () => {
     expect(b.system(SystemCounterId.NAK_MESSAGES_SENT)).toBe(0);
   });
 
-  it('can separate for a while: streams continue afterwards, or start again', async () => {
+  it('can partition for a while: streams continue afterwards, or start again', async () => {
     const [world, a, b] = await start(11, 'a', 'b');
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addPublication(a, CHANNEL);
@@ -239,7 +239,7 @@ describe('the end of a stream', () => {
     expect(subscription.imageAtIndex(0).correlationId).not.toBe(rejected.correlationId);
   });
 
-  it('follows the liveness timeout if the publisher ends without closing', async () => {
+  it('follows the liveness timeout if the publisher exits without closing', async () => {
     const [world, a, b] = await start(32, 'a', 'b');
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addPublication(a, CHANNEL);
@@ -270,7 +270,7 @@ describe('the end of a stream', () => {
 });
 
 describe('names', () => {
-  it('are resolved again if nobody answers', async () => {
+  it('are resolved again if no peer responds', async () => {
     const [world, a, b, c] = await start(40, 'a', 'b', 'c');
     world.world.names.set('server', [B]);
     const publication = world.addPublication(a, 'aeron:udp?endpoint=server:40123');

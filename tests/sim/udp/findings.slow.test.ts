@@ -36,62 +36,68 @@ const CONDITIONS: Readonly<Record<string, (truth: Truth) => boolean>> = {
   SENDER_LIMITED: ({ wasBackPressured }) => wasBackPressured,
 };
 
-it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))('tells the truth: seed %i', async (seed) => {
-  const random = new SeededRandom(seed);
-  const reader = READERS[seed % READERS.length] ?? 'quick';
-  const publisher = PUBLISHERS[seed % PUBLISHERS.length];
-  const termLength = random.pick([64, 256, 1024]) * 1024;
-  const world = new UdpWorld(seed);
-  const options = { initialWindowLength: random.pick(['16k', '64k', '128k']), timerIntervalNs: '1s' };
-  const sending = await world.node('a', options);
-  const receiving = random.chance(0.25) ? sending : await world.node('b', options);
-  const udp = `aeron:udp?endpoint=10.0.0.2:40001|${random.pick(['', '', 'cc=cubic|', 'rcv-wnd=32k|'])}`;
-  const channel = `${receiving === sending ? 'aeron:ipc?' : udp}term-length=${termLength}`;
-  const subscription = world.addSubscription(receiving, channel);
-  const publication = world.addExclusivePublication(sending, channel);
-  world.until('the connection', () => publication.availableWindow > 0 && subscription.isConnected);
-  const slowCount = random.pick([1, 4]);
-  let wasBackPressured = false;
-  const run = (durationMs: number): void => {
-    for (let timeMs = 0; timeMs < durationMs; timeMs += TICK_MS) {
-      const count = publisher === 'floods' ? 30 : 0;
-      for (let i = 0; i < count; i++) {
-        wasBackPressured = publication.offer(MESSAGE) === BACK_PRESSURED || wasBackPressured;
+it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))(
+  'reports correct findings: seed %i',
+  async (seed) => {
+    const random = new SeededRandom(seed);
+    const reader = READERS[seed % READERS.length] ?? 'quick';
+    const publisher = PUBLISHERS[seed % PUBLISHERS.length];
+    const termLength = random.pick([64, 256, 1024]) * 1024;
+    const world = new UdpWorld(seed);
+    const options = { initialWindowLength: random.pick(['16k', '64k', '128k']), timerIntervalNs: '1s' };
+    const sending = await world.node('a', options);
+    const receiving = random.chance(0.25) ? sending : await world.node('b', options);
+    const udp = `aeron:udp?endpoint=10.0.0.2:40001|${random.pick(['', '', 'cc=cubic|', 'rcv-wnd=32k|'])}`;
+    const channel = `${receiving === sending ? 'aeron:ipc?' : udp}term-length=${termLength}`;
+    const subscription = world.addSubscription(receiving, channel);
+    const publication = world.addExclusivePublication(sending, channel);
+    world.until('the connection', () => publication.availableWindow > 0 && subscription.isConnected);
+    const slowCount = random.pick([1, 4]);
+    let wasBackPressured = false;
+    const run = (durationMs: number): void => {
+      for (let timeMs = 0; timeMs < durationMs; timeMs += TICK_MS) {
+        const count = publisher === 'floods' ? 30 : 0;
+        for (let i = 0; i < count; i++) {
+          wasBackPressured = publication.offer(MESSAGE) === BACK_PRESSURED || wasBackPressured;
+        }
+        subscription.poll(() => undefined, reader === 'slow' ? slowCount : 0);
+        world.elapse(TICK_MS, () => reader === 'quick' && subscription.poll(() => undefined, 100));
       }
-      subscription.poll(() => undefined, reader === 'slow' ? slowCount : 0);
-      world.elapse(TICK_MS, () => reader === 'quick' && subscription.poll(() => undefined, 100));
+      publication.offer('x');
+    };
+    while (publication.position < termLength / 3) {
+      publication.offer(MESSAGE);
     }
-    publication.offer('x');
-  };
-  while (publication.position < termLength / 3) {
-    publication.offer(MESSAGE);
-  }
-  run(1000);
+    run(1000);
 
-  wasBackPressured = false;
-  const positions: number[] = [];
-  const observers = world.nodes.map(({ host }) => new DriverObserver(world.world.platform(host), host, DIRECTORY));
-  let drivers = observers.map((observer) => observer.sample([]));
-  for (let i = 1; i < SAMPLE_COUNT; i++) {
-    positions.push(publication.position);
-    run(SAMPLE_INTERVAL_MS);
-    drivers = observers.map((observer) => observer.sample([]));
-  }
-  const truth = {
-    reader,
-    wasBackPressured,
-    hasPublished: publication.position !== positions.at(-MIN_DURATION_MS / SAMPLE_INTERVAL_MS),
-  };
-  const views = { publisher: drivers.slice(0, 1), subscriber: drivers.slice(-1), both: drivers };
-  for (const [view, seen] of Object.entries(views)) {
-    const findings = explain(seen).filter(({ flowKey }) => flowKey !== undefined);
-    const scene = `view=${view} reader=${reader} publisher=${publisher} channel=${channel}`;
-    expect({ scene, untrue: findings.filter(({ code }) => !CONDITIONS[code]?.(truth)) }).toEqual({ scene, untrue: [] });
-    if (reader !== 'quick' && publisher === 'floods') {
-      const isSeen = view !== 'publisher' || receiving === sending;
-      expect(`${scene} ${findings[0]?.text} ${findings[0]?.advice}`).toMatch(
-        isSeen ? /The subscriber of stream 1001 / : /receiving driver was not observed/,
-      );
+    wasBackPressured = false;
+    const positions: number[] = [];
+    const observers = world.nodes.map(({ host }) => new DriverObserver(world.world.platform(host), host, DIRECTORY));
+    let drivers = observers.map((observer) => observer.sample([]));
+    for (let i = 1; i < SAMPLE_COUNT; i++) {
+      positions.push(publication.position);
+      run(SAMPLE_INTERVAL_MS);
+      drivers = observers.map((observer) => observer.sample([]));
     }
-  }
-});
+    const truth = {
+      reader,
+      wasBackPressured,
+      hasPublished: publication.position !== positions.at(-MIN_DURATION_MS / SAMPLE_INTERVAL_MS),
+    };
+    const views = { publisher: drivers.slice(0, 1), subscriber: drivers.slice(-1), both: drivers };
+    for (const [view, seen] of Object.entries(views)) {
+      const findings = explain(seen).filter(({ flowKey }) => flowKey !== undefined);
+      const scene = `view=${view} reader=${reader} publisher=${publisher} channel=${channel}`;
+      expect({ scene, untrue: findings.filter(({ code }) => !CONDITIONS[code]?.(truth)) }).toEqual({
+        scene,
+        untrue: [],
+      });
+      if (reader !== 'quick' && publisher === 'floods') {
+        const isSeen = view !== 'publisher' || receiving === sending;
+        expect(`${scene} ${findings[0]?.text} ${findings[0]?.advice}`).toMatch(
+          isSeen ? /The subscriber of stream 1001 / : /receiving driver was not observed/,
+        );
+      }
+    }
+  },
+);

@@ -87,7 +87,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(world.errors).toEqual([]);
   });
 
-  it('does not take its own sleep for a slow disk @weekly', async () => {
+  it('does not mistake its own sleep for a slow disk @weekly', async () => {
     const { world, request } = await dormantCluster(['a'], 1, { 'aeron.cluster.cycle.threshold': '40ms' });
     world.world.host('a').disk.faults.syncMs = 20;
     // The time between the requests varies, so that the member's regular check falls into some of the syncs.
@@ -98,7 +98,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(world.notices.filter((text) => text.includes('paused for'))).toEqual([]);
   });
 
-  it('tells its followers of commits in quick succession together, and is not late for that @weekly', async () => {
+  it('notifies its followers of commits in quick succession together, and is not late for that @weekly', async () => {
     const { world, request, onApplied } = await dormantCluster(['a', 'b', 'c'], 0);
     for (let i = 0; i < 5; i++) {
       onApplied.mockClear();

@@ -107,7 +107,7 @@ describe('wake-ups and polls', () => {
     expect(polls.flatMap(({ mock }) => mock.calls)).toEqual([]);
   });
 
-  it('are one poll per millisecond while a publisher wakes nobody', async () => {
+  it('are one poll per millisecond while a publisher sends no wake-ups', async () => {
     const { world, subscription } = await stream(IPC);
     const messages = subscription.messages();
     const next = messages.next();
@@ -139,7 +139,7 @@ describe('wake-ups and polls', () => {
     expect(world.wakeCount - before).toBe(0);
   });
 
-  it('of a publisher that wakes nobody do not follow the turns of a busy loop', async () => {
+  it('of a publisher that sends no wake-ups do not follow the iterations of a busy loop', async () => {
     const { world, subscriber, publication, subscription } = await stream(IPC);
     const foreign = Aeron.connectNow({ platform: { ...world.process('a').platform, wakePipes: undefined } });
     const quiet = await world.within(5, subscriber.addSubscription(IPC, 2));
@@ -160,7 +160,7 @@ describe('wake-ups and polls', () => {
     expect(poll.mock.calls.length).toBeLessThanOrEqual(25); // at most twice in each of the 10 ms
   });
 
-  it('make up for a lost ring within the fall-back interval', async () => {
+  it('compensate for a lost ring within the fall-back interval', async () => {
     const { world } = await stream(IPC);
     const [producer, consumer] = [world.process('a'), world.process('a')];
     consumer.platform.wakePipes.fallbackIntervalMs = 1000;

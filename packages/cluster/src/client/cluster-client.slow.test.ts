@@ -62,7 +62,7 @@ describe('a ClusterClient', () => {
   const windows = variants(WINDOWS, (_, index) => index === 0);
 
   it.each(windows)(
-    'receives from %s with the window %s, and tells the members no lengths',
+    'receives from %s with the window %s, and sends no lengths to the members',
     async (egressChannel, window) => {
       const client = connecting({ egressChannel });
       const { correlationId, responseChannel } = await first().awaitConnectRequest();
@@ -91,7 +91,7 @@ describe('a ClusterClient', () => {
   it.each([
     ['ERROR', 'CLUSTER'],
     ['AUTHENTICATION_REJECTED', 'AUTHENTICATION_REJECTED'],
-  ] as const)('fails if the cluster answers %s, with its words', async (response, code) => {
+  ] as const)('fails if the cluster responds with %s, and includes its message', async (response, code) => {
     const client = connecting();
     client.catch(() => undefined);
     const { correlationId } = await first().awaitConnectRequest();
@@ -145,7 +145,7 @@ describe('a ClusterClient', () => {
     ['LEADER_CHANGED', 'TIMEOUT', { leadershipTermId: 1, detail: 'firstTermId=0' }],
     ['CLUSTER_RESTARTED', 'TIMEOUT', { leadershipTermId: 1, detail: 'firstTermId=1' }],
     ['CLOSED_BY_SERVICE', 'SERVICE_ACTION', {}],
-  ])('says why it needed another session: %s', async (cause, detail, welcome) => {
+  ])('reports why it needed another session: %s', async (cause, detail, welcome) => {
     const client = await connected();
     const restored = new Promise((resolve) => client.on('sessionRestored', (_, found) => resolve(found)));
     await first().respond(0, 'CLOSED', { detail });
@@ -167,7 +167,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
-  it('takes the late answer of a member, after it has asked another one', async () => {
+  it('accepts the late answer of a member, after it has asked another one', async () => {
     const client = connecting();
     const { correlationId } = await first().awaitConnectRequest();
     await second().awaitConnectRequest();
@@ -194,7 +194,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
-  it('names the members and a loopback egress channel when nobody answers', async () => {
+  it('names the members and a loopback egress channel when no member responds', async () => {
     const client = connecting({
       ingressEndpoints: '0=10.0.0.1:9002',
       egressChannel: 'aeron:udp?endpoint=localhost:0',
@@ -222,7 +222,7 @@ describe('a ClusterClient', () => {
     return (await stage.settle(Promise.all(requests))).map((message) => message.text());
   };
 
-  it('gives each answer to the oldest request that accepts it, and asks no later one', async () => {
+  it('gives each answer to the oldest request that accepts it, and checks no later request', async () => {
     const client = await connected();
     let callCount = 0;
     const requests = [1, 2, 3].map(() => client.request('next', () => ++callCount > 0));
@@ -287,14 +287,14 @@ describe('a ClusterClient', () => {
     expect(await fatal).toContain('closed 3 sessions');
   });
 
-  it('shows that it is alive while it sends nothing', async () => {
+  it('sends keep-alives while idle', async () => {
     await connected();
     await stage.advance(5000, 5); // the rate is the subject
     expect(first().keepAliveCount).toBeGreaterThanOrEqual(4);
     expect(first().keepAliveCount).toBeLessThanOrEqual(6);
   });
 
-  it('holds messages back while a loop does not take them', async () => {
+  it('buffers messages while a loop does not consume them', async () => {
     const client = await connected();
     const messages = client.messages();
     const texts = Array.from({ length: 200 }, (_, i) => `message ${i}`);

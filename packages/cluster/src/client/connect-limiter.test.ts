@@ -20,7 +20,7 @@ async function crowdOf(count: number, isOverdue = false, signal?: AbortSignal) {
   return { limiter, begun, errors, end };
 }
 
-it('lets two clients connect first, and tells the next ones the leader until an attempt fails', async () => {
+it('lets two clients connect first, and gives the next clients the leader until an attempt fails', async () => {
   const { limiter, begun, end } = await crowdOf(40);
   expect(limiter.acquire('b', () => false)).not.toBeInstanceOf(Promise);
   expect([begun.length, await end(0, 'b:9002'), await end(0, 'b:9002'), await end(1)]).toEqual([2, 4, 4, 5]);
@@ -45,7 +45,7 @@ it('keeps overdue clients waiting only while others succeed', async () => {
   expect([await end(0, 'b:9002'), await end(1), await end(4)]).toEqual([4, 5, 40]);
 });
 
-it('keeps the turn of an attempt that times out only while others succeed', async () => {
+it('keeps the permit of an attempt that times out only while others succeed', async () => {
   const { begun, end } = await crowdOf(40);
   const timeOut = async (): Promise<number> => {
     begun[0]?.onTimeout();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { MessageQueue } from './message-queue.ts';
 
-it('is awaited by the time it asks for more, so that the process stays alive', async () => {
+it('is awaited before it requests more, so that the process stays alive', async () => {
   const wasAwaited: boolean[] = [];
   const queue: MessageQueue = new MessageQueue(
     () => undefined,

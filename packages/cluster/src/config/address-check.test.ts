@@ -43,7 +43,7 @@ it.each([
   ['a member', members('a', 'b', 'c')],
   ['a member that joins', JOINER],
   ['a backup', 'backup'],
-] as const)('tells %s once that its own name is loopback', async (_, properties) => {
+] as const)('warns %s once that its own name is loopback', async (_, properties) => {
   const { world, lines, start, pass } = scene();
   world.names.set('a', ['127.0.1.1']);
   await start(properties);
@@ -80,7 +80,7 @@ it.each([
   expect(lines).toEqual([expect.stringMatching(expected)]);
 });
 
-it('waits for no name, and judges when one of the others appears', async () => {
+it('does not wait for names, and evaluates when another member appears', async () => {
   const { world, lines, start, pass } = scene();
   world.names.set('a', ['127.0.1.1']);
   world.names.latenciesNs.set('y', 1000 * S);
@@ -92,7 +92,7 @@ it('waits for no name, and judges when one of the others appears', async () => {
   expect(lines).toEqual([expect.stringMatching(ON_LOOPBACK)]);
 });
 
-it('ends with its server', async () => {
+it('stops with its server', async () => {
   const { world, lines, start, pass } = scene();
   world.names.set('a', ['127.0.1.1']);
   (await start(members('a', 'b', 'c'))).close();

@@ -10,7 +10,7 @@ function lengthsOn(maxLength: number, given: Record<string, string> = {}) {
   ]);
 }
 
-it('buffers and windows are as long as the system allows, up to a bound', async () => {
+it('buffers and windows are as large as the system allows, up to a bound', async () => {
   expect(await lengthsOn(212_992)).toEqual(['212992', '212992']);
   expect(await lengthsOn(2 ** 30)).toEqual(['4194304', '1048576']);
   expect(await lengthsOn(0)).toEqual([undefined, undefined]);

@@ -77,7 +77,7 @@ describe('what a log needs before its member can follow a leader', () => {
     [1200, 3],
     [1100, 2],
     [800, 0],
-  ])('no term that begins after a cut at %i, although a Java leader names it', (position, leadershipTermId) => {
+  ])('no term that begins after a truncation at %i, although a Java leader names it', (position, leadershipTermId) => {
     expect(compareWithLeader(terms, 1500, leaderOf(4, 3, term(4, position)))).toMatchObject({
       position,
       leadershipTermId,
@@ -92,7 +92,7 @@ describe('what a log needs before its member can follow a leader', () => {
     ['the leader is of an earlier term', [term(2, 900)], leaderOf(1, 0, term(1, 900)), 'unknown'],
     ['the leader lacks the first term', [term(2, 900)], leaderOf(5, 1, term(5, 900)), 'conflictingSuffix'],
     ['the leader ends the first term earlier', [term(2, 900)], leaderOf(5, 2, term(5, 800)), 'conflictingSuffix'],
-  ])('a cut only if a conflict is proven, when %s', (_, own, leader, type) => {
+  ])('a truncation only if a conflict is proven, when %s', (_, own, leader, type) => {
     expect(compareWithLeader(new LogTerms(own), own.length * 1500, leader).type).toBe(type);
   });
 

@@ -37,7 +37,7 @@ describe('a follower that has heard of a leadership transfer', () => {
   });
 });
 
-it('uses progress that was reported before it had a use for it', () => {
+it('uses progress that was reported before it was needed', () => {
   const member = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
   expect(member.rules.electionState).toBe('LEADER_READY');
   const recordedPosition = LOG_POSITION + 96;
@@ -61,7 +61,7 @@ it('waits longer after each failure in a row', () => {
   expect(pausesMs).toEqual([10, 10, 100, 200, 400, 800, 1600, 3200, 6400]);
 });
 
-it('takes a suspension back that was not committed', () => {
+it('reverts a suspension that was not committed', () => {
   const member = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION);
   for (let count = 0; count < 5; count++) {
     member.step({ type: 'tick' }, 300);
@@ -109,7 +109,7 @@ it('keeps the sessions if it is elected while it catches up after a restart', ()
   expect(member.effects).toContainEqual(expect.objectContaining({ type: 'joinLogAsLeader', isStartup: false }));
 });
 
-it('a leader reports once that the members it still hears have less than is committed', () => {
+it('a leader reports once that its reachable members have less than is committed', () => {
   const member = new MemberHarness().winElection(OWN_VERSION);
   const commitPosition = LOG_POSITION + 96;
   const confirm = (followerMemberId: number, logPosition: number) =>
@@ -149,7 +149,7 @@ it.each([
   { when: 'after late heartbeats', gapsMs: [1000, 200], isFromJava: false, expectedMs: 3000 },
   { when: 'long after them', gapsMs: [1000, ...Array(200).fill(200)], isFromJava: false, expectedMs: 1500 },
   { when: 'if it is a Java member', gapsMs: [200], isFromJava: true, expectedMs: 10_000 },
-])('gives up a silent leader after $expectedMs ms $when', ({ expectedMs, gapsMs, isFromJava }) => {
+])('abandons an unreachable leader after $expectedMs ms $when', ({ expectedMs, gapsMs, isFromJava }) => {
   const member = new MemberHarness({}, { ...SETTINGS, minLeaderTimeoutMs: 1500 });
   member.step({ ...newLeadershipTerm, isFromJava }).step({ type: 'logJoined' });
   for (const gapMs of gapsMs) {
@@ -247,13 +247,13 @@ describe('a follower that is told to terminate', () => {
   const told = (leadershipTermId: number) =>
     new MemberHarness().follow().step({ type: 'TerminationPosition', leadershipTermId, logPosition });
 
-  it.each([2, 3, 4])('in term %i does so only for its own term, when it has applied the position', (termId) => {
+  it.each([2, 3, 4])('in term %i terminates only for its own term, when it has applied the position', (termId) => {
     const member = told(termId).step(commitPosition(logPosition)).record(logPosition);
     expect(member.rules.moduleState).toBe('ACTIVE');
     expect(member.record(logPosition, logPosition).rules.moduleState).toBe(termId === 3 ? 'TERMINATING' : 'ACTIVE');
   });
 
-  it('forgets that in an election', () => {
+  it('discards the request in an election', () => {
     const member = told(3)
       .step(leaderOf(4))
       .step({ ...leaderOf(4), logLeadershipTermId: 3 })

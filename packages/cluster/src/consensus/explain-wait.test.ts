@@ -19,7 +19,7 @@ it.each<[string, Partial<WaitInfo>, Partial<LogStateReport>[], string]>([
   ['NO_INTACT_COPY', AS_CORRUPT, [RUNNING, RUNNING, CORRUPT, CORRUPT], 'intact copy'],
   ['WAITING_FOR_RESTORE', { sourceId: 7 }, [EMPTY, EMPTY], 'memberIds=3,4 withoutThisBackupIds=1,2'],
   ['RESTORE_MISMATCH', { sourceId: 7 }, [EMPTY, EMPTY, EMPTY], 'withoutThisBackupIds=1,2,3'],
-])('one of five members says %s in case %#', (code, own, responses, text) => {
+])('one of five members reports %s in case %#', (code, own, responses, text) => {
   const voters: Voters = { ids: [0, 1, 2, 3, 4], otherIds: [1, 2, 3, 4], quorum: 3, includesSelf: true };
   const disks = responses.map((response, index) => ({ ...EMPTY, ...response, memberId: index + 1 }) as LogStateReport);
   const unknown = { row: undefined, repairCause: undefined, sourceId: undefined, hasLeader: false };

@@ -51,7 +51,7 @@ describe('with Java members, the member', () => {
     expect(member.sentTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 0, ...next }]);
   });
 
-  it('stores none of their empty terms, because those may be fillers', () => {
+  it('stores none of their empty terms, because those may be placeholders', () => {
     const leader = { ...newLeadershipTerm, leadershipTermId: 4, isFromJava: true };
     const member = new MemberHarness().step({ ...leader, nextLogPosition: LOG_POSITION });
     expect(member.effects.at(-1)).toMatchObject({ message: { type: 'CanvassPosition', logLeadershipTermId: 3 } });
@@ -97,7 +97,7 @@ describe('a Java member', () => {
     },
   );
 
-  it('does not take back its vote by refusing a repeated request', () => {
+  it('does not revoke its vote by refusing a duplicate request', () => {
     const member = new MemberHarness({ configuration: configurationOf(5) })
       .campaign()
       .step(vote({}))

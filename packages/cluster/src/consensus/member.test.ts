@@ -63,7 +63,7 @@ it.each<[string, (keyof typeof STEPS)[]]>([
   ['a follower stores the term of its leader', ['follow']],
   ['a follower stores the term of its leader', ['hearLaterTerm', 'storeTerm', 'copy']],
   ['a follower stores the term of its leader', ['hearLaterTerm', 'storeTerm', 'storeTerm', 'follow']],
-])('a member ends unless %s: %j', (invariant, steps) => {
+])('a member terminates unless %s: %j', (invariant, steps) => {
   const member = canvassing();
   for (const step of steps) {
     STEPS[step](member);

@@ -28,7 +28,7 @@ describe.each(['learner', 'standby'] as const)('a %s', (role) => {
     expect([member.grants(), member.campaign().rules.electionState]).toEqual([false, 'CANVASS']);
   });
 
-  it('counts for no canvass', () => {
+  it('does not count in a canvass', () => {
     const member = new MemberHarness({ configuration }).tick(SETTINGS.startupCanvassTimeoutMs);
     const states = [3, 4, 1].map(
       (followerMemberId) => member.step(canvass({ followerMemberId })).tick().rules.electionState,
@@ -36,19 +36,19 @@ describe.each(['learner', 'standby'] as const)('a %s', (role) => {
     expect(states).toEqual(['CANVASS', 'CANVASS', 'NOMINATE']);
   });
 
-  it('counts for no ballot', () => {
+  it('does not count in a ballot', () => {
     const member = new MemberHarness({ configuration }).campaign();
     const roles = [3, 4, 1].map((followerMemberId) => member.step(vote({ followerMemberId })).rules.role);
     expect(roles).toEqual(['CANDIDATE', 'CANDIDATE', 'LEADER']);
   });
 
-  it('counts for no commit', () => {
+  it('does not count for a commit', () => {
     const member = new MemberHarness({ configuration }).lead().record(END + 32);
     const positions = [3, 4, 1].map((id) => member.step(appendPosition(id, END + 32)).rules.commitPosition);
     expect(positions).toEqual([END, END, END + 32]);
   });
 
-  it('counts for no read index', () => {
+  it('does not count for a read index', () => {
     expect(new MemberHarness({ configuration }).rules.voters.otherIds).toEqual([1, 2]);
   });
 
@@ -117,20 +117,23 @@ describe('a change of the members', () => {
     expect(member.rules).toMatchObject({ electionState: 'CANVASS', voters: { quorum: 3 } });
   });
 
-  it.each(['tick', 'campaign', 'lead', 'follow'] as const)('ends all that a member has begun by %s()', (begin) => {
-    const member = new MemberHarness()[begin]().step(heard(changedIn(3)));
-    expect(member.effectsOf('storeConfiguration')).toMatchObject([{ configuration: changedIn(3) }]);
-    expect(member.effectsOf('closeLog')).toHaveLength(begin === 'lead' || begin === 'follow' ? 1 : 0);
-    expect(member.rules).toMatchObject({ electionState: 'CANVASS', voters: { quorum: 3 } });
-  });
+  it.each(['tick', 'campaign', 'lead', 'follow'] as const)(
+    'cancels everything that a member started by %s()',
+    (begin) => {
+      const member = new MemberHarness()[begin]().step(heard(changedIn(3)));
+      expect(member.effectsOf('storeConfiguration')).toMatchObject([{ configuration: changedIn(3) }]);
+      expect(member.effectsOf('closeLog')).toHaveLength(begin === 'lead' || begin === 'follow' ? 1 : 0);
+      expect(member.rules).toMatchObject({ electionState: 'CANVASS', voters: { quorum: 3 } });
+    },
+  );
 
-  it.each([2, 3, 4])('lets a follower read on only if its leader has announced it: term %i', (termId) => {
+  it.each([2, 3, 4])('lets a follower keep reading only if its leader has announced it: term %i', (termId) => {
     const transfer = { leadershipTermId: 3, logPosition: END + 32, leaderMemberId: 1, transfereeMemberId: 1 };
     const member = new MemberHarness().follow().step({ type: 'LeadershipTransfer', ...transfer });
     expect(member.step(heard(changedIn(termId, 4))).rules.leaderMemberId).toBe(termId === 3 ? 1 : -1);
   });
 
-  it('lets no follower read on because an earlier leader has announced it', () => {
+  it('lets no follower keep reading because an earlier leader has announced it', () => {
     const transfer = { leadershipTermId: 2, logPosition: END, leaderMemberId: 2, transfereeMemberId: 2 };
     const member = new MemberHarness().step({ type: 'LeadershipTransfer', ...transfer }).step(leaderOf(3));
     expect(member.step(heard(changedIn(2, 4))).rules.leaderMemberId).toBe(-1);
@@ -266,7 +269,7 @@ describe('a member that has lost its disk', () => {
     expect(catchingUp().record(LEADER_END).step(input).rules.electionState).toBe('FOLLOWER_CATCHUP');
   });
 
-  it('must catch up with what the leader has sent, because its old confirmation of that may still arrive', () => {
+  it('must catch up with what the leader has sent, because its old acknowledgement of that may still arrive', () => {
     const leader = new MemberHarness().lead().step({ type: 'logAppended', publishedPosition: END + 32 });
     const response = leader
       .step(canvass({ logLeadershipTermId: -1, logPosition: 0 }))
@@ -294,7 +297,7 @@ describe('a member that has lost its disk', () => {
   });
 
   it.each([canvass({ logLeadershipTermId: -1, logPosition: 0 }), appendPosition(1, END)])(
-    'no longer counts for what it had confirmed, once the leader has its $type',
+    'no longer counts for what it had acknowledged, once the leader has its $type',
     (message) => {
       const leader = new MemberHarness()
         .lead()

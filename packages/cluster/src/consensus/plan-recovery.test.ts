@@ -36,7 +36,7 @@ const STANDBY_SNAPSHOT: RecoveryEntry = { ...snapshot(9, -1, 800), type: 'STANDB
 const LOG = { startPosition: 0, stopPosition: 900 };
 
 describe('recovery', () => {
-  it.each([5, 1.8e18])('keeps an empty term, but no filler, while the clock stands at %d', (time) => {
+  it.each([5, 1.8e18])('keeps an empty term, but no placeholder term, while the clock is at %d', (time) => {
     const next = termTimestamp(time, time);
     const entries = [time, next, next].map((timestamp, id) => ({ ...term(id, 0), timestamp }));
     const { terms } = planRecovery(entries, LOG, 1, 2).recovered;

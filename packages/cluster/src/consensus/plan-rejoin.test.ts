@@ -62,7 +62,7 @@ describe('the snapshots to install', () => {
     },
   );
 
-  it('never replace committed entries that the others lack', () => {
+  it('never replace committed entries that the others are missing', () => {
     expect(plan(2, { kind: 'CORRUPT', logEnd: end(2, 1000), commitPosition: 1000 })).toBeUndefined();
   });
 
@@ -87,7 +87,7 @@ describe('the snapshots to install', () => {
   });
 });
 
-describe('a member that may have forgotten votes and entries', () => {
+describe('a member that may have lost votes and entries', () => {
   const FIVE = { ...SETTINGS, memberIds: [0, 1, 2, 3, 4] };
   const REJOINING = { ...PEER, isRejoining: true };
   const NEW = { ...PEER, ...end(-1, 0), candidateTermId: -1, logStartPosition: 0, snapshots: [] };
@@ -120,13 +120,13 @@ describe('a member that may have forgotten votes and entries', () => {
     expect(planRejoin(FIVE, heard([PEER, PEER, REJOINING]))).toBeUndefined();
   });
 
-  it('acts as if it had voted in the latest term that anybody reports', () => {
+  it('acts as if it had voted in the latest term that any member reports', () => {
     const disks = [PEER, { ...PEER, candidateTermId: 7 }];
     const plans = [6, 8].map((leadershipTermId) => planRejoin(SETTINGS, heard(disks, { leadershipTermId })));
     expect(plans).toMatchObject([{ candidateTermId: 7 }, { candidateTermId: 8 }]);
   });
 
-  it('takes the cluster for new only if all members answer, and nothing shows an earlier log', () => {
+  it('treats the cluster as new only if all members answer, and nothing shows an earlier log', () => {
     expect(planRejoin(FIVE, heard([NEW, NEW, NEW]))).toBeUndefined();
     expect(planRejoin(SETTINGS, heard([NEW, NEW]))).toEqual({
       isRejoining: false,
@@ -142,7 +142,7 @@ describe('a member that may have forgotten votes and entries', () => {
     expect(plans.map((plan) => plan?.isRejoining)).toEqual([true, true, true, true]);
   });
 
-  it('keeps its log until an intact member has all that it may have confirmed', () => {
+  it('keeps its log until an intact member has all that it may have acknowledged', () => {
     const disks = [PEER, { ...PEER, logPosition: 700 }, REJOINING, REJOINING];
     const plan = (own: LocalLogState) => planRejoin(FIVE, heard(disks, { leadershipTermId: 4 }), own)?.logPosition;
     expect([LOST, { ...CORRUPT, logEnd: end(4, 932) }, CORRUPT].map(plan)).toEqual([undefined, undefined, 600]);
@@ -154,7 +154,7 @@ describe('a member that may have forgotten votes and entries', () => {
     expect([plan(-1), plan(4)?.candidateTermId]).toEqual([undefined, 4]);
   });
 
-  it('gives up a usable disk only if a quorum of the others, or all of them, are intact', () => {
+  it('discards a usable disk only if a quorum of the others, or all of them, are intact', () => {
     expect(planRejoin(SETTINGS, heard([PEER, REJOINING]), { ...CORRUPT, kind: 'OUTDATED' })).toBeUndefined();
     expect([canStartRepair(2, [PEER]), canStartRepair(5, [PEER, PEER, PEER])]).toEqual([true, true]);
   });
@@ -243,7 +243,7 @@ describe('the incarnation of a member with disk id 1', () => {
   });
 });
 
-it('members that want a repair never ask at the same time, and each gets a turn', () => {
+it('members that need a repair never request it at the same time, and each gets a slot', () => {
   const turns = Array.from({ length: 90 }, (_, step) =>
     [0, 1, 2].filter((index) => [0, 1000].some((laterMs) => isRepairSlot(index, 3, 100 * step + laterMs))),
   );

@@ -230,7 +230,7 @@ describe('what member 1 with the disk id 10 does', () => {
   });
 });
 
-it('a new member that has heard another cluster takes part in no bootstrap', () => {
+it('a new member that was contacted by another cluster takes part in no bootstrap', () => {
   const record = { configuration: initialMembers('abc'), foreignMemberAddress: 'x:1' };
   expect([mayBootstrap(record), mayBootstrap({ ...record, incarnationId: 0 })]).toEqual([false, true]);
 });

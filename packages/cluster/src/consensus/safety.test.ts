@@ -64,7 +64,7 @@ describe('election safety', () => {
   });
 
   it.each([vote({ candidateTermId: 7 }), requestVote({ candidateTermId: 7, logPosition: 0 }), commitPosition(0, 7)])(
-    'a candidate campaigns after the term of any $type that it has heard',
+    'a candidate campaigns after the term of any $type that it has received',
     (message) => {
       const member = new MemberHarness().step(message).campaign();
       expect(member.effectsOf('storeCandidateTerm')).toMatchObject([{ candidateTermId: 8 }]);
@@ -93,7 +93,7 @@ describe('election safety', () => {
     },
   );
 
-  it('a candidate forgets the votes of its earlier ballot', () => {
+  it('a candidate discards the votes of its earlier ballot', () => {
     const member = new MemberHarness(FIVE_VOTERS).campaign().step(vote({})).tick(BALLOT_MS).campaign();
     expect(member.step(vote({ candidateTermId: 4, followerMemberId: 2 })).rules.role).toBe('CANDIDATE');
   });
@@ -186,7 +186,7 @@ describe('log matching', () => {
     { logLeadershipTermId: 0, nextLeadershipTermId: 2 },
     { nextLogPosition: -1 },
     { nextLogPosition: -1, nextLeadershipTermId: 6 },
-  ])('a member changes nothing if the leader does not say how its log continues: %j', (fields) => {
+  ])('a member changes nothing if the leader does not report how its log continues: %j', (fields) => {
     const member = new MemberHarness(UNCOMMITTED).step({ ...MISSED_TERM, ...fields });
     expect([member.rules.electionState, member.effectsOf('storeTerm', 'closeLog')]).toEqual(['CANVASS', []]);
   });
@@ -278,7 +278,7 @@ describe('commit', () => {
     expect(new MemberHarness().step(MISSED_TERM).tick().sentTo(1)).toMatchObject([{ leadershipTermId: 3 }]);
   });
 
-  it('a member does not take progress from before a truncation for entries of the new leader', () => {
+  it('a member does not mistake progress from before a truncation for entries of the new leader', () => {
     const member = new MemberHarness().follow().record(END + 96);
     member.step(leaderOf(4)).step(leaderOf(4)).step(leaderOf(4)).step({ type: 'logJoined' });
     expect(member.sentTo(1).at(-1)).toEqual(appendPosition(0, END, 4));
@@ -339,7 +339,7 @@ describe('leader completeness', () => {
       'while the member may win itself',
       () => new MemberHarness({ candidateTermId: 3 }).campaign().step(commitPosition(0, 7)),
     ],
-  ])('a vote is a promise to follow no earlier leader, %s', (_, create) => {
+  ])('a vote binds a member to follow no earlier leader, %s', (_, create) => {
     const member = create();
     expect([3, 4].map((termId) => member.step(leaderOf(termId)).rules.leaderMemberId)).toEqual([-1, 1]);
   });
@@ -350,7 +350,7 @@ describe('leader completeness', () => {
     expect(member.step(leaderOf(2)).rules.leaderMemberId).toBe(-1);
   });
 
-  it('a leader before the promised term truncates nothing, and is told of that term', () => {
+  it('a leader before the term of the binding vote truncates nothing, and is told of that term', () => {
     const member = new MemberHarness({ ...UNCOMMITTED, candidateTermId: 4 }).step(leaderOf(3, 640));
     expect(member.effectsOf('closeLog')).toEqual([]);
     expect(member.sentTo(1)).toEqual([vote({ candidateTermId: 4, followerMemberId: 0, vote: false })]);
@@ -376,7 +376,7 @@ describe('state machine safety', () => {
   });
 
   it.each([commitPosition(END + 32, 2), commitPosition(END + 32, 4), commitPosition(END + 32, 3, 2)])(
-    'a follower takes commits only from its leader, not from member $leaderMemberId in term $leadershipTermId',
+    'a follower accepts commits only from its leader, not from member $leaderMemberId in term $leadershipTermId',
     (message) => {
       expect(
         new MemberHarness()
@@ -451,7 +451,7 @@ describe('state machine safety', () => {
     expect(member.effectsOf('closeLog')).toMatchObject([{ commitPosition: position, truncatePosition: -1 }]);
   });
 
-  it('a member ends if its module applies an entry that is not committed', () => {
+  it('a member terminates if its module applies an entry that is not committed', () => {
     expect(() => new MemberHarness().follow().record(END + 32, END + 32)).toThrow('only committed entries are applied');
   });
 });
@@ -477,7 +477,7 @@ describe('a loss of synced data', () => {
     expect([grants(608), grants(640)]).toEqual([false, true]);
   });
 
-  it('a member ends if its archive has less than it has reported', () => {
+  it('a member terminates if its archive has less than it has reported', () => {
     const { rules } = new MemberHarness().follow().record(END + 32);
     rules.step(0, leaderOf(4));
     expect(() => rules.step(0, { type: 'logClosed', appendPosition: END })).toThrow('lost recorded entries');

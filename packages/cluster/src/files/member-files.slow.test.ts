@@ -137,7 +137,7 @@ it.each(NAMES)('keeps a vote without %s, if the power fails after the time of on
   expect(promisesOf(open())).toBe(promisesOf(member));
 });
 
-it('writes nothing for a change that changes nothing, or for a second vote in the same term', () => {
+it('writes nothing for a no-op change, or for a second vote in the same term', () => {
   const { member } = start();
   const { record } = member;
   member.change({});
@@ -265,7 +265,7 @@ describe('any two changes and a vote', () => {
   }
 
   it.each(names)(
-    'that begin with the kind "%s" keep what was promised, whichever write the power failure tears',
+    'that begin with the kind "%s" keep their guarantees, whichever write the power failure tears',
     (first) => {
       for (const kinds of names.map((second) => [first, second, 'vote'])) {
         for (let pauses = 0; pauses < 3; pauses++) {
@@ -295,7 +295,7 @@ describe('a change in the background', () => {
     return { ...stage, task };
   }
 
-  it.each([0, 1, 2])('is whole or absent after a power cut during the sync of file %i', (fileIndex) => {
+  it.each([0, 1, 2])('is atomic after a power cut during the sync of file %i', (fileIndex) => {
     for (let seed = 0; seed < 8; seed++) {
       const { world, member, open } = begin(seed, fileIndex);
       member.recordCommit(2048);

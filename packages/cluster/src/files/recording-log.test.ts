@@ -46,7 +46,7 @@ describe('the recording log', () => {
     expect(readAll(file).map(({ entry }) => entry.leadershipTermId)).toEqual([0]);
   });
 
-  it.each([1, 47])('writes over the %i bytes that a full disk has left of an entry', (length) => {
+  it.each([1, 47])('overwrites the %i bytes that a full disk has left of an entry', (length) => {
     const { files, log } = openLog();
     log.storeTerm(term(0, 0));
     const file = files.open(`${DIRECTORY}/${RECORDING_LOG_NAME}`, 'read-write');
@@ -103,7 +103,7 @@ describe('the recording log', () => {
     expect(() => log.storeTerm({ ...term(3, 640), recordingId: 4 })).toThrow('one recording');
   });
 
-  it('forgets the terms after the one where the log was truncated, also after a restart', () => {
+  it('removes the terms after the one where the log was truncated, also after a restart', () => {
     const { files, log } = openLog();
     log.storeTerm(term(0, 0));
     log.storeTerm(term(2, 640));
@@ -132,7 +132,7 @@ describe('the recording log', () => {
     ]);
   });
 
-  it('invalidates the newest snapshots, and takes their place back when they are taken again', () => {
+  it('invalidates the newest snapshots, and reuses their slots when they are taken again', () => {
     const { files, log } = openLog();
     log.storeTerm(term(0, 0));
     for (const position of [320, 960]) {

@@ -73,7 +73,7 @@ it.each([
   [1024, false, [/^warning shared memory: elections and snapshots may not fit/]],
   [1024, true, []],
 ])(
-  'finds whether %i MiB of shared memory are too little: canFreePages=%s',
+  'finds whether %i MiB of shared memory are insufficient: canFreePages=%s',
   async (mebibytes, canFreePages, expected) => {
     const found = await problems(GOOD, (world, platform) => {
       world.host('a').disk.volumeOf('/dev/shm').capacity = mebibytes * 2 ** 20;

@@ -93,7 +93,7 @@ it.each([
   }),
 );
 
-it('a leader is not ready while another program has its port for clients', () =>
+it('a leader is not ready while another process has its port for clients', () =>
   simulate({ service, nodes: 1, stepMs: 8 }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const reader = readerOf(cluster, leader);
@@ -112,7 +112,7 @@ it('a leader is not ready while another program has its port for clients', () =>
     await cluster.until(() => reader.read().isReady);
   }));
 
-it('the leader measures its requests, its commits, and the lag and silence of each follower', () =>
+it('the leader measures its requests, its commits, and the lag and last contact of each follower', () =>
   simulate({ service, stepMs: 4 }, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();

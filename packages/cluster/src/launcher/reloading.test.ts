@@ -22,7 +22,7 @@ describe('a reloadable part', () => {
     return { part, events, fails };
   };
 
-  it('does not end when it is unloaded, but when what it has loaded fails', async () => {
+  it('does not stop when it is unloaded, but when what it has loaded fails', async () => {
     const { part, fails } = setUp();
     await part.load();
     await part.unload();

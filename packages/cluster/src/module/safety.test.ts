@@ -118,7 +118,7 @@ describe('the effects of the rules', () => {
     expect(stored).toEqual([3]);
   });
 
-  it('end the member without an answer if its vote is not stored', () => {
+  it('terminate the member without an answer if its vote is not stored', () => {
     const send = jest.fn();
     const { submit, world } = start(send);
     world.host('member').disk.faults.failNext({ operation: 'sync' }, 'EIO');
@@ -137,7 +137,7 @@ describe('the effects of the rules', () => {
     expect(types.slice(0, 4)).toEqual(['storeCandidateTerm', 'send', 'electionStateChanged', 'storeTerm']);
   });
 
-  it('put a term on disk with its configuration, and with a time that tells it from a filler', () => {
+  it('put a term on disk with its configuration, and with a time that distinguishes it from a placeholder term', () => {
     const { actions, afterPowerCut } = start();
     const term = { leadershipTermId: 3, termBaseLogPosition: END };
     actions.carryOut({ type: 'storeTerm', ...term, configuration: { ...CONFIGURATION, termId: 3 } });
@@ -349,7 +349,7 @@ describe('the recovery probe', () => {
     expect(task.next().value).toMatchObject([{ memberId: 1 }]);
   });
 
-  it('needs a quorum of the voters and the member itself, which may have forgotten its promotion', () => {
+  it('needs a quorum of the voters and the member itself, which may have lost its promotion', () => {
     const member = start();
     const members = CONFIGURATION.members.map((each) => (each.id < 2 ? { ...each, role: 'standby' as const } : each));
     member.membership.store({ ...CONFIGURATION, changeTermId: 2, members });

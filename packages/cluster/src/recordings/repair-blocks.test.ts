@@ -94,7 +94,7 @@ it('any damaged byte costs exactly its block, also if the payload imitates a blo
   }
 });
 
-it('intact blocks in the wrong place or the wrong file are damage', () => {
+it('intact blocks in the wrong position or the wrong file are damage', () => {
   const { bytes } = build(['same', 'same', 'same']);
   bytes.copy(bytes, 20, 0, 20);
   expect([holesOf(bytes), holesOf(build(['same'], 'b').bytes)]).toEqual(['20-40', '0-20']);
@@ -150,12 +150,12 @@ describe.each(['TWO', 'a longer second block'])('another incarnation, which goes
   });
 });
 
-it('a stretch that is too long for the memory is repaired too', () => {
+it('a block range that is too large for the memory is repaired too', () => {
   const { bytes, file } = build(Array.from({ length: 50 }, (_, index) => Buffer.alloc(1024 ** 2, index)));
   expect(repair(file, Buffer.alloc(0), [bytes]).left).toEqual([]);
 });
 
-it('a fetch delivers zeros for what is given up or missing, and names only the missing', () => {
+it('a fetch delivers zeros for what is abandoned or missing, and names only the missing', () => {
   const { bytes, file } = build(['1111', '2222', '3333', '4444']);
   const wanted = { serviceId: 0, file: { ...file, abandoned: [{ from: 20, to: 40 }] } };
   const parts: Uint8Array[] = [];
@@ -166,7 +166,7 @@ it('a fetch delivers zeros for what is given up or missing, and names only the m
   ]);
 });
 
-it('a list keeps any number of given-up ranges, and another version is refused', () => {
+it('a list keeps any number of abandoned ranges, and another version is refused', () => {
   const abandoned = Array.from({ length: 900 }, (_, index) => ({ from: 100 * index, to: 100 * index + 50 }));
   const listed = [{ name: '1-2', length: 90_000, checksum: 7, abandoned }, build(['x']).file];
   const parsed: ListedFile[] = [];

@@ -63,7 +63,7 @@ it.each<[Partial<ServiceDigest>, Partial<ServiceDigest>, string | undefined]>([
   [{ snapshotHash: 1, appVersion: 2 }, {}, undefined],
   [{ responseHash: 1, appVersion: 2 }, {}, 'responseHash'],
   [{ actionHash: 1 }, { snapshotHash: 1 }, undefined],
-])('a member with %j, beside one with %j and a usual one, is outvoted by %s', (own, second, expected) => {
+])('a member with %j, beside one with %j and a usual one, is found to diverge by %s', (own, second, expected) => {
   const checked = { ...base, ...own };
   expect(findOpposingMajority(checked, [checked, { ...base, ...second }, base], 2)?.difference).toBe(expected);
 });

@@ -200,7 +200,7 @@ describe('a service container', () => {
   });
 
   it.each(['catches up', 'changes its role'])(
-    'applies nothing after the service has ended the node while it %s',
+    'applies nothing after the service has terminated the node while it %s',
     async (moment) => {
       const service = new ListService();
       const module = await joined(service);
@@ -354,7 +354,7 @@ describe('a service container', () => {
     expect(reported[0]).toMatchObject({ code: 'SNAPSHOT_FAILED' });
   });
 
-  it.each([true, false])('takes a string as one message, and starts only if that is read: %s', async (isRead) => {
+  it.each([true, false])('treats a string as one message, and starts only if that is read: %s', async (isRead) => {
     const service = Object.assign(new ListService(), { onTakeSnapshot: () => 'state' });
     const module = await joined(service);
     module.requestSnapshot();
@@ -398,7 +398,7 @@ describe('a service container', () => {
     expect(errors.join()).toContain(text);
   });
 
-  it('ends if the leader runs an incompatible version', async () => {
+  it('terminates if the leader runs an incompatible version', async () => {
     const module = await joined(new ListService());
     const term = { leadershipTermId: 1, termBaseLogPosition: 0, logPosition: 0, leaderMemberId: 0, logSessionId: 0 };
     module.commit(module.append('NewLeadershipTermEvent', { ...term, timestamp: 1, timeUnit: 0, appVersion: 1 << 16 }));
@@ -423,7 +423,7 @@ describe('a service container', () => {
     expect(findClusterCounter(counters, 'CONTAINER_ERRORS', 0)?.get()).toBe(30);
   });
 
-  it('tells the consensus module if the service can’t start', async () => {
+  it('notifies the consensus module if the service can’t start', async () => {
     const service: ClusteredService = {
       onStart: () => Promise.reject(new Error('no license')),
       onSessionMessage: () => undefined,
@@ -479,7 +479,7 @@ describe('a service container', () => {
     expect(errors.join()).toMatch(/must be synchronous.*a promise: too late/);
   });
 
-  it('closes a session whose last messages nobody reads, after a while', async () => {
+  it('closes a session whose last messages are never read, after a while', async () => {
     const service = new ListService();
     const module = await joined(service);
     module.openSession(3);
@@ -493,7 +493,7 @@ describe('a service container', () => {
     expect(errors).toEqual([expect.stringContaining('is not reading its final messages')]);
   });
 
-  it('ends at the position that the consensus module names', async () => {
+  it('terminates at the position that the consensus module names', async () => {
     const service = new ListService();
     const module = await ScriptedModule.open(stage);
     const container = await launch(service);
@@ -508,7 +508,7 @@ describe('a service container', () => {
     expect(service).toMatchObject({ list: ['one'], events: ['role LEADER', 'terminate'] });
   });
 
-  it('passes over a consensus module that has ended, while the media driver still has its counters', async () => {
+  it('passes over a consensus module that has terminated, while the media driver still has its counters', async () => {
     const old = await ScriptedModule.open(stage);
     const oldContainer = await launch(new ListService());
     await old.awaitAck(0);
@@ -529,7 +529,7 @@ describe('a service container', () => {
     expect(container.invoker.isRunning).toBe(true);
   });
 
-  it('ends with its consensus module, also if another counter has got the id of the commit position', async () => {
+  it('terminates with its consensus module, also if another counter has got the id of the commit position', async () => {
     const module = await ScriptedModule.open(stage);
     const container = await launch(new ListService());
     await module.awaitAck(0);
@@ -557,7 +557,7 @@ describe('a service container', () => {
   });
 
   it.each(['onStart', 'onRoleChange', 'doBackgroundWork'] as const)(
-    'says where requests are possible, in %s',
+    'reports where requests are possible, in %s',
     async (name) => {
       let cluster: Cluster | undefined;
       const texts: string[] = [];

@@ -2,7 +2,7 @@
 import type { AeronError } from '@aeron/core';
 import { ServiceFailures } from './service-failures.ts';
 
-it("an error that quotes a client can't forge the fields of its record", () => {
+it("an error that quotes a client can't forge the fields of its log message", () => {
   const fields: unknown[] = [];
   new ServiceFailures({
     serviceId: 0,

@@ -43,7 +43,7 @@ describe('the agreed time of three members', () => {
     expect(clocks.agreedMs(6000, false)).toBeUndefined();
   });
 
-  it('leaves out one clock that is before the time of the log, but not two', () => {
+  it('ignores one clock that is before the time of the log, but not two', () => {
     const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, 0, 0);
     clocks.onReading(1, WALL_MS, 0);
@@ -68,7 +68,7 @@ describe('the agreed time of three members', () => {
   });
 });
 
-it('cluster time runs on during a pause that timeouts leave out', () => {
+it('cluster time runs on during a pause that timeouts exclude', () => {
   let pausedMs = 0;
   const clock = new SlewedClock({ nanoTime: () => 0, elapsedNs: () => pausedMs * 1e6 });
   pausedMs = 5000;

@@ -52,7 +52,7 @@ describe('pending service messages', () => {
     }
   });
 
-  it('tell how many messages a service has not sent that others did', () => {
+  it('report how many messages a service has not sent that others did', () => {
     const messages = new PendingServiceMessages(0);
     messages.enqueue(text('a'));
     const first = BigInt.asIntN(64, 1n << 63n) + 1n;

@@ -14,7 +14,7 @@ const session = (clusterSessionId: number, openedLogPosition: number) => ({
 });
 
 describe('client sessions', () => {
-  it('are closed after silence, and asked for until the entry is appended', () => {
+  it('are closed after inactivity, and the close is requested until the entry is appended', () => {
     const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     sessions.onOpened(session(2, 192), 0);
@@ -27,7 +27,7 @@ describe('client sessions', () => {
     expect(sessions.closing(1003)).toEqual([]);
   });
 
-  it('come back when the entry that closed them was not committed, and go when the entry that opened them was not', () => {
+  it('are restored when the entry that closed them was not committed, and are removed when the entry that opened them was not', () => {
     const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     sessions.close(1, 'CLIENT_ACTION');
@@ -37,7 +37,7 @@ describe('client sessions', () => {
     expect([...sessions]).toMatchObject([{ clusterSessionId: 1, closeReason: 'CLIENT_ACTION' }]);
   });
 
-  it('are remembered for a while after their end', () => {
+  it('are remembered for a while after they close', () => {
     const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     expect(sessions.former(1)).toBeUndefined();

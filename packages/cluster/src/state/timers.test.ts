@@ -44,7 +44,7 @@ describe('timers in a heap', () => {
     expect(problems).toEqual([]);
   });
 
-  it('keep a timer whose handler refuses it, and deliver a limited number at once', () => {
+  it('keep a timer whose handler refuses it, and deliver a limited number per poll', () => {
     const service = new TimerHeap();
     for (let id = 0; id < 2 * TIMER_POLL_LIMIT; id++) {
       service.schedule({ correlationId: BigInt(id), deadline: 5n });
@@ -67,7 +67,7 @@ describe('timers in a heap', () => {
 describe('timers and the log', () => {
   const timer = (correlationId: bigint, deadline: bigint): Timer => ({ correlationId, deadline });
 
-  it('bring a timer back if its entry was not committed', () => {
+  it('restore a timer if its entry was not committed', () => {
     const timers = new ClusterTimers();
     timers.schedule(timer(1n, 10n));
     timers.schedule(timer(2n, 20n));

@@ -94,7 +94,7 @@ it('names the cause of a stall that came before the poll of the same pass', () =
   ]);
 });
 
-it('includes the time that the clock leaves out when the whole process is stopped', () => {
+it('includes the time that the clock excludes when the whole process is stopped', () => {
   const { clock, host } = new SimulatedWorld(1).platform('member');
   let [nowNs, excludedNs] = [0, 3e9];
   const platform = { host, clock: { ...clock, nanoTime: () => nowNs, elapsedNs: () => nowNs + excludedNs } };

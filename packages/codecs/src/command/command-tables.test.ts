@@ -28,7 +28,7 @@ describe('commands', () => {
     ]);
   });
 
-  it('are answered by events that exist', () => {
+  it('have responses among the events that exist', () => {
     const events: readonly string[] = ['none', ...EVENTS.map(({ name }) => name)];
     expect(COMMANDS.filter(({ reply }) => !events.includes(reply))).toEqual([]);
     expect(COMMANDS.filter(({ reply }) => reply === 'none').map(({ name }) => name)).toEqual([

@@ -167,7 +167,7 @@ async function race({ producers, messageCount, seed, isExclusive }: Race): Promi
 }
 
 describe('threads on one log', () => {
-  it('lose, double or mix up nothing', async () => {
+  it('lose, duplicate or reorder nothing', async () => {
     expect(await race({ producers: 2, messageCount: 3000, seed: 1, isExclusive: false })).toEqual([3000, 3000]);
   });
 

@@ -153,9 +153,12 @@ describe('opening a log', () => {
     expect(LogBuffers.map(mapper, PATH).termLength).toBe(65536);
   });
 
-  it.each([0, 1, 2, 3])('does not take the log of a publication for an image: initial term id %i', (initialTermId) => {
-    expect(isImageLog(created({ initialTermId }).log.metadata)).toBe(false);
-  });
+  it.each([0, 1, 2, 3])(
+    'does not mistake the log of a publication for an image: initial term id %i',
+    (initialTermId) => {
+      expect(isImageLog(created({ initialTermId }).log.metadata)).toBe(false);
+    },
+  );
 
   it('passes on the error for a missing file', () => {
     expect(() => LogBuffers.map(new MemoryMapper(), PATH)).toThrow(expect.objectContaining({ code: 'ENOENT' }));

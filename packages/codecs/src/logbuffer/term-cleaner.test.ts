@@ -35,7 +35,7 @@ describe.each(['publication', 'image'] as const)('the cleaner of a log of the ki
     expect(cleaner.position).toBe(position + length);
   });
 
-  it('clears the word last that another thread looks at first', () => {
+  it('clears the word last that another thread checks first', () => {
     const { cleaner, releases } = dirtyLog(kind, 32);
     cleaner.clean(64);
     expect(releases).toEqual([{ offset: kind === 'publication' ? 32 : 88, zeroCount: 56 }]);

@@ -183,7 +183,7 @@ describe('unblocking a log', () => {
   });
 
   it.each([-2147483648, -0x7fffffff, -1, -31, -4096])(
-    'steps over a begun frame with the impossible length %i',
+    'skips a started frame with the impossible length %i',
     (length) => {
       const log = new PublicationLog(newTestLog());
       locateTail(log);

@@ -19,14 +19,14 @@ const hostWith = (pidNamespace: number, ...alive: number[]) => ({
 });
 
 describe('the thread of a client', () => {
-  it('has ended when its id is no longer in use', () => {
+  it('has exited when its id is no longer in use', () => {
     const counters = newCounters();
     putClientThread(counters, COUNTER_ID, { threadId: THREAD_ID, pidNamespace: NAMESPACE });
     expect(hasClientThreadExited(counters, COUNTER_ID, hostWith(NAMESPACE, THREAD_ID))).toBe(false);
     expect(hasClientThreadExited(counters, COUNTER_ID, hostWith(NAMESPACE))).toBe(true);
   });
 
-  it('is never taken for ended while the client stores it', async () => {
+  it('is never considered exited while the client stores it', async () => {
     const memory = new SharedArrayBuffer(128 * 8);
     const counters = new CountersReader(AtomicBuffer.allocate(512 * 8), new AtomicBuffer(memory));
     putClientThread(counters, COUNTER_ID, { threadId: THREAD_ID, pidNamespace: NAMESPACE });

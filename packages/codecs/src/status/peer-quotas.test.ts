@@ -21,7 +21,7 @@ it.each(['member:node0', 'local:7'])('does not limit %s', (identity) => {
   expect(setUp({ perPeer: 1, allPeers: 1 }).quotas.tryAcquire(identity, 5)).toBeUndefined();
 });
 
-it('leaves a tenth of the places to others, except on the loopback interface without a setting', () => {
+it('leaves a tenth of the slots to others, except on the loopback interface without a setting', () => {
   const takesAll = (identity: string, each?: number): boolean =>
     setUp(quotaBoundsOf(100, each)).quotas.tryAcquire(identity, 91) === undefined;
   expect([takesAll('address:10.0.0.7'), takesAll('address:127.0.0.1'), takesAll('address:127.0.0.1', 90)]).toEqual([

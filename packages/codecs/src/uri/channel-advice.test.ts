@@ -22,7 +22,7 @@ it('names no cause that the channel rules out', () => {
   expect(connectionAdvice('aeron:udp?endpoint=localhost:4000', 'publication')).not.toContain('aeron.driver.connect');
 });
 
-it("tells a misspelt parameter from an application's own", () => {
+it('distinguishes a misspelt parameter from a custom one', () => {
   expect(misspeltParameterNotices('aeron:ipc?termLength=64k|id=4|department=risk|tether=false')).toEqual([
     'unknown channel parameter termLength is ignored, did you mean term-length?',
   ]);

@@ -74,7 +74,7 @@ describe('channelUri', () => {
     expect(parseParams(ChannelUri.parse(channelUri({ ...ALL, media: 'udp' })))).toEqual(ALL);
   });
 
-  it('accepts texts for sizes and durations, and numbers for 64-bit values', () => {
+  it('accepts strings for sizes and durations, and numbers for 64-bit values', () => {
     expect(channelUri({ media: 'udp', termLength: '64K', linger: '1500us', groupTag: 9, sessionId: 'tag:9' })).toBe(
       'aeron:udp?term-length=64k|session-id=tag:9|linger=1500us|gtag=9',
     );

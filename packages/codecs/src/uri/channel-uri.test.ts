@@ -76,7 +76,7 @@ describe('ChannelUri.parse', () => {
     expect(message).toContain(`channel=${text}`);
   });
 
-  it('refuses texts that are too long, and other types', () => {
+  it('refuses strings that are too long, and other types', () => {
     const uri = `aeron:udp?alias=${'x'.repeat(MAX_URI_LENGTH - 16)}`;
     expect(ChannelUri.parse(uri).get('alias')).toHaveLength(MAX_URI_LENGTH - 16);
     expect(problemOf(() => ChannelUri.parse(`${uri}x`))).toContain('length=4096');

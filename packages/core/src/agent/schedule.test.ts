@@ -46,7 +46,7 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
 }
 
 describe('a schedule', () => {
-  it('neither visits nor arms a job for its wait queues while the job does not watch', () => {
+  it('neither runs nor arms a job for its wait queues while the job does not watch', () => {
     const { add, pass, waitQueue, schedule } = scene();
     const job = add('a', undefined, { startsIdle: true });
     job.isWatching = false;
@@ -61,7 +61,7 @@ describe('a schedule', () => {
     expect(pass()).toBe('a');
   });
 
-  it('visits new and woken jobs once, in the order of their stages, and no others', () => {
+  it('runs new and woken jobs once, in the order of their stages, and no others', () => {
     const { add, pass, schedule } = scene();
     const late = add('c', undefined, { stage: 2 });
     const early = add('a');
@@ -73,7 +73,7 @@ describe('a schedule', () => {
     expect([schedule.idleTimeNs(), pass(), pass()]).toEqual([IDLE_DUE, 'ac', '']);
   });
 
-  it('visits a job of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {
+  it('runs a job of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {
     const { add, pass } = scene();
     const jobs = [add('a'), add('c', undefined, { stage: 2 })];
     pass();
@@ -81,7 +81,7 @@ describe('a schedule', () => {
     expect([pass(), pass(), pass()]).toEqual(['bc', 'a', '']);
   });
 
-  it('lets busy jobs take turns at being first, and repeats only those that want it', () => {
+  it('lets busy jobs run first in rotation, and repeats only those that request it', () => {
     const { add, pass } = scene();
     for (const name of 'abc') {
       add(name, () => 1);
@@ -90,7 +90,7 @@ describe('a schedule', () => {
     expect([pass(), pass(), pass(), pass()]).toEqual(['abcd', 'bca', 'cab', 'abc']);
   });
 
-  it('visits each job at its earliest deadline, and never after it has closed', () => {
+  it('runs each job at its earliest deadline, and never after it has closed', () => {
     const { world, add, pass, schedule } = scene();
     const jobs = Array.from({ length: 200 }, (_, i) => add(`${i},`));
     pass();
@@ -140,7 +140,7 @@ describe('a schedule', () => {
     expect(schedule.onWake).toHaveBeenCalledTimes(2);
   });
 
-  it('arms a wait queue before the visit, so that one visit per signal is enough', () => {
+  it('arms a wait queue before the run, so that one run per signal is enough', () => {
     const { add, pass, waitQueue } = scene();
     let signalCount = 0;
     add('a', () => signalCount-- > 0 && waitQueue.signal()).watch(waitQueue);
@@ -175,7 +175,7 @@ describe('a schedule', () => {
     expect([pass(), pass()]).toEqual(['a', '']);
   });
 
-  it('polls wait queues and sockets in a thread that nobody wakes', () => {
+  it('polls wait queues and sockets in a thread that is never woken', () => {
     const { add, pass, waitQueue } = scene(false);
     add('a').watch(waitQueue);
     add('b', undefined, { needsWakeUps: true });
@@ -195,7 +195,7 @@ describe('a schedule', () => {
     expect([pass(), scan.mock.calls.length]).toEqual(['ab', 2]);
   });
 
-  it('rests in the steps of a probe, without a pass until the probe or a deadline asks for one', () => {
+  it('idles in the steps of a probe, without a pass until the probe or a deadline asks for one', () => {
     const { add, pass, platform, schedule, clock } = scene();
     const job = add('a');
     let hasWork = false;
@@ -223,7 +223,7 @@ describe('a schedule', () => {
     expect([after(20 * MS), pass(), pass(), pass(20 * MS)]).toEqual([0, 'a', '', 'a']);
   });
 
-  it('finds and counts forgotten work once a second', () => {
+  it('finds and counts missed work once a second', () => {
     const { add, pass, schedule } = scene();
     let workCount = 0;
     add('a', () => workCount, { repeats: false });

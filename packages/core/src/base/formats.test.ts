@@ -9,7 +9,7 @@ import {
 import { storedCodec } from './stored-names.ts';
 
 it.each(Object.values(FORMATS))(
-  'tells a newer format header of $magic from a flipped bit and from a torn write',
+  'distinguishes a newer format header of $magic from a flipped bit and from a torn write',
   (format) => {
     const formatHeader = encodeFormatHeaders(format);
     const newer = encodeFormatHeaders({ ...format, version: format.version + 1 });
@@ -43,7 +43,7 @@ it.each([
   ['# aeron-revocations-2\nann', 1],
   ['aeron-revocations-2-reader\n', 1],
   ['ann\naeron-revocations-2', 1],
-])('the text %j has version %d', (text, version) => {
+])('the string %j has version %d', (text, version) => {
   expect(parseFormatVersion(FORMATS.revocations, text)).toBe(version);
 });
 

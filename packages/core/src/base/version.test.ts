@@ -11,7 +11,7 @@ describe('the version', () => {
     expect(manifest.version).toBe(VERSION);
   });
 
-  it('is told in parts as well', () => {
+  it('is available in parts as well', () => {
     expect(VERSION.split('-')[0]).toBe(VERSION_PARTS.join('.'));
   });
 });

@@ -39,7 +39,7 @@ describe('AtomicBuffer', () => {
   const names = accesses(AtomicBuffer.allocate(0)).map(([name]) => name);
 
   it.each(names.map((name, index) => [name, index] as const))(
-    'writes and reads %s at its place only',
+    'writes and reads %s at its offset only',
     (_name, index) => {
       const buffer = AtomicBuffer.allocate(48);
       const [, length, put, get] = accesses(buffer)[index] as Access;
@@ -195,7 +195,7 @@ describe('AtomicBuffer', () => {
   });
 });
 
-it('writes and reads strings behind their length in bytes', () => {
+it('writes and reads strings after their length in bytes', () => {
   const buffer = AtomicBuffer.allocate(16);
   expect([buffer.putStringAscii(1, 'aé'), buffer.putStringUtf8(7, 'aé')]).toEqual([6, 7]);
   expect(Buffer.from(buffer.bytes).toString('hex')).toBe('0002000000613f0300000061c3a90000');

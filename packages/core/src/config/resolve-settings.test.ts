@@ -113,7 +113,7 @@ describe('resolving settings', () => {
     expect(failure({ environment: { AERON_GROUP_TAG: '9223372036854775808' } })).toContain('aeron.group.tag=');
   });
 
-  it('reports all invalid settings at once, with name, value and origin', () => {
+  it('reports all invalid settings together, with name, value and origin', () => {
     const message = failure({
       options: { maxResend: 0, sparse: 'maybe', clientName: 'too long' },
       environment: { AERON_TERM: '64q', AERON_MODE: 'DEDICATED' },

@@ -72,7 +72,7 @@ describe('an ignored setting', () => {
     expect(() => noticesFor({ 'aeron.ticks': '1' })).toThrow('aeron.ticks=1');
   });
 
-  it('says so in the documentation', () => {
+  it('is marked in the documentation', () => {
     expect(settingsMarkdown(wheel.rows)).toContain(
       'Ticks of the wheel. It has no effect here, because there is no wheel.',
     );

@@ -56,7 +56,7 @@ describe('DistinctErrorLog', () => {
     expect(buffer.getInt32((length + 7) & ~7)).toBe(0);
   });
 
-  it('counts repetitions of an error, with the time of the last one', () => {
+  it('counts occurrences of an error, with the time of the last one', () => {
     const errors = [1, 2, 3].map(() => failAt('again'));
     for (const error of errors) {
       log.record(error);
@@ -65,7 +65,7 @@ describe('DistinctErrorLog', () => {
     expect(entriesOf(buffer)).toMatchObject([{ count: 3, first: 1000, last: 1020 }]);
   });
 
-  it('distinguishes errors by name, message, place and cause', () => {
+  it('distinguishes errors by name, message, location and cause', () => {
     const make = (message: string, cause?: unknown) => failAt(message, cause);
     for (const [message, cause] of [
       ['a', undefined],

@@ -25,7 +25,7 @@ describe('an error log as text', () => {
     expect(report.text).toContain('2 distinct errors observed.');
   });
 
-  it('tells a warning from an error by the word WARN', () => {
+  it('distinguishes a warning from an error by the word WARN', () => {
     const buffer = AtomicBuffer.allocate(1024 * 1024);
     const log = new DistinctErrorLog(buffer, { epochMs: () => 1 });
     log.record(new AeronError('AERON', 'slow client', { category: 'WARN' }));
@@ -36,7 +36,7 @@ describe('an error log as text', () => {
     ]);
   });
 
-  it('says when there are no errors', () => {
+  it('reports when there are no errors', () => {
     expect(formatErrorLog(AtomicBuffer.allocate(1024))).toEqual({
       distinctErrorCount: 0,
       text: '\n0 distinct errors observed\n',

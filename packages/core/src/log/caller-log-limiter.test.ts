@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CallerLogLimiter } from './caller-log-limiter.ts';
 
-it('admits the first record of a caller while many others flood the log, and bounds the sum', () => {
+it('admits the first log message of a caller while many others flood the log, and bounds the sum', () => {
   const records = new CallerLogLimiter();
   const admitted = (callerOf: (index: number) => string, count: number, nowMs = 0): number =>
     Array.from({ length: count }, (_, index) => records.admit(callerOf(index), nowMs)).filter(Boolean).length;

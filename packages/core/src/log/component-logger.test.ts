@@ -32,7 +32,7 @@ it('pino fits, and gets the level of the code, the member id and the fields', ()
 it.each([
   ['throws', () => JSON.parse('')],
   ['rejects', async () => JSON.parse('')],
-])('a logger that %s costs only records, which are counted', async (_, fail) => {
+])('a logger that %s costs only log messages, which are counted', async (_, fail) => {
   const records: LogMessage[] = [];
   let isBroken = true;
   const logger = new ComponentLogger(
@@ -53,7 +53,7 @@ it('refuses a logger without the methods', () => {
 });
 
 it.each(['\n', '\u001b', 'a=1 ', 'x', '\n    at forged'])(
-  'a record stays small, however often its error quotes %j',
+  'a log message stays small, however often its error quotes %j',
   (unit) => {
     const records: LogMessage[] = [];
     const logger = new ComponentLogger(
@@ -76,7 +76,7 @@ it.each(['\n', '\u001b', 'a=1 ', 'x', '\n    at forged'])(
   },
 );
 
-it('each line of a text has time and level, and no control character', () => {
+it('each line of a message has time and level, and no control character', () => {
   expect(formatLogMessage(errorLogMessage(new AeronError('SECURITY', 'a\r\x1b\nb'), 'driver', 0)).split('\n')).toEqual([
     '1970-01-01T00:00:00.000Z WARN  driver: a\\u000d\\u001b [SECURITY]',
     '1970-01-01T00:00:00.000Z WARN  driver| b',
@@ -88,12 +88,12 @@ it.each([
   ['refused settings', new ConfigurationError('the port is missing'), false],
   ['a deliberate end', new AgentTerminationError('this release is too old'), false],
   ['data of a newer release', new AeronError('FORMAT_TOO_NEW', 'templateId=1999'), false],
-])('the end of a server has a stack only for a bug: %s', (_, cause, hasStack) => {
+])('the exit of a server has a stack only for a bug: %s', (_, cause, hasStack) => {
   const { stack } = errorLogMessage(new AgentTerminationError("it can't start", { cause }), 'service', 0);
   expect(stack).toBe(hasStack ? cause.stack : undefined);
 });
 
-it('a thread whose owner is blocked queues a bounded number of records, and its warnings get out', async () => {
+it('a thread whose owner is blocked queues a bounded number of log messages, and its warnings are written', async () => {
   const posted: FromThread[] = [];
   const log = new ThreadLog((message) => posted.push(message));
   const overdue = new Promise((resolve) => {
@@ -108,7 +108,7 @@ it('a thread whose owner is blocked queues a bounded number of records, and its 
   expect(await overdue).toMatchObject({ code: 'SERVICE_STALLED' });
 });
 
-it('the text of a peer forges no record, and no part of one', () => {
+it('the text of a peer forges no log message, and no part of one', () => {
   const text = 'peerId=1 said: level=info code=STARTED __proto__=x toString=x peerId=2\u2028a\u2029b\u0085c';
   const record = errorLogMessage(new AeronError('SECURITY', text), 'driver', 0);
   expect(record).toMatchObject({ level: 'warn', code: 'SECURITY' });

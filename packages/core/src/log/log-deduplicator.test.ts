@@ -19,7 +19,7 @@ function setUp() {
 const countOf = (records: LogMessage[]) =>
   records.reduce((sum, { fields }) => sum + Number(fields.repeatCount ?? 1), 0);
 
-it('writes a flood of any warning in four records a minute, and loses no count', () => {
+it('writes a flood of any warning in four log messages a minute, and loses no count', () => {
   for (const code of Object.keys(WARNING_CODES).filter((each) => !each.endsWith('_REACHABLE'))) {
     const { records, clock, logger } = setUp();
     for (; clock.nowMs < 180_000; clock.nowMs += 600) {
@@ -32,7 +32,7 @@ it('writes a flood of any warning in four records a minute, and loses no count',
   }
 });
 
-it('never lets the repeats about one subject hide another', () => {
+it('never lets the duplicates about one subject hide another', () => {
   const { records, logger } = setUp();
   const others = [
     withFields`it has failed: peerId=${2} path=${'a'}`,
@@ -45,7 +45,7 @@ it('never lets the repeats about one subject hide another', () => {
   expect(records.slice(3).map(({ message }) => message)).toEqual(others.map(String));
 });
 
-it('writes each change of state, and a problem again after its end', () => {
+it('writes each change of state, and a problem again after it was resolved', () => {
   const { records, logger } = setUp();
   const codes: LogCode[] = [];
   for (let i = 0; i < 10; i++) {
@@ -56,7 +56,7 @@ it('writes each change of state, and a problem again after its end', () => {
   expect(records.map(({ code }) => code)).toEqual(codes);
 });
 
-it('forgets old records when there are many kinds, and reports their counts then', () => {
+it('evicts old log messages when there are many kinds, and reports their counts then', () => {
   const { records, logger } = setUp();
   for (let i = 0; i < 10; i++) {
     logger.log('SEND_FAILED', 'the first');

@@ -101,7 +101,7 @@ describe('a mark file on a simulated host', () => {
     return { platform, markFile };
   }
 
-  it('names its owner while it lives, and -1 as its last activity after it has closed', async () => {
+  it('names its owner while it runs, and -1 as its last activity after it has closed', async () => {
     const { platform, markFile } = await start();
     const buffer = bufferOf(world.platform('host'), markFile.path);
     expect([buffer.getBigInt64(0), buffer.getInt32(LAYOUT.version)]).toEqual([MESSAGE_HEADER, VERSION]);
@@ -165,7 +165,7 @@ describe('a mark file on a simulated host', () => {
     const nowMs = (): bigint => BigInt(world.platform('host').clock.epochMs());
     const DEAD_PID = 999_999;
 
-    it('is detected as active by its next sign of life', async () => {
+    it('is detected as active by its next heartbeat', async () => {
       const buffer = await otherOwner(nowMs(), DEAD_PID);
       const { scheduler } = world.platform('host');
       const beat = (): void => {
@@ -178,7 +178,7 @@ describe('a mark file on a simulated host', () => {
       expect(failure.seconds).toBeLessThan(1.5);
     });
 
-    it('can be claimed 10 s after its last sign of life', async () => {
+    it('can be claimed 10 s after its last heartbeat', async () => {
       await otherOwner(nowMs() - 4000n, DEAD_PID);
       const { seconds } = await timed(start());
       expect(seconds).toBeGreaterThan(5);
@@ -188,7 +188,7 @@ describe('a mark file on a simulated host', () => {
       );
     });
 
-    it('can be claimed after 10 s without a sign of life if its clock was ahead', async () => {
+    it('can be claimed after 10 s without a heartbeat if its clock was ahead', async () => {
       await otherOwner(nowMs() + 3_600_000n, DEAD_PID);
       expect((await timed(start())).seconds).toBeCloseTo(10, 0);
     });

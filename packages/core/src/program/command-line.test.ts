@@ -69,7 +69,7 @@ describe('parseCommandLine', () => {
     expect(parse('list', '-Daeron.test.timeout=2', '--timeout=3').timeoutMs).toBe(3);
   });
 
-  it('lets a program change the default of a property', () => {
+  it('lets a command change the default of a property', () => {
     const { resolve } = parseCommandLine({ ...DEFINITION, defaults: { 'aeron.test.timeout': '9' } }, ['list']);
     expect(resolve().timeoutMs).toBe(9);
   });

@@ -2,7 +2,7 @@
 import { usageErrorText } from './program-process.ts';
 
 describe('usageErrorText', () => {
-  it('names the program and the problem in one line, and advice in the next', () => {
+  it('names the command and the problem in one line, and advice in the next', () => {
     expect(usageErrorText('aeron-stat', "error: unknown option '--foo'\n")).toBe(
       "aeron-stat: unknown option '--foo'\nRun with --help for usage.\n",
     );

@@ -35,7 +35,7 @@ function end(thread: FakeThread): void {
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('AgentThreads', () => {
-  it('starts a thread for each plan', async () => {
+  it('starts a thread for each spec', async () => {
     const { spawned } = await started();
     expect(spawned.map(({ name, data }) => [name, data])).toEqual(NAMES.map((name) => [name, { role: name }]));
   });
@@ -101,7 +101,7 @@ describe('AgentThreads', () => {
     expect(await closed).toMatchObject({ message: expect.stringContaining(message) });
   });
 
-  it('reports an agent that ended itself as a crash, with a single error', async () => {
+  it('reports an agent that terminated itself as a crash, with a single error', async () => {
     const { threads, recorder, errors } = await started();
     const error = { name: 'AgentTerminationError', message: 'disk is gone', code: 'TERMINATED' as const };
     recorder.emit({ kind: 'error', error });
@@ -111,7 +111,7 @@ describe('AgentThreads', () => {
     expect(errors).toEqual(['disk is gone']);
   });
 
-  it('closes without an error if an agent has ended itself just before', async () => {
+  it('closes without an error if an agent terminated itself just before', async () => {
     const { threads, recorder, replayer, cleaner, errors } = await started();
     const error = { name: 'AgentTerminationError', message: 'disk is gone', code: 'TERMINATED' as const };
     recorder.emit({ kind: 'error', error });
@@ -124,7 +124,7 @@ describe('AgentThreads', () => {
     expect(errors).toEqual(['disk is gone']);
   });
 
-  it('terminates a thread that does not end within 5 s', async () => {
+  it('terminates a thread that does not exit within 5 s', async () => {
     const { world, threads, recorder, replayer, cleaner } = await started();
     const closed = threads.close().catch((error: unknown) => error);
     world.step(4 * SECOND_NS);
@@ -147,7 +147,7 @@ describe('AgentThreads', () => {
 });
 
 describe('the thread of an agent', () => {
-  it('ends after its start if it was told to close during it', async () => {
+  it('exits after its start if it was told to close during it', async () => {
     const posted: unknown[] = [];
     let send: (message: unknown) => void = () => undefined;
     const context = {

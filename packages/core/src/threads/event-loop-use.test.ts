@@ -85,7 +85,7 @@ describe('the event loop', () => {
     expect(use.isNeeded).toBe(false);
   });
 
-  it('reports a readable socket to the runner and to whoever opened it', () => {
+  it('reports a readable socket to the runner and to its opener', () => {
     const { use, sockets } = fixture();
     const calls: string[] = [];
     use.onReadable = () => calls.push('runner');

@@ -196,7 +196,7 @@ describe.each(MODES)('a server with %s', (_name, start) => {
     expect(all.errors).toEqual([]);
   });
 
-  it('closes in order when it is told of a failure, and rejects with it', async () => {
+  it('closes gracefully when it is notified of a failure, and rejects with it', async () => {
     const all = fixture();
     const running = await settled(all.world, start(all));
     await expect(settled(all.world, running.fail(new Error('driver is gone')))).rejects.toThrow('driver is gone');
@@ -206,7 +206,7 @@ describe.each(MODES)('a server with %s', (_name, start) => {
   });
 });
 
-describe('a server with an agent that ends itself', () => {
+describe('a server with an agent that terminates itself', () => {
   it.each([
     [1, ['files released']],
     [2, ['files released', 'failed hasClosed=true']],
@@ -221,7 +221,7 @@ describe('a server with an agent that ends itself', () => {
   });
 });
 
-it('invokeServer runs the duty cycles by hand', async () => {
+it('invokeServer runs the duty cycles manually', async () => {
   const all = fixture();
   const running = invokeServer(withAllAgents(all));
   while (running.invoker.invoke() > 0);
@@ -230,7 +230,7 @@ it('invokeServer runs the duty cycles by hand', async () => {
   expect([written(all), all.events]).toEqual(['abc.', ['files released']]);
 });
 
-it('a thread that ends right after its server has closed releases the files once', async () => {
+it('a thread that exits right after its server has closed releases the files once', async () => {
   const all = fixture();
   const running = await runServer(withAllAgents(all), threadPlatform(all.platform), 'cooperative');
   await settled(all.world, running.close());

@@ -92,7 +92,7 @@ function newFixture(
 }
 
 describe('ThreadOwnerRunner', () => {
-  it('parks as the idle strategy says and gives the event loop a turn every 20 ms', () => {
+  it('parks according to the idle strategy, and yields to the event loop every 20 ms', () => {
     const fixture = newFixture(PARK_NS);
     fixture.runner.start();
     expect(fixture.passes()).toBe(0);
@@ -128,7 +128,7 @@ describe('ThreadOwnerRunner', () => {
     expect([fixture.passes(), fixture.waits.length, fixture.turns.length]).toEqual([1, 1, 1]);
   });
 
-  it('does not park between duty cycles that did work, and yields if the idle strategy says so', () => {
+  it('does not park between duty cycles that did work, and yields if the idle strategy requests it', () => {
     const busy = newFixture(PARK_NS, () => 1);
     busy.runner.start();
     busy.turn();
@@ -161,7 +161,7 @@ describe('ThreadOwnerRunner', () => {
     expect([fixture.passes() - 20_000, fixture.waits.length, fixture.parks.length]).toEqual([20, 20, 0]);
   });
 
-  it('closes the agent once, in the next turn', async () => {
+  it('closes the agent once, in the next event loop iteration', async () => {
     const fixture = newFixture(PARK_NS);
     fixture.runner.start();
     const closed = fixture.runner.close();
@@ -245,7 +245,7 @@ describe('ThreadOwnerRunner of an agent that waits for the event loop', () => {
     expect(fixture.passes()).toBe(6);
   });
 
-  it('gives the event loop a turn every 200 us while there is work', () => {
+  it('yields to the event loop every 200 us while there is work', () => {
     const fixture = newFixture(PARK_NS, () => 1, always);
     fixture.runner.start();
     fixture.turn();

@@ -73,7 +73,7 @@ describe('threads that a server has its owner start', () => {
     expect(events).toEqual([expect.objectContaining({ message: 'no threads left' }), 1]);
   });
 
-  it('are closed one after the other if the server crashes, and terminated if they do not end', async () => {
+  it('are closed one after the other if the server crashes, and terminated if they do not exit', async () => {
     const { world, relay, relayed, spawned, server } = start();
     for (const name of ['one', 'two', 'three']) {
       relayed.spawn(name, 'm', DATA);
@@ -102,7 +102,7 @@ describe('threads that a server has its owner start', () => {
     expect(spawned).toHaveLength(3);
   });
 
-  it('keep the process alive as the server is told, also if they start later', async () => {
+  it('keep the process alive as the server is configured to, also if they start later', async () => {
     const { relay, relayed, spawned } = start();
     relayed.spawn('one', 'm', DATA);
     await turn();

@@ -55,7 +55,7 @@ describe('a wait queue', () => {
   it.each([
     [1, false],
     [1000, true],
-  ])('asks for a second look only if its producer has dropped the fence: %i signals', (count, isUnsure) => {
+  ])('requests a second check only if its producer has dropped the fence: %i signals', (count, isUnsure) => {
     const { world, addSleeper, signal } = scene();
     const both = [addSleeper(), addSleeper()];
     world.step(1e6);
@@ -135,7 +135,7 @@ describe('spinning', () => {
     }).length;
   }
 
-  it('goes on while it pays, and becomes rare otherwise', () => {
+  it('goes on while it pays off, and becomes rare otherwise', () => {
     expect(spinCount(10_000, 1000)).toBe(640);
     expect(spinCount(20e6, 1000)).toBeLessThan(20);
   });

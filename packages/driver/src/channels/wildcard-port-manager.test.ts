@@ -30,7 +30,7 @@ describe('wildcard ports', () => {
     manager.release(at(0));
   });
 
-  it('are chosen in turn and skip those in use', () => {
+  it('are chosen round-robin and skip those in use', () => {
     const manager = new WildcardPortManager(range, false);
     expect(manager.acquire(PLAIN, at(102))).toEqual(at(102));
     const first = [1, 2, 3].map(() => manager.acquire(PLAIN, at(0)).port);

@@ -200,7 +200,7 @@ describe('the replies to a peer with a slow name', () => {
     }
   });
 
-  it('are put off only while too many of that peer wait', () => {
+  it('are deferred only while too many of that peer wait', () => {
     const scene = new ConductorScene();
     for (let i = 0; i < LIMITS.PENDING_LOOKUPS.perPeer; i++) {
       reply(scene, 1);

@@ -149,7 +149,7 @@ describe('CommandRunner', () => {
     ]);
   });
 
-  it('truncates a text that is too long for an event', () => {
+  it('truncates a message that is too long for an event', () => {
     const { responses, commands, runner, send } = fixture();
     commands.push(steps(1, [], new Error('x'.repeat(100_000))));
     send(1);

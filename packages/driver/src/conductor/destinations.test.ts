@@ -37,7 +37,7 @@ describe('destinations of a publication', () => {
     expect(scene.agents.last('remove-send-destination-by-id')).toMatchObject({ endpointId, destinationId });
   });
 
-  it('are confirmed only when the sender has changed them, so that the next message goes where the client expects', () => {
+  it('are acknowledged only when the sender has changed them, so that the next message goes where the client expects', () => {
     const scene = new NetworkFixture();
     const { registrationId } = scene.publication(MDC);
     const fields = { clientId: CLIENT, resourceRegistrationId: registrationId };
@@ -94,7 +94,7 @@ describe('destinations of a publication', () => {
   });
 });
 
-test('the removal of a destination of a subscription is confirmed only when its socket is closed', () => {
+test('the removal of a destination of a subscription is acknowledged only when its socket is closed', () => {
   const scene = new NetworkFixture();
   const { registrationId, endpointId } = scene.subscription('aeron:udp?control-mode=manual');
   scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION);

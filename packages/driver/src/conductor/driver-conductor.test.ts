@@ -68,7 +68,7 @@ describe('a new client', () => {
     expect(countersOf(driver, 11)).toEqual([CLIENT]);
   });
 
-  it('has a command that is no work while it waits for another agent', () => {
+  it('has a command that does not count as work while it waits for another agent', () => {
     const driver = new ConductorHarness();
     driver.send('ADD_PUBLICATION', { clientId: CLIENT, streamId: 1, channel: 'aeron:ipc' });
     expect([driver.conductor.doWork(), driver.conductor.doWork(), driver.conductor.isBusy]).toEqual([1, 0, true]);
@@ -725,7 +725,7 @@ describe('terminating the driver', () => {
     expect([driver.events(), driver.terminationRequests]).toEqual([[], 0]);
   });
 
-  it('does not take the promise of an async validator for its consent', () => {
+  it('does not mistake the promise of an async validator for its consent', () => {
     const driver = new ConductorHarness({ validateTermination: (async () => false) as never });
     driver.send('TERMINATE_DRIVER', { clientId: CLIENT, correlationId: -1, token: Uint8Array.of() });
     driver.settle();
@@ -776,7 +776,7 @@ describe('invalid commands', () => {
     ]);
   });
 
-  it('with a text beyond their end are refused', () => {
+  it('with a string beyond their end are refused', () => {
     const driver = new ConductorHarness();
     driver.sendTruncated('ADD_SUBSCRIPTION', { clientId: CLIENT, streamId: 1, channel: 'aeron:ipc' }, 36);
     driver.settle();
@@ -820,7 +820,7 @@ describe('the conductor', () => {
     expect(driver.systemCounters.get('BYTES_CURRENTLY_MAPPED').get()).toBe(0);
   });
 
-  it('takes the image from a slow untethered subscriber and gives it back', () => {
+  it('removes the image from a slow untethered subscriber and restores it', () => {
     const driver = new ConductorHarness();
     const publication = ready(addPublication(driver));
     const tethered = onlyEvent(addSubscription(driver), 'ON_AVAILABLE_IMAGE')['subscriberPositionId'] as number;

@@ -534,7 +534,7 @@ describe('slow subscribers', () => {
     expect(scene.errors).toEqual([]);
   });
 
-  it('do not hold up the sender if all are untethered, and read on later from where the stream is then', () => {
+  it('do not hold up the sender if all are untethered, and resume later from where the stream is then', () => {
     const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(CHANNEL);
     const image = scene.activeImage(endpointId);

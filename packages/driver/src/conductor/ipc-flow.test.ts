@@ -178,7 +178,7 @@ describe('IpcFlow', () => {
     );
   });
 
-  it('lets the publisher go on behind complete messages while all subscribers rest', () => {
+  it('lets the publisher continue after complete messages while all subscribers are resting', () => {
     const { log, flow, publisherLimit } = ipcFlowFixture();
     log.publishToPosition(8192);
     log.claimAndDie(100);
@@ -204,7 +204,7 @@ describe('IpcFlow', () => {
     expect(flow.update()).toBe(0);
   });
 
-  it('opens no window for held publishers until they are released', () => {
+  it('opens no window for paused publishers until they are released', () => {
     const { flow, publisherLimit, subscribe } = ipcFlowFixture();
     subscribe();
     flow.setPaused(true);

@@ -79,7 +79,7 @@ describe('the memory of a log', () => {
     expect(terms[0]?.getInt32(4 * PAGE)).toBe(FRAME);
   });
 
-  it('stays with a fast stream, and goes when it has slowed down, except for a margin', () => {
+  it('is kept for a fast stream, and is released when it has slowed down, except for a margin', () => {
     const { tick, publish, held } = stream();
     publish(9 * 1024 * 1024);
     tick();
@@ -91,7 +91,7 @@ describe('the memory of a log', () => {
     expect(held()).toEqual({ real: 0, shown: 0 });
   });
 
-  it('goes from in front of the publishers only while they are held', () => {
+  it('is released ahead of the publishers only while they are paused', () => {
     const { tick, publish, hooks, publisherLimit } = stream();
     publish(RING);
     tick();
@@ -135,7 +135,7 @@ describe('the memory of a log', () => {
     expect({ errors, word: terms[0]?.getInt32(TERM_LENGTH / 2) }).toEqual({ errors: [], word: 42 });
   });
 
-  it('goes at a later tick if a publisher has moved since the range was chosen', () => {
+  it('is released at a later tick if a publisher has moved since the range was chosen', () => {
     const { log, tick, publish, hooks, held } = stream();
     publish(RING + FRAME);
     tick();
@@ -154,13 +154,16 @@ describe('the memory of a log', () => {
     expect(errors).toMatchObject([{ code: 'LOG_BUFFER_CORRUPT' }]);
   });
 
-  it.each([{ isSparse: false }, { hasHoles: false }])('stays whole, and is cleaned by zeros, with %j', (options) => {
-    const { terms, tick, publish, held } = stream(options);
-    for (let i = 0; i < 3; i++) {
-      publish(TERM_LENGTH);
-      tick();
-    }
-    expect(held()).toEqual({ real: RING, shown: RING });
-    expect(terms[0]?.bytes.every((byte) => byte === 0)).toBe(true);
-  });
+  it.each([{ isSparse: false }, { hasHoles: false }])(
+    'is kept entirely, and is cleaned by zeros, with %j',
+    (options) => {
+      const { terms, tick, publish, held } = stream(options);
+      for (let i = 0; i < 3; i++) {
+        publish(TERM_LENGTH);
+        tick();
+      }
+      expect(held()).toEqual({ real: RING, shown: RING });
+      expect(terms[0]?.bytes.every((byte) => byte === 0)).toBe(true);
+    },
+  );
 });

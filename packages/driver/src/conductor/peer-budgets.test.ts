@@ -96,7 +96,7 @@ it('more memory of either kind never makes anything worse', () => {
   fc.assert(property, { numRuns: 16, examples });
 });
 
-it('a limit of 2 GiB holds 1,200 quiet sessions from one address, and a long answer to one of them', () => {
+it('a limit of 2 GiB holds 1,200 idle sessions from one address, and a large response to one of them', () => {
   const { budgets } = driverWith(2048, 2048);
   const replies = Array.from({ length: 1200 }, () => {
     budgets.admit(PEER, 'image', IMAGE);
@@ -189,7 +189,7 @@ it.each(['finish', 'close'] as const)('the reservations of unused streams are fr
   }
 });
 
-it('only the owner of messages that were written without asking is in debt, until its log is closed', () => {
+it('only the owner of messages that were written without a reservation is over quota, until its log is closed', () => {
   const { budgets } = driverWith(64);
   const [debtor, sibling] = [0, 1].map(() => begun(budgets.admit(PEER, 'publication', PUBLICATION)));
   const others = [budgets.admit(OTHER_PEER, 'publication', PUBLICATION), budgets.admitLocal(PUBLICATION)];
@@ -199,7 +199,7 @@ it('only the owner of messages that were written without asking is in debt, unti
   expect(sibling?.isOverQuota).toBe(false);
 });
 
-it('a driver books ahead only a part of what is free, because other drivers may book the same memory', () => {
+it('a driver reserves ahead only a part of what is free, because other drivers may reserve the same memory', () => {
   const { budgets, volume } = driverWith(512);
   volume.used += 200 * MIB;
   const bookings = Array.from({ length: 20 }, () => begun(budgets.admitLocal(PUBLICATION)));

@@ -23,7 +23,7 @@ function connect({ state }: FixturePublication, isConnected = true): void {
 }
 
 describe('with many idle publications', () => {
-  it('the conductor updates a publication immediately if the sender wakes it, and the others in turns', () => {
+  it('the conductor updates a publication immediately if the sender wakes it, and the others round-robin', () => {
     const scene = new NetworkFixture({}, 1024);
     const all = Array.from({ length: POLL_ALL_MAX_STREAMS + 6 }, (_, i) =>
       scene.publication(ENDPOINT, { streamId: STREAM + i }),
@@ -420,7 +420,7 @@ describe('a network publication', () => {
     expect(scene.labelsOf(1)).toHaveLength(0);
   });
 
-  it('ends without lingering if its only receiver has confirmed the end', () => {
+  it('ends without lingering if its only receiver has acknowledged the end', () => {
     const scene = new NetworkFixture({ publicationLingerTimeoutNs: '60s' });
     const publication = scene.publication();
     scene.remove('PUBLICATION', publication.registrationId);

@@ -123,7 +123,7 @@ describe('UntetheredSubscriptions', () => {
     expect(subscriptions.stateOf(staying.link)).toBe('RESTING');
   });
 
-  it('keeps the timeouts of each subscription, and tells how often it must be called for that', () => {
+  it('keeps the timeouts of each subscription, and reports how often it must be called for that', () => {
     const { log, subscriptions } = fixture();
     const [patient, hasty] = [subscriber({ name: 'patient' }), subscriber({ name: 'hasty' })];
     expect(subscriptions.checkIntervalNs).toBe(Number.POSITIVE_INFINITY);

@@ -84,7 +84,7 @@ describe('the settings of Aeron', () => {
   });
 });
 
-describe('a value that the C driver takes', () => {
+describe('a value that the C driver accepts', () => {
   it.each([
     ['RECEIVER_IO_VECTOR_CAPACITY', '17', 'receiverIoVectorCapacity', 16, 'capacity=17 is more than 16: using 16'],
     ['NETWORK_PUBLICATION_MAX_MESSAGES_PER_SEND', '17', 'maxMessagesPerSend', 16, 'using 16'],
@@ -93,7 +93,7 @@ describe('a value that the C driver takes', () => {
     ['SOCKET_SO_RCVBUF', '2MB', 'socketReceiveBufferLength', 2 * 2 ** 20, undefined],
     ['RECEIVER_GROUP_TAG', '0x10', 'receiverGroupTag', 16n, undefined],
     ['MAX_RESEND', '0x20', 'maxResend', 32, undefined],
-  ] as const)('works here too: AERON_%s=%s', (name, text, key, value, warning) => {
+  ] as const)('works in this driver too: AERON_%s=%s', (name, text, key, value, warning) => {
     const warnings: string[] = [];
     const environment = { [`AERON_${name}`]: text };
     expect(resolveSettings(driverSettings, { environment, warn: (line) => warnings.push(line) })[key]).toBe(value);

@@ -163,7 +163,7 @@ describe('a driver in INVOKER mode', () => {
     expect(platform.files.kind(file)).toBe('file');
   });
 
-  it('shows in its heartbeat that it has ended, and keeps its files', async () => {
+  it('shows in its heartbeat that it has stopped, and keeps its files', async () => {
     const { platform } = newWorld();
     const driver = await launch(platform);
     const cnc = mapCncFile(platform, cncFilePath(driver.aeronDirectoryName));
@@ -223,7 +223,7 @@ describe('a driver in INVOKER mode', () => {
     expect(tokens).toEqual([[1, 2]]);
   });
 
-  it('counts repetitions of an error in a single entry of its error log', async () => {
+  it('counts occurrences of an error in a single entry of its error log', async () => {
     const { platform } = newWorld();
     const error = new Error('broken validator');
     const driver = await launch(platform, {
@@ -379,7 +379,7 @@ describeUnless(NOT_POSIX).each(['cooperative', 'owner'] as const)(
     const aeronDirectoryName = join(parent, 'driver');
     afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
-    it('runs by itself on real files until it is closed', async () => {
+    it('runs autonomously on real files until it is closed', async () => {
       const platform = nodePlatform();
       const driver = await MediaDriver.launch({
         aeronDirectoryName,
@@ -427,7 +427,7 @@ describe('diagnostics channels of a driver', () => {
     return heard;
   }
 
-  it('publish its launch, a termination request, and its end', async () => {
+  it('publish its launch, a termination request, and its shutdown', async () => {
     const { platform } = newWorld();
     const heard = listen(platform);
     const driver = await launch(platform, { validateTermination: () => true });

@@ -36,7 +36,7 @@ describe('drivers that exchange names', () => {
     expect(gossip.runUntil(() => gossip.isConverged(names), 30 * S)).toBe(true);
   });
 
-  it('remove a silent driver, although others still forward its name', () => {
+  it('remove an unreachable driver, although others still forward its name', () => {
     const gossip = newGossip();
     for (const name of ['ann', 'bob', 'cy', 'dee']) {
       gossip.start(name, name === 'ann' ? [] : ['ann']);
@@ -300,7 +300,7 @@ describe('names from unknown hosts', () => {
     ['everywhere', { address: Uint8Array.of(224, 0, 0, 1) }],
     ['port 0', { udpPort: 0 }],
     ['the future', { ageInMs: -1 }],
-  ])('who are at %s are not believed', (_where, changes) => {
+  ])('at %s are not trusted', (_where, changes) => {
     const { gossip, ann, send } = listener();
     writeResolutionFrames([{ ...entryOf(4), ...changes }], 1408, frame, (length) => send(frame.bytes.slice(0, length)));
     gossip.run(0.1 * S);

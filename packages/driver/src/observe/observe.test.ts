@@ -108,7 +108,7 @@ it.each([2, 2000])('ranks a stalled subscriber above %d NAKs of an earlier strea
   expect(codesAfter(3000)).toEqual(['SUBSCRIBER_STALLED', 'LOSS']);
 });
 
-it('calls no publisher blocked that still has a third of its window', () => {
+it('reports no publisher as blocked that still has a third of its window', () => {
   driver.set(driver.addToStream('PUBLISHER_LIMIT', 1), 900);
   const published = driver.addToStream('PUBLISHER_POSITION_EXCLUSIVE', 1);
   driver.addToStream('SUBSCRIBER_POSITION', 1);

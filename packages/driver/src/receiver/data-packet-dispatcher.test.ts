@@ -56,7 +56,7 @@ describe('data of an unknown session', () => {
     expect(harness.take('agent-error')).toEqual([]);
   });
 
-  it('of an unknown session is not answered with the position of a known one', () => {
+  it('of an unknown session gets no response with the position of a known one', () => {
     const harness = ReceiverHarness.connected();
     harness.image.state.scheduleStatusMessage({ value: TERM_LENGTH + 4096 }, 1024);
     harness.run(1 * MS);

@@ -113,7 +113,7 @@ describe('status messages', () => {
     expect(harness.peer.takeFields(FrameType.SM)).toEqual([expect.objectContaining({ flags: EOS_FLAG })]);
   });
 
-  it('have that flag although data is missing, if nobody wants the stream any more', () => {
+  it('have that flag although data is missing, if no subscriber wants the stream any more', () => {
     const harness = ReceiverHarness.connected();
     harness.peer.heartbeat(64, { flags: 0xe0 });
     harness.run(1 * MS);

@@ -164,7 +164,7 @@ it.each([true, false])('readers see only validated frames that never change: rel
   expect(takenCount).toBeGreaterThan(0);
 });
 
-it('fills the gaps from retransmissions that are cut at other frame boundaries', () => {
+it('fills the gaps from retransmissions that are split at other frame boundaries', () => {
   const lengths = fc.array(fc.integer({ min: 0, max: 100 }), { minLength: 2, maxLength: 16 });
   const packets = fc.array(fc.tuple(fc.nat(15), fc.integer({ min: 1, max: 6 })), { maxLength: 12 });
   fc.assert(

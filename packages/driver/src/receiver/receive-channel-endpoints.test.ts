@@ -119,7 +119,7 @@ describe('an endpoint', () => {
     ]);
   });
 
-  it('reports why the platform refused at once', () => {
+  it('reports why the platform failed immediately', () => {
     const harness = new ReceiverHarness();
     harness.platform.datagrams.open = () => {
       throw Object.assign(new Error('no more sockets'), { code: 'EMFILE' });
@@ -160,7 +160,7 @@ describe('an endpoint', () => {
     expect(harness.counter('STATUS_MESSAGES_SENT')).toBe(sentCount + 1);
   });
 
-  it('releases everything when the agent ends', () => {
+  it('releases everything when the agent closes', () => {
     const harness = ReceiverHarness.connected();
     harness.receiver.onClose();
     harness.peer.data(0, payloadOf(32, 1));
@@ -307,7 +307,7 @@ describe('an explicit control address', () => {
     ]);
   });
 
-  it('that stays silent is resolved again, and requests go to the new address', () => {
+  it('that sends nothing is resolved again, and requests go to the new address', () => {
     const harness = ReceiverHarness.subscribed({}, explicitControlChannel());
     harness.run(4500 * MS);
     expect(harness.take('re-resolve')).toEqual([]);
@@ -470,7 +470,7 @@ describe('a multi-destination subscription', () => {
     expect(harness.image.state.activeTransportCount).toBe(2);
   });
 
-  it('stops replying to a source that has been silent for 5 s', () => {
+  it('stops replying to a source that has been inactive for 5 s', () => {
     const harness = manual();
     const a = harness.addPeer(40001, ipv4(RECEIVER_ADDRESS, 30001));
     const b = harness.addPeer(40002, ipv4(RECEIVER_ADDRESS, 30002));

@@ -59,7 +59,7 @@ describe('the sender of an image', () => {
     expect(beat(harness, [moved], 1200)).toEqual([false, true]);
   });
 
-  it('keeps its place while somebody else sends the same stream', () => {
+  it('stays the source while another sender sends the same stream', () => {
     const harness = ReceiverHarness.connected();
     const forger = harness.addPeer(SENDER_PORT + 1);
     expect(beat(harness, [harness.peer, forger], 3000)).toEqual([true, false]);

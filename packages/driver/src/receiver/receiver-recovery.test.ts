@@ -103,7 +103,7 @@ class Consumer {
   }
 }
 
-describe.each(SEEDS)('a stream through a network that loses, repeats and reorders, seed %d', (seed) => {
+describe.each(SEEDS)('a stream through a network that loses, duplicates and reorders, seed %d', (seed) => {
   it('arrives complete and unchanged', () => {
     const random = new SeededRandom(seed);
     const harness = ReceiverHarness.connected({ seed });

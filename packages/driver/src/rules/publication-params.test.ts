@@ -210,7 +210,7 @@ describe('publicationParams', () => {
     expect(attempt).toThrow('channel=aeron:ipc');
   });
 
-  it('returns valid parameters or refuses the URI, for any text', () => {
+  it('returns valid parameters or refuses the URI, for any string', () => {
     const names = ['session-id', 'term-length', 'mtu', 'pub-wnd', 'linger', 'init-term-id', 'term-id', 'term-offset'];
     const text = fc.oneof(
       fc.integer().map(String),

@@ -42,7 +42,7 @@ describe('subscriptionParams', () => {
     });
   });
 
-  it('reads all parameters from the URI; only the text true is true', () => {
+  it('reads all parameters from the URI; only the string true is true', () => {
     const params = parse({
       'session-id': '5',
       'init-term-id': '1',

@@ -62,13 +62,13 @@ it.each([
   [`member ${own.key} own cluster=`, /line 1: the cluster name/],
   [formatPeer({ ...other, cluster: 'staging' }), /clusterOfKey=test clustersInFile=staging/],
   [`${formatPeer(own)}\nclient ${own.key} again`, /line 2: duplicate of a key on an earlier line/],
-])('names a wrong line, and does not repeat it: %#', (text, message) => {
+])('names a wrong line, and does not echo it: %#', (text, message) => {
   write(paths.securityPeersFile, text, 0o644);
   expect(() => readKeys(files, paths)).toThrow(message);
   expect(() => readKeys(files, paths)).not.toThrow(encodeKey(own.privateKey));
 });
 
-it.each(['securityKeyFile', 'securityPeersFile'])('does not repeat a key that is given as %s', (name) => {
+it.each(['securityKeyFile', 'securityPeersFile'])('does not echo a key that is given as %s', (name) => {
   const options = { ...paths, [name]: formatPrivateKey(own.privateKey).trim() };
   const start = () =>
     readKeys(files, { ...paths, ...resolveDriverConfig({ options }, nodePlatform()) } as typeof paths);

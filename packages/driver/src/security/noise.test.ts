@@ -55,7 +55,7 @@ it.each([true, false])('gives the published bytes: isPortable=%s', (isPortable) 
   expect(result?.keys).toEqual({ send: second.keys.receive, receive: second.keys.send });
 });
 
-it('refuses a change of any byte, and then still takes the real response', () => {
+it('refuses a change of any byte, and then still accepts the real response', () => {
   const { first, second } = handshake();
   for (let i = 0; i < first.message.length; i++) {
     expect(readInitiation(cryptography, responderKey, PROLOGUE, flipped(first.message, i))).toBeUndefined();

@@ -70,7 +70,7 @@ describe('a session', () => {
     expect([a.counts.handshakes, b.received, a.socket.keyNameAt(b.address)]).toEqual([1, [], undefined]);
   });
 
-  it('sends a run that is longer than its buffer', () => {
+  it('sends a batch that is larger than its buffer', () => {
     const { scene, a, b } = connected();
     const texts = ['p', 'q', 'r'].map((letter) => letter.repeat(60_000));
     const lengths = Int32Array.from(texts, ({ length }) => length);
@@ -110,7 +110,7 @@ describe('a session', () => {
   it.each([
     ['is killed', 1200],
     ['closes its socket', 20],
-  ])('comes back after the peer %s', (how, limitMs) => {
+  ])('recovers after the peer %s', (how, limitMs) => {
     const { scene, keys, a, b } = connected();
     if (how !== 'is killed') {
       b.socket.close();
@@ -125,7 +125,7 @@ describe('a session', () => {
   it.each([
     ['was a year ahead', YEAR_MS, -YEAR_MS],
     ['is a year behind', 0, -YEAR_MS],
-  ])('comes back after a restart with a clock that %s', (_, firstStepMs, secondStepMs) => {
+  ])('recovers after a restart with a clock that %s', (_, firstStepMs, secondStepMs) => {
     const { scene, keys, a, b } = connected();
     const host = scene.world.host('a');
     const { timestamps } = b.security.socketDependencies.keyring.find(decodeKey(keys.a.key)) as PeerKey;
@@ -170,7 +170,7 @@ describe('a session', () => {
     expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
   });
 
-  it('works if both ends begin at once, on a bad network', () => {
+  it('works if both ends begin simultaneously, on a bad network', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { scene, a, b } = pair(seed);
       scene.world.network.setDefaultLink({ lossRate: 0.3, duplicateRate: 0.3, reorderRate: 0.3, delayNs: 40e6 });
@@ -464,19 +464,22 @@ describe('keys', () => {
     ['member', 60_000],
     ['client', 10_000],
     [undefined, 10_000],
-  ] as const)('with the role %s get a warning after %d ms without an answer, and its end', (role, limitMs) => {
-    const { scene, keys, a, b } = pair();
-    const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 100);
-    a.setKeys(keys.a, keys.b, ...(role === undefined ? [] : [{ ...keys.a, role }]));
-    b.setKeys(keys.b);
-    tryFor(limitMs - 1000);
-    expect(a.errors).toEqual([]);
-    tryFor(2000);
-    expect(a.errors).toEqual([expect.stringContaining('is not responding to handshakes')]);
-    b.setKeys(keys.b, keys.a);
-    tryFor(5000);
-    expect(a.notices.filter((text) => text.includes('port=4000 (problem=SECURITY_NO_RESPONSE'))).toHaveLength(1);
-  });
+  ] as const)(
+    'with the role %s get a warning after %d ms without an answer, and a notice of recovery',
+    (role, limitMs) => {
+      const { scene, keys, a, b } = pair();
+      const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 100);
+      a.setKeys(keys.a, keys.b, ...(role === undefined ? [] : [{ ...keys.a, role }]));
+      b.setKeys(keys.b);
+      tryFor(limitMs - 1000);
+      expect(a.errors).toEqual([]);
+      tryFor(2000);
+      expect(a.errors).toEqual([expect.stringContaining('is not responding to handshakes')]);
+      b.setKeys(keys.b, keys.a);
+      tryFor(5000);
+      expect(a.notices.filter((text) => text.includes('port=4000 (problem=SECURITY_NO_RESPONSE'))).toHaveLength(1);
+    },
+  );
 
   it('of clients work at neither end of a channel for members', () => {
     const { scene, keys, a, b } = pair();
@@ -489,7 +492,7 @@ describe('keys', () => {
   it.each([
     [undefined, 1],
     ['b', 0],
-  ])('of a client that has ended cause a warning only if it has not asked for the stream: %s', (keyName, count) => {
+  ])('of a client that has exited cause a warning only if it has not requested the stream: %s', (keyName, count) => {
     const { scene, a, b } = pair(1, { audience: 'clients', isPublisher: true, keyName });
     b.socket.close();
     scene.elapse(61_000, () => a.send('x', b.address), 100);

@@ -24,7 +24,7 @@ it.each([3, 100, 9000, 40_000])('the replay window agrees with a set, with jumps
   expect(seen.size).toBeGreaterThan(2000);
 });
 
-it('the timestamp window takes each timestamp once, and one in a second of those that it has forgotten', () => {
+it('the timestamp window accepts each timestamp once, and one in a second of those that it has evicted', () => {
   const window = new TimestampWindow();
   const accept = (nowMs: number, ...timestamps: number[]) => timestamps.map((each) => window.accept(each, nowMs));
   expect(accept(0, 20, 10, 20, 10)).toEqual([true, true, false, false]);

@@ -449,7 +449,7 @@ describe('simulated loss', () => {
     ['two that follow each other', [2, 3]],
     ['every second', [0, 2, 4, 6]],
     ['all', [0, 1, 2, 3, 4, 5, 6, 7]],
-  ])('leave the rest of a run: %s', (_name, lost) => {
+  ])('leave the rest of a batch: %s', (_name, lost) => {
     const data: LossGenerator = {
       shouldDropFrame: (buffer, offset) =>
         buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET) === FrameType.DATA &&

@@ -22,7 +22,7 @@ function open() {
   return { clock, paths: new ReplyPaths<string>(clock.now, () => ++lastNumber), socket };
 }
 
-it('prefers the direct route until a stream runs, and then changes only for a new mapping or after silence', () => {
+it('prefers the direct route until a stream runs, and then changes only for a new mapping or after inactivity', () => {
   const { clock, paths, socket } = open();
   paths.route(socket, NAT, 1, probe(7n));
   paths.route(socket, NAT, 2, probe(7n, routeIdOf(OWN)));

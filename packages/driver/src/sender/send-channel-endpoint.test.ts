@@ -82,7 +82,7 @@ describe('a send channel endpoint', () => {
     expect(harness.conductorCommands).toEqual([]);
   });
 
-  it('is reported as failed if the transport refuses at once', () => {
+  it('is reported as failed if the transport fails immediately', () => {
     const reject = () => {
       throw Object.assign(new Error('too many files'), { code: 'EMFILE' });
     };
@@ -232,7 +232,7 @@ function several(mode: 'manual' | 'dynamic', socketSendBufferLength = 0) {
 }
 
 describe('dynamic destinations', () => {
-  it('are added by their first status message or SETUP request, and removed after 5 s of silence', () => {
+  it('are added by their first status message or SETUP request, and removed after 5 s of inactivity', () => {
     const { harness, peers, publication, received, count } = several('dynamic');
     harness.run(200 * MS);
     expect(peers.flatMap(({ frames }) => frames)).toEqual([]);
@@ -264,7 +264,7 @@ describe('dynamic destinations', () => {
     expect(count()).toBe(3);
   });
 
-  it('follow a receiver to another address, and do not leave the old one before it is silent', () => {
+  it('follow a receiver to another address, and do not leave the old one before it is inactive', () => {
     const { harness, publication, peers, count, received } = several('dynamic');
     peers[0]?.sendStatusMessage({ receiverId: 1n });
     harness.run(ROUND_TRIP);
@@ -356,7 +356,7 @@ describe('manual destinations', () => {
     expect([harness.system('RESOLUTION_CHANGES'), received()]).toEqual([1, [0, 1, 0]]);
   });
 
-  it('are resolved again after each 5 s of silence', () => {
+  it('are resolved again after each 5 s of inactivity', () => {
     const { harness, peers, addDestination } = several('manual');
     addDestination(0, ipv4(RECEIVER_ADDRESS, RECEIVER_PORT));
     addDestination(1, undefined);

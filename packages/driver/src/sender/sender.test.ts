@@ -48,7 +48,7 @@ describe('what the conductor may give back', () => {
     return { ...stream, report };
   }
 
-  it('ends at the position of the receiver, also after it has fallen silent, until another one replaces it', () => {
+  it('ends at the position of the receiver, also after it has become inactive, until another one replaces it', () => {
     const { harness, publication, report } = sent(false);
     expect(report(1n, MTU_LENGTH)).toBe(MTU_LENGTH);
     harness.run(20 * SECOND, 100 * MS);
@@ -225,7 +225,7 @@ describe('data', () => {
   });
 
   it.each([1, 4])(
-    'is sent in turns: %i datagrams per stream in a pass, starting with another stream each time',
+    'is sent round-robin: %i datagrams per stream in a pass, starting with another stream each time',
     (maxMessagesPerSend) => {
       const harness = new SenderHarness({ config: { maxMessagesPerSend } });
       const peer = harness.peer(harness.open());
@@ -297,7 +297,7 @@ describe('back-pressure', () => {
     expect(events()).toEqual([2, 2]);
   });
 
-  it.each([1, 64])('is not counted if a pass ends at the burst limit (runs of %i)', (maxBatchSize) => {
+  it.each([1, 64])('is not counted if a pass ends at the burst limit (batches of %i)', (maxBatchSize) => {
     const harness = new SenderHarness();
     Object.assign(harness.world.network, { maxBatchSize, burstLength: 3 * MTU_LENGTH + 500 });
     const peer = harness.peer(harness.open());
@@ -342,7 +342,7 @@ describe('heartbeats', () => {
     ['end of stream', {}, { isEndOfStream: true }, HeartbeatFlags.END_OF_STREAM],
     ['end of stream without eos', { signalEos: false }, { isEndOfStream: true }, HeartbeatFlags.ALIVE],
     ['revoked', { signalEos: false }, { isEndOfStream: true, isRevoked: true }, HeartbeatFlags.REVOKED],
-  ])('tell %s', (_name, overrides, state, flags) => {
+  ])('report %s', (_name, overrides, state, flags) => {
     const { harness, peer, publication } = connected(overrides);
     Object.assign(publication.state, state);
     harness.run(250 * MS);
@@ -351,7 +351,7 @@ describe('heartbeats', () => {
 });
 
 describe('receivers', () => {
-  it('are tracked from the first status message until 5 s of silence', () => {
+  it('are tracked from the first status message until 5 s of inactivity', () => {
     const { harness, peer, publication } = connected();
     expect(publication.state.hasReceivers).toBe(true);
     expect(publication.state.hasRequiredReceivers).toBe(true);

@@ -45,7 +45,7 @@ function oneByOne(term: AtomicBuffer, windowLength: number, limit: number) {
 
 const frames = fc.array(fc.integer({ min: 32, max: MTU }), { maxLength: 40 });
 
-describe('a run of datagrams', () => {
+describe('a batch of datagrams', () => {
   it('contains the same datagrams as sending one by one', () => {
     fc.assert(
       fc.property(

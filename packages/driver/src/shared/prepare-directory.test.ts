@@ -117,7 +117,7 @@ describe('preparing the directory', () => {
     expect(await prepareAndWait(world)).toEqual({ outcome: 'nothing was thrown', waitedS: 11 });
   });
 
-  it('is refused while the process of a starting driver lives', async () => {
+  it('is refused while the process of a starting driver is alive', async () => {
     const { world, platform } = newWorld();
     platform.files.createDirectories(DIRECTORY);
     createCncFile(platform, configOf(platform));

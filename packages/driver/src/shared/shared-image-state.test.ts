@@ -32,7 +32,7 @@ function twoHalves() {
 }
 
 describe('the shared state of an image', () => {
-  it.each(Object.entries(CONDUCTOR_SAYS))('shows the receiver that there is news: %s', (_what, say) => {
+  it.each(Object.entries(CONDUCTOR_SAYS))('signals an update to the receiver: %s', (_what, say) => {
     const [conductor, receiver] = twoHalves();
     const before = [receiver.conductorChange(0), receiver.receiverChange(0)];
     say(conductor);
@@ -40,7 +40,7 @@ describe('the shared state of an image', () => {
     expect(receiver.receiverChange(0)).toBe(before[1]);
   });
 
-  it.each(Object.entries(RECEIVER_SAYS))('shows the conductor that there is news: %s', (_what, say) => {
+  it.each(Object.entries(RECEIVER_SAYS))('signals an update to the conductor: %s', (_what, say) => {
     const [conductor, receiver] = twoHalves();
     const before = [conductor.conductorChange(0), conductor.receiverChange(0)];
     say(receiver);

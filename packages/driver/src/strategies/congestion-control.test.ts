@@ -84,7 +84,7 @@ describe('cubic congestion control', () => {
   });
 });
 
-it('a backlog widens the window by what has arrived, so that no more than the window is ever on its way', () => {
+it('a backlog widens the window by what has arrived, so that no more than the window is ever in flight', () => {
   const control = new BacklogCongestionControl(4096, 20_000);
   const windows = [0, 1023, 1024, 10_000, 19_000, 500].map((unreadLength) => {
     control.onTrackRebuild({ ...quiet, consumptionPosition: 2 ** 40, rebuildPosition: 2 ** 40 + unreadLength }, 0);
@@ -122,7 +122,7 @@ describe('the window of a log', () => {
     expect(length).toBeLessThanOrEqual(WINDOW_LENGTH + 2_000_000);
   });
 
-  it('gives up half of that at a loss', () => {
+  it('drops half of that at a loss', () => {
     const windows = windowsOn(20 * MS, 0.05, 100);
     expect(windows[103]).toBeLessThan(0.6 * (windows[99] as number));
     expect(windows.at(-1)).toBe(windows[99]);

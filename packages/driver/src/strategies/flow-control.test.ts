@@ -77,7 +77,7 @@ describe('min flow control', () => {
     expect(events).toEqual(['+1/1', '+2/2']);
   });
 
-  it('removes silent, leaving and failed receivers in idle passes', () => {
+  it('removes inactive, leaving and failed receivers in idle passes', () => {
     const { flowControl, events } = minFlowControl();
     flowControl.onStatusMessage(report(1n, 1000), 0, 0);
     flowControl.onStatusMessage(report(2n, 1000), 0, 0);

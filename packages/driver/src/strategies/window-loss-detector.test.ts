@@ -151,7 +151,7 @@ describe('window loss detector', () => {
     expect(fixture.pass(DELAY_NS + REORDERING_NS + LONG_NS)).toEqual(['@1+1', '@3+1']);
   });
 
-  it('makes the sender forget its last retransmission if repairs are faster than its linger time', () => {
+  it("resets the sender's linger if repairs are faster than the linger time", () => {
     const fixture = new Fixture();
     fixture.measure(0);
     const [seenNs, from] = [1_000_000, fixture.hwmPosition / FRAME];
@@ -165,7 +165,7 @@ describe('window loss detector', () => {
     expect(fixture.pass(askedNs + 3 * RETRY_NS + LONG_NS)).toEqual([`@${from + 1}+0.5`, `@${from}+1`]);
   });
 
-  it('needs a frame behind the gap to make the sender forget', () => {
+  it("needs a frame after the gap to reset the sender's linger", () => {
     const fixture = new Fixture();
     fixture.measure(0);
     const from = fixture.hwmPosition / FRAME;
@@ -290,7 +290,7 @@ describe('window loss detector', () => {
     expect(fixture.pass(2 * LONG_NS)).toEqual(['!@3+3']);
   });
 
-  it('forgets gaps behind the subscriber position', () => {
+  it('discards gaps behind the subscriber position', () => {
     const fixture = new Fixture();
     fixture.receive(0, 2, 4);
     fixture.pass(0);

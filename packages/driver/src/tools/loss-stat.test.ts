@@ -66,7 +66,7 @@ describe('loss-stat', () => {
 });
 
 describe('a loss report', () => {
-  it('ends at an entry whose texts do not fit', async () => {
+  it('ends at an entry whose strings do not fit', async () => {
     const harness = harnessWithLosses();
     const content = harness.platform.files.read(lossReportPath(TOOL_DIRECTORY));
     const report = new AtomicBuffer(content);

@@ -60,7 +60,7 @@ describe('advice for a failed tool', () => {
     );
   });
 
-  it('has no advice for other errors, which every program explains alike', () => {
+  it('has no advice for other errors, which every command explains alike', () => {
     for (const error of [new AeronError('INVALID_ARGUMENT', 'nonsense'), new TypeError('unforeseen')]) {
       expect(adviceFor(error, new ToolHarness().platform, TOOL_DIRECTORY)).toBeUndefined();
     }

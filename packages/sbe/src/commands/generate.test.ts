@@ -180,7 +180,7 @@ it.each([
     '<field name="a" type="T"/>',
     'taken as the byte 0',
   ],
-])('a doubtful schema that sbe-tool accepts gives one warning: %s%s', (types, message, warning) => {
+])('a questionable schema that sbe-tool accepts gives one warning: %s%s', (types, message, warning) => {
   const warnings: string[] = [];
   generateSbe({ path: PATH, text: schema(types, message) }, { onWarning: (text) => warnings.push(text) });
   expect(warnings).toEqual([expect.stringContaining(warning)]);

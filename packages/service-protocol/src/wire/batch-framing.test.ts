@@ -28,7 +28,7 @@ it.each(['a', 'ü'.repeat(20), 'ü'.repeat(255)])('finds the name in commands an
   );
 });
 
-it('gives no known kind to a call that is cut off or oddly encoded', () => {
+it('gives no known kind to a call that is truncated or oddly encoded', () => {
   const whole = bytesOf([2, 1, 'name']);
   const odd = [
     Uint8Array.of(0x93, 0xcc, ...whole.subarray(1)),

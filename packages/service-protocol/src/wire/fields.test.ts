@@ -44,7 +44,7 @@ it.each<[doc: string, kind: Field, accepted: unknown[], rejected: unknown[]]>([
     [{}, { b: true }],
     [{ a: 1, b: 1 }, { toString: 1 }, [], new Date(0), 1],
   ],
-])('a field takes only %s', (doc, kind, accepted, rejected) => {
+])('a field accepts only %s', (doc, kind, accepted, rejected) => {
   expect([kind.doc, [...accepted, ...rejected].filter(kind.accepts)]).toEqual([doc, accepted]);
 });
 
@@ -72,6 +72,6 @@ it.each<[unknown, RegExp]>([
   [{ ['x'.repeat(100)]: 1 }, /unknown field: field=x{60}$/],
   [{ a: 1 }, /field=b value=undefined\. Expected true or false$/],
   [{ a: { toString: 1 } }, /field=a value=\[object Object]/],
-])('the problem with %j is told briefly', (input, problem) => {
+])('the problem with %j is described briefly', (input, problem) => {
   expect(fieldProblemOf(FIELDS, input)).toMatch(problem);
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allowsPlaintext } from './plaintext-hosts.ts';
 
-it('takes localhost and loopback addresses, but no name that only looks like one', () => {
+it('accepts localhost and loopback addresses, but no name that only looks like one', () => {
   const local = ['localhost', 'LOCALHOST', '[::1]', '127.0.0.1', '127.255.249.199'];
   const others = [
     'localhost.example',

@@ -89,7 +89,7 @@ describe('the envelope', () => {
     expect(keys).toEqual([['\u00c1'], ['\u00c2']]);
   });
 
-  it('takes any bytes without throwing', () => {
+  it('accepts any bytes without throwing', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => ['object', 'undefined'].includes(typeof decodeRequest(decode(bytes)))),
     );
@@ -177,9 +177,12 @@ it('a copy for a result has the hash and the length of one for the state, and sh
   }
 });
 
-it.each([0, 1, 255, 256, 65_535, 65_536])('a tail of %i bytes is encoded like a byte array in its place', (length) => {
-  const bytes = Uint8Array.from({ length }, (_, index) => index % 251);
-  const tail = [bytes.subarray(0, length >> 1), bytes.subarray(length >> 1)];
-  const joined = encodeWithTrailingBytes([1, { topic: 'a', records: new Uint8Array(0) }], tail);
-  expect(Buffer.compare(joined, encode([1, { topic: 'a', records: bytes }]))).toBe(0);
-});
+it.each([0, 1, 255, 256, 65_535, 65_536])(
+  'payload parts of %i bytes are encoded like a byte array in its place',
+  (length) => {
+    const bytes = Uint8Array.from({ length }, (_, index) => index % 251);
+    const tail = [bytes.subarray(0, length >> 1), bytes.subarray(length >> 1)];
+    const joined = encodeWithTrailingBytes([1, { topic: 'a', records: new Uint8Array(0) }], tail);
+    expect(Buffer.compare(joined, encode([1, { topic: 'a', records: bytes }]))).toBe(0);
+  },
+);

@@ -110,7 +110,7 @@ beforeEach(() => {
   fixture = new TransportScene();
 });
 
-it('each round gets what has no answer, in the order of the calls', async () => {
+it('each round gets the pending calls, in the order of the calls', async () => {
   const { command, transport } = await fixture.connect();
   const onSessionLost = jest.fn();
   transport.onSessionLost(onSessionLost);
@@ -130,7 +130,7 @@ it('each round gets what has no answer, in the order of the calls', async () => 
   expect(fixture.reports).toEqual([]);
 });
 
-it('a long outage has growing and uneven pauses, and is reported once', async () => {
+it('a long outage has exponential backoff with jitter, and is reported once', async () => {
   await fixture.connect();
   fixture.isDown = true;
   fixture.drop();
@@ -147,7 +147,7 @@ it('a long outage has growing and uneven pauses, and is reported once', async ()
   ]);
 });
 
-it.each([true, false])('an outage lasts from the last frame of a silent gateway: hasCall=%s', async (hasCall) => {
+it.each([true, false])('an outage lasts from the last frame of an unreachable gateway: hasCall=%s', async (hasCall) => {
   const { command } = await fixture.connect();
   await fixture.pass(9000);
   Object.assign(fixture.replies, { open: [], ping: [] });
@@ -173,7 +173,7 @@ it('the timeout of a connect names what has happened at each gateway', async () 
   expect(await failure).toMatch(/=2000; ws:..a is down; ws:..b is down; no response from the gateway at ws:..c$/);
 });
 
-it('a gateway is left only if it answers no ping, and then within 5 s each time', async () => {
+it('a gateway is abandoned only if it answers no ping, and then within 5 s each time', async () => {
   await fixture.connect();
   await fixture.pass(60_000);
   expect(fixture.attemptsMs).toHaveLength(1);
@@ -185,7 +185,7 @@ it('a gateway is left only if it answers no ping, and then within 5 s each time'
   }
 });
 
-it('a frame that arrives slowly is no silence, and each third attempt to connect allows for a slow network', async () => {
+it('a frame that arrives slowly counts as activity, and each third attempt to connect allows for a slow network', async () => {
   await fixture.connect();
   Object.assign(fixture.replies, { open: [], ping: [] });
   for (let count = 0; count < 20; count++) {
@@ -287,7 +287,7 @@ describe('a token', () => {
     ['a refused string', 't', EXPIRED, 1],
     ['a function whose tokens are all revoked', () => 't', REVOKED, expect.any(Number)],
     ['that of another caller', () => 't', accepted('bank'), 2],
-  ])('ends all calls if it is %s', async (_, token, reply, attemptCount) => {
+  ])('fails all calls if it is %s', async (_, token, reply, attemptCount) => {
     const { command } = await fixture.connect(token);
     fixture.say(accepted('shop'));
     const sent = command('a');
@@ -304,7 +304,7 @@ describe('a token', () => {
     ['a function still has one of the old key', () => 't', UNKNOWN_KEY, 600_000],
     ['the peers file is being replaced', () => 't', REVOKED, 8000],
     ['the key of a string is published late', 't', UNKNOWN_KEY, 8000],
-  ])('ends nothing while %s', async (_, token, reply, durationMs) => {
+  ])('fails nothing while %s', async (_, token, reply, durationMs) => {
     const { command } = await fixture.connect(token);
     for (const id of [0, 1]) {
       fixture.replies.open = [reply];

@@ -100,7 +100,7 @@ it.each([
   ['may have been applied', [errorOf('CLIENT_EXPIRED', 'unknown')], 'CLIENT_EXPIRED'],
   ['is rejected each time', Array(10).fill(errorOf('CLIENT_EXPIRED')), 'CLIENT_EXPIRED'],
   ['has another error', [errorOf('FORBIDDEN')], 'FORBIDDEN'],
-])('a batch of a forgotten client is retried only if that is safe: it %s', async (_, errors, code) => {
+])('a batch of an expired client is retried only if that is safe: it %s', async (_, errors, code) => {
   expect(await codeOf(producerWith(...errors).publish(longRecord(1), {}))).toBe(code);
 });
 

@@ -61,7 +61,7 @@ it('counts the same memory for the same records, whatever it has held before', (
   expect(used.memoryLength).toBe(0);
 });
 
-it('takes -0 for the key 0', () => {
+it('treats -0 as the key 0', () => {
   const queue = new RecordQueue();
   queue.add(0, 0, 7, Uint8Array.of(1));
   expect(queue.get(-0)?.[1]).toBe(7);

@@ -87,7 +87,7 @@ describe('a permission', () => {
   });
 });
 
-describe('a long text', () => {
+describe('a long string', () => {
   const text = 'a'.repeat(3000);
 
   it.each<[string, unknown]>([
@@ -110,7 +110,7 @@ describe('a long text', () => {
   const Slow = v.pipe(v.string(), v.regex(/^(a+)+$/));
   const quick = defineService({ version: 1 }).command('put', v.string(), () => 1);
 
-  it('has a time limit on each way to a schema that is outside the log', () => {
+  it('has a time limit on each path to a schema that is outside the log', () => {
     const slow = defineService({ version: 1 })
       .command('put', Slow, () => 1)
       .query('get', Slow, () => 1);

@@ -80,7 +80,7 @@ it('the empty leader entry of a follower asks again, and the longest message bec
 });
 
 it.each([0, 3, 8])(
-  'a backlog comes in eight leader entries at once, of which %i reach the log before a failover',
+  'a backlog comes in eight leader entries concurrently, of which %i reach the log before a failover',
   (count) => {
     const { service, client, take } = start();
     const record = encodeRecord({
@@ -110,7 +110,7 @@ it.each([0, 3, 8])(
   },
 );
 
-it('a leader entry about a topic that was made anew is not used', () => {
+it('a leader entry about a topic that was recreated is not used', () => {
   const { service, client, publish, take } = start();
   service.holdsLeaderEntries = true;
   ['a', 'b'].forEach((key) => void publish(Buffer.from('old'), key));

@@ -55,7 +55,7 @@ const namesOf = (rows: readonly { name: string }[]) => rows.map(({ name }) => na
 const rejection = (code: string, text: RegExp) => ({ code, message: expect.stringMatching(text) });
 
 describe('grants', () => {
-  it('add up, and a revoke takes only the rights that it names, from the grant that it names', () => {
+  it('add up, and a revoke removes only the rights that it names, from the grant that it names', () => {
     const { service, member, grant, revoke } = start();
     const other = { caller: 'bob', topics: 'trips*', permissions: ['read'] };
     const listed = () => member.call(...valid('aeron.grants'));
@@ -81,7 +81,7 @@ describe('grants', () => {
     expect([namesFor('bob'), namesFor('')]).toEqual([['bob', '*'], []]);
   });
 
-  it('refuse a command that gives or takes nothing', () => {
+  it('refuse a command that grants or revokes nothing', () => {
     const { member, grant } = start();
     grant('read');
     expect(member.attempt(...valid('aeron.grant', { permissions: [] }))).toEqual(
@@ -119,7 +119,7 @@ describe('grants', () => {
     expect(codeOf(service.connect('bob').attempt(...valid('aeron.topic')))).toBe('FORBIDDEN');
   });
 
-  it('may not have reached a standby, so it waits until it has caught up before it refuses', () => {
+  it('may not have reached a standby, so it waits until it has caught up before it rejects a call', () => {
     const { bob } = start();
     const standbys = [{ ageMs: 5 }, { ageMs: 5, mayWait: false }, { ageMs: 0 }];
     const codes = standbys.map((standby) => codeOf(bob.askStandby(messageFor(bob, 'aeron.read'), standby)));
@@ -142,7 +142,7 @@ describe.each<[string, BuiltInName, object, TopicPermission]>([
   };
   const lists = { read: ['bob'], consume: ['bob'], share: ['bob'] };
 
-  it(`ends when ${permission} is revoked, but not when another right is`, () => {
+  it(`ends when ${permission} is revoked, but not when another permission is`, () => {
     const { ann, bob, grant, revoke } = start();
     grant('publish', 'read', 'consume', 'share');
     wait(bob);
@@ -157,7 +157,7 @@ describe.each<[string, BuiltInName, object, TopicPermission]>([
   it.each<[BuiltInName, object]>([
     ['aeron.configure', { settings: { access: { [permission]: null } } }],
     ['aeron.removeCaller', {}],
-  ])(`ends when %s takes it off the list for ${permission}`, (command, changes) => {
+  ])(`ends when %s removes it from the list for ${permission}`, (command, changes) => {
     const { member, bob } = start(plain, lists);
     wait(bob);
     member.call(...valid(command, changes));
@@ -191,7 +191,7 @@ describe('dead letters', () => {
   });
 });
 
-it('a handler may publish only where its caller may, and a refusal ends nothing', () => {
+it('a handler may publish only where its caller may, and a refusal stops nothing', () => {
   const { service, ann, bob, grant } = start();
   grant('read', 'consume', 'share');
   ann.call(...valid('aeron.publish'));
@@ -236,7 +236,7 @@ describe('events', () => {
     expect(batches.map(({ offset }) => offset)).toEqual(offsets);
   });
 
-  it("are all left out by '*' for a caller that may only run a consumer", () => {
+  it("are all omitted by '*' for a caller that may only run a consumer", () => {
     const { ann } = start(onlyPlacing.allow('consumers', () => true));
     ann.call('place', 'ann');
     expect(READ_RESULT.unpack(ann.call(...valid('aeron.read', { ...EVENTS, consumer: 'own' }))).batches).toEqual([]);

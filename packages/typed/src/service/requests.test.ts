@@ -120,7 +120,7 @@ describe('the service', () => {
     expect(call('add', '5')).toEqual([null, 5]);
   });
 
-  it('answers a copy from memory, and ignores one that comes after its answer was dropped', () => {
+  it('responds to a duplicate from memory, and ignores one that comes after its answer was dropped', () => {
     const { send, clientId } = start(counter);
     const add = (id: number, oldestPendingId: number) =>
       send([1, id, clientId, SECRET, oldestPendingId, null, 'add', '1']);
@@ -129,7 +129,7 @@ describe('the service', () => {
     expect(send([2, 9, 'get'])).toEqual([9, null, 2]);
   });
 
-  it('runs each command of a list by itself, and answers in lists that fit the shortest term', () => {
+  it('runs each command of a list separately, and answers in lists that fit the shortest term', () => {
     const { send, clientId, responses } = start(counter.command('text', v.number(), (_, length) => 'x'.repeat(length)));
     const command = (id: number, name: string, input: unknown) => [1, id, clientId, SECRET, 1, null, name, input];
     const list = [command(1, 'add', '1'), command(2, 'add', 5), [5, 3], command(1, 'add', '1'), command(4, 'add', '1')];
@@ -159,7 +159,7 @@ describe('the service', () => {
     expect(call('add', '1')).toEqual([null, 8]);
   });
 
-  it('takes its first version from no client', () => {
+  it('accepts its first version from no client', () => {
     const forged = ['mine', ''].map((secret) => [4, 0, [0], 0, 7, 'code', false, 0, secret]);
     const { send } = start(counter, [...forged, [7, 'code', 'mine']]);
     send([4, 0, [0], 1, 2, 'code', false, 0, 'mine']);
@@ -177,7 +177,7 @@ describe('the service', () => {
     expect(send(undefined)?.slice(0, 2)).toEqual([null, 'INVALID_MESSAGE']);
   });
 
-  it('refuses a newer envelope by name, registers nobody, and says which version to use', () => {
+  it('refuses a newer envelope by name, registers no client, and reports which version to use', () => {
     const { send, clientId } = start(counter);
     expect(send([0, 7, 2, SECRET])).toEqual([
       7,
@@ -188,7 +188,7 @@ describe('the service', () => {
     expect(send([0, 8, 1, SECRET])).toEqual([8, null, Number(clientId) + 1]);
   });
 
-  it('takes an announcement only from a member', () => {
+  it('accepts an announcement only from a member', () => {
     const { send } = start(counter);
     send([4, 0, [0], 1, 2, 'code', false, 0, 'secret'], 'mallory');
     send([4, 0, [0, 1, 2], 0, 2, 'code', false, 0, 'mine']);
@@ -220,7 +220,7 @@ describe('work', () => {
     .query('pairs', v.void(), ({ state }) => [...state.rows].flatMap(() => [...state.rows]).length)
     .query('size', v.void(), ({ state }) => state.rows.size);
 
-  it('is limited for each command and query, which fails by itself', () => {
+  it('is limited for each command and query, which fails individually', () => {
     const { send, call } = start(service);
     expect([call('fill', 100)?.[0], call('catch')?.[0], call('fill', 40)]).toEqual([
       'LIMIT_REACHED',
@@ -271,7 +271,7 @@ describe('a permission', () => {
 });
 
 describe('validation', () => {
-  it('gives the copy of a command that has run its first answer, although its caller has lost the permission', () => {
+  it('gives a duplicate of an executed command the first response, although its caller has lost the permission', () => {
     const service = base
       .command('once', v.void(), ({ state }) => void state.rows.set('done', 1))
       .allow('once', ({ state }) => !state.rows.has('done'));

@@ -171,7 +171,7 @@ it('a command is checked with the schema of the version that runs', async () => 
   expect((await call('/commands/say', { text: 'old' }).finally(close)).body).toBe('old');
 });
 
-it('version 0 does not pass for one whose migration has failed', async () => {
+it('version 0 is not mistaken for one whose migration has failed', async () => {
   const { call, close } = await gatewayTo(new TestService(defineService({ version: 1 })).connect({ name: '' }));
   expect(await call('/calls/activate', { version: 0 }).finally(close)).toMatchObject({ body: { code: 'NOT_READY' } });
 });

@@ -97,7 +97,7 @@ describe.each(Object.entries(CALLERS))('%s', (_, caller) => {
   });
 
   if (may.length === 0 && ifMissing.length === 0) {
-    it('gets the same words whether or not the topic exists', () => {
+    it('gets the same message whether or not the topic exists', () => {
       const scenes = [true, false].map((hasTopic) => prepare(caller, { hasTopic }));
       for (const each of ABOUT_THE_TOPIC) {
         const [withTopic, without] = scenes.map((fixture) => fixture.client.log(messageOf(fixture, each)).outcome);

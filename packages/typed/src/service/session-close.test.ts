@@ -25,7 +25,7 @@ function start() {
   return { service, spare, holders };
 }
 
-it('the end of a session answers those who wait for its consumers, and looks at no other consumer', () => {
+it('the end of a session responds to the callers that wait for its consumers, and checks no other consumer', () => {
   const { service, spare, holders } = start();
   const seen = new Set<string>();
   for (const consumer of service.state.topics.get('orders').consumers.values()) {

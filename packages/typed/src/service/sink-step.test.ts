@@ -83,7 +83,7 @@ it('needs the rights and the epoch of the consumer, also before the log', () => 
   expect(progress()).toEqual([0, 0]);
 });
 
-it('passes validation while earlier steps are on their way, but not at a full disk', () => {
+it('passes validation while earlier steps are in flight, but not at a full disk', () => {
   const { ann, stepped } = start();
   expect(ann.validate(stepped('a', 3)).passes).toBe(true);
   expect(codeOf(ann.validate(stepped('a', 0), { isDiskFull: true }).outcome)).toBe('DISK_FULL');

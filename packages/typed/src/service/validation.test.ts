@@ -38,7 +38,7 @@ const rejected = (code: string, text: string, data?: string) => ({
 });
 
 describe('a hello', () => {
-  it('passes eight times at once and then once a second, but always for a member', () => {
+  it('passes eight times in a burst and then once a second, but always for a member', () => {
     const { service, ann } = start();
     expect(passCountOf(ann, ann.hello())).toBe(8);
     expect(ann.validate(ann.hello())).toMatchObject(rejected('LIMIT_REACHED', 'too often'));
@@ -144,14 +144,17 @@ describe('a list', () => {
   it.each([
     [MAX_LIST_LENGTH - 5, null],
     [MAX_LIST_LENGTH - 4, 'FORBIDDEN'],
-  ])('of copies whose caller has lost its right gets a stored result of %d bytes with the code %s', (length, code) => {
-    const { service, ann } = start();
-    const command = ann.command('order', length);
-    ann.log(command);
-    service.replaceCode(closed);
-    const { passes, responses } = ann.validate(times(100, () => command));
-    expect([passes, responses.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
-  });
+  ])(
+    'of duplicates whose caller has lost its permission gets a stored result of %d bytes with the code %s',
+    (length, code) => {
+      const { service, ann } = start();
+      const command = ann.command('order', length);
+      ann.log(command);
+      service.replaceCode(closed);
+      const { passes, responses } = ann.validate(times(100, () => command));
+      expect([passes, responses.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
+    },
+  );
 });
 
 describe('at a full disk', () => {

@@ -45,7 +45,7 @@ it('a worker that stops leaves the same state on a member that has loaded a snap
   expect(loaded).toEqual(live);
 });
 
-it('a run that is fetched after a reset does not lose its order', () => {
+it('a batch that is fetched after a reset does not lose its order', () => {
   const { member, lease, take, receive } = start(['a', 'a', 'a']);
   member.call(...valid('aeron.reset', { from: 'start' }));
   expect(receive()).toMatchObject({ follows: [], unread: [0, 1, 2] });

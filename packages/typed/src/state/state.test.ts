@@ -209,7 +209,7 @@ describe('a table', () => {
     expect([rows.size, reverse ? seen.reverse() : seen]).toEqual([0, [...Array(200).keys()]]);
   });
 
-  it('is whole after a command that has run out of stack', () => {
+  it('is consistent after a command that has run out of stack', () => {
     const state = newState();
     const rows = rowsOf<Row>(state);
     const recurse = (key: number): void => void [rows.set(key, { a: key, b: 0 }), recurse(key + 1)];
@@ -223,7 +223,7 @@ describe('a table', () => {
     }
   });
 
-  it('takes a bound that is null as none', () => {
+  it('treats a null bound as no bound', () => {
     const state = newState();
     commit(state, () => rowsOf<Row>(state).set('a', { a: 1, b: 1 }));
     expect([...rowsOf<Row>(state).range('both', [], { gt: null, lt: null } as never)]).toHaveLength(1);
@@ -317,7 +317,7 @@ describe('a snapshot', () => {
     expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['96d1aaea04750257', '96d1aaea04750257']);
   });
 
-  it('ends the member, without a repair, if it has a later format or feature level', async () => {
+  it('terminates the member, without a repair, if it has a later format or feature level', async () => {
     const state = newState();
     state.scalars.featureLevel = 99;
     const rejection = (text: string) => ({ code: 'TERMINATED', message: expect.stringContaining(text) });
@@ -327,7 +327,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('is refused if it is cut off, or of another service', async () => {
+  it('is refused if it is truncated, or of another service', async () => {
     await expect(load([...filled().snapshot()].slice(0, -1))).rejects.toThrow(
       expect.objectContaining({ code: 'SNAPSHOT_UNUSABLE', message: expect.stringContaining('is truncated') }),
     );
@@ -340,7 +340,7 @@ describe('a snapshot', () => {
   });
 });
 
-it('a client keeps only the answers that it may lack, and no other identity can push it out', () => {
+it('a client keeps only the answers that it may be missing, and no other identity can evict it', () => {
   const { clients } = newState();
   const small = { ...limits, responseMemoryBytes: 20_000 };
   clients.add(1, 'shop', 42, 0);

@@ -60,7 +60,7 @@ it('forbids foreign content, and keeps the token out of referrers', async () => 
   expect(headers.get('referrer-policy')).toBe('no-referrer');
 });
 
-it('refuses a weak token, a port that is taken, and a target that is no URL', async () => {
+it('refuses a weak token, a port that is in use, and a target that is no URL', async () => {
   for (const options of [{ token: 'short' }, { port: Number(new URL(view.url).port) }, { connect: ['a=b'] }]) {
     await expect(AeronView.launch(options)).rejects.toMatchObject({ code: 'CONFIGURATION' });
   }

@@ -108,8 +108,8 @@ describe('a recording', () => {
   });
 });
 
-describe('a position that was confirmed as durable', () => {
-  it.each([true, false])('stays confirmed through an outage and a successor: resume=%s', async (resume) => {
+describe('a position that was acknowledged as durable', () => {
+  it.each([true, false])('stays acknowledged through an outage and a successor: autoRecover=%s', async (resume) => {
     const { vault, client, connect, plain, resuming, settle, until } = await open({ reconnectTimeoutNs: '1s' });
     const { publication } = await (resume ? resuming() : plain());
     const confirm = () => settle(Promise.all([client.awaitRecorded(0, 64), client.awaitDurable(0, 64)]));
@@ -193,7 +193,7 @@ describe('a recorded publication', () => {
   });
 });
 
-describe('a publication with resume', () => {
+describe('a publication with autoRecover', () => {
   it('keeps no more than its bound, and a wait outlasts a power failure', async () => {
     const { vault, client, resuming, settle, until, readToEnd } = await open();
     const { publication, reader } = await resuming(6400);
@@ -237,7 +237,7 @@ describe('a publication with resume', () => {
     expect(outageMs).toBeLessThan((stage.world.nowNs - startNs) / 1e6 + 1100);
   });
 
-  it('does not take a recorded message for a durable one, and sends it again after a power failure', async () => {
+  it('does not mistake a recorded message for a durable one, and sends it again after a power failure', async () => {
     const { stage, vault, client, resuming, settle, readToEnd } = await open();
     const { publication } = await resuming();
     const { faults } = stage.world.host(VAULT).disk;
@@ -263,7 +263,7 @@ describe('a publication with resume', () => {
     expect(await readToEnd()).toEqual(['old', text, '']);
   });
 
-  it('says what is unconfirmed if the archive stays away', async () => {
+  it('says what is unacknowledged if the archive stays away', async () => {
     const { vault, client, resuming, settle, reports } = await open({ reconnectTimeoutNs: '1s' });
     const { publication } = await resuming();
     await vault.end('driver', 'kill');
@@ -287,7 +287,7 @@ describe('a publication with resume', () => {
     },
   );
 
-  it('does not take the messages of another publisher for its own', async () => {
+  it('does not mistake the messages of another publisher for its own', async () => {
     const { stage, vault, shop, client, connect, resuming, settle } = await open();
     const { publication } = await resuming();
     stage.world.network.partition(vault.addresses, shop.addresses);
@@ -299,7 +299,7 @@ describe('a publication with resume', () => {
     await expect(settle(client.awaitRecorded(0, position))).rejects.toEqual(notRecorded('another publication'));
   });
 
-  it('does not take truncated messages that a restore brings back for its own', async () => {
+  it('does not mistake truncated messages that a restore brings back for its own', async () => {
     const { stage, vault, client, settle, readToEnd } = await open();
     const first = (await settle(client.addRecordedPublication(live.channel, live.streamId))).publication;
     await settle(Promise.all([first.offerAsync('old'), first.offerAsync('theirs')]));
@@ -324,7 +324,7 @@ describe('a publication with resume', () => {
   });
 });
 
-describe('the claims and batches of a publication with resume', () => {
+describe('the claims and batches of a publication with autoRecover', () => {
   const claimOf = (publication: Pick<Publication, 'tryClaim'>, text: string) => {
     const claim = new BufferClaim();
     const position = publication.tryClaim(text.length, claim);
@@ -410,7 +410,7 @@ describe('the claims and batches of a publication with resume', () => {
     expect(await readToEnd()).toEqual(texts);
   });
 
-  it('fail, and confirm nothing, if the archive has recorded padding in place of a committed claim', async () => {
+  it('fail, and acknowledge nothing, if the archive has recorded padding in place of a committed claim', async () => {
     const { stage, client, resuming, settle } = await open({}, 'local');
     const { publication } = await resuming();
     const tryClaim = jest.spyOn(ExclusivePublication.prototype, 'tryClaim');

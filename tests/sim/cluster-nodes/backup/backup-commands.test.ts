@@ -180,7 +180,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'gives up a backup that is not authorised',
+    'aborts a backup that is not authorised',
     () =>
       withFixture(
         { nodes: 1, properties: { 'aeron.cluster.authorisation.service.supplier': 'DENY_ALL' } },

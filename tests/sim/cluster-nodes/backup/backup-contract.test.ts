@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { SimpleAuthenticator } from '@aeron/client/low-level';
 import { BACKUP, VAULT, withFixture } from './backup-fixture.ts';
 
-it("a backup goes through Java's states, and tells which snapshots it retrieves", () =>
+it("a backup goes through Java's states, and reports which snapshots it retrieves", () =>
   withFixture({ nodes: 1 }, async (stage) => {
     await stage.startArchive();
     await stage.send(1);

@@ -129,7 +129,7 @@ describe('a backup', () => {
   );
 
   it(
-    'ends when its archive is gone',
+    'stops when its archive is gone',
     () =>
       withFixture({ nodes: 1 }, async (stage) => {
         const { server } = await stage.startArchive();

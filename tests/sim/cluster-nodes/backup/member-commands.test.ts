@@ -104,7 +104,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'takes the data directory of a member too, and says what is wrong with another one, and with a stopped member',
+    'accepts the data directory of a member too, and says what is wrong with another one, and with a stopped member',
     () =>
       withFixture({}, async (stage) => {
         const { id } = await stage.cluster.awaitLeader();

@@ -69,7 +69,7 @@ async function prepare(vault: BackupHost): Promise<void> {
 }
 
 it(
-  'backup leaves only points that are whole, and the next run completes',
+  'backup leaves only points that are complete, and the next run completes',
   () =>
     onBackupHost(OPTIONS, async (vault) => {
       await prepare(vault);

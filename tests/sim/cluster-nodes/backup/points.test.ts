@@ -10,7 +10,7 @@ import { BackupHost, onBackupHost } from './backup-host.ts';
 const RESTORE = 'restore /new/cluster /new/archive';
 const OFTEN = { ...PROPERTIES, 'aeron.cluster.backup.interval': '1s' };
 
-it('a run goes on after a purge, copies only what is new, and each point restores by itself', () =>
+it('a run goes on after a purge, copies only what is new, and each point restores independently', () =>
   onBackupHost(PURGING, async (vault, site) => {
     await site.append('z', 500);
     const first = await vault.backUp();
@@ -215,13 +215,13 @@ it('a following backup notices within seconds that its member is killed, and ask
     );
   }));
 
-it('a following backup ends with an error if the cluster stays away', () =>
+it('a following backup exits with an error if the cluster stays away', () =>
   onBackupHost({}, async (vault, site) => {
     site.leader.kill();
     expect(await vault.run('backup', { follow: true, followTimeoutMs: '4s' })).toMatch(/^1 .*incomplete: no member/s);
   }));
 
-it('a full disk ends a backup without harm, and a restore checks its room first', () =>
+it('a full disk ends a backup safely, and a restore checks its room first', () =>
   onBackupHost({}, async (vault, site) => {
     await site.append('a', 70_000, 4);
     await site.cluster.snapshot();
@@ -268,7 +268,7 @@ it.each([false, true])('a run that may not delete parts ends, and prunes only on
   }),
 );
 
-it('a following backup that connects again goes on with its point, and pushes no older one out', () =>
+it('a following backup that connects again goes on with its point, and evicts no older point', () =>
   onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     await vault.backUp();

@@ -53,7 +53,7 @@ it('an emptied server is backed up only once it is accepted, and the old points 
     expect(await vault.run('prune-points', old)).toMatch(/^0 .*ids=\[1\]/s);
   }));
 
-it('a server whose disk is put back to an older state counts as another incarnation', () =>
+it('a server whose disk is reverted to an older state counts as another incarnation', () =>
   onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     const { files } = cluster.world.platform(leader.host.name);
@@ -73,7 +73,7 @@ it('a server whose disk is put back to an older state counts as another incarnat
 it.each([
   ['begins its term at the same position', false],
   ['has had a further election', true],
-])('a disk that was put back is noticed after its log has grown again, if it %s', (_, restarts) =>
+])('a disk that was reverted is noticed after its log has grown again, if it %s', (_, restarts) =>
   onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     const files = () => cluster.world.platform(leader.host.name).files;

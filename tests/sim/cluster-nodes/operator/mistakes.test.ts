@@ -112,7 +112,7 @@ it('an initial member never serves beside the cluster that has grown from it', (
     expect(await rejectionOf(operator, a)).toBe('CLUSTER_RUNNING');
   }));
 
-it('members that have all moved at once say that they need peers', () =>
+it('members that have all moved together say that they need the member addresses', () =>
   run(3, async (operator) => {
     for (const machine of operator.members) {
       machine.node.kill();
@@ -126,7 +126,7 @@ it('members that have all moved at once say that they need peers', () =>
     await operator.recover();
   }));
 
-it('a move that was undone ends no member when its leader comes back', () =>
+it('a move that was undone terminates no member when its leader comes back', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
     const leader = operator.leader as MemberMachine;

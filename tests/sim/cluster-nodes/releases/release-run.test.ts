@@ -18,7 +18,7 @@ const RENAMED: ReleasePlan = { ...RIGHT, kind: 'typed', change: 'table', version
 
 afterEach(() => jest.restoreAllMocks());
 
-it.each([4, 7])('seed %i keeps all confirmed sales', async (seed) => {
+it.each([4, 7])('seed %i keeps all acknowledged sales', async (seed) => {
   expect((await new ReleaseRun(seed).run()).messages).toBeGreaterThan(0);
 });
 

@@ -17,6 +17,6 @@ const CHEAP: Partial<Plan> = {
   properties: {},
 };
 
-it.each(ACCIDENT_KINDS)('the cluster bears the accident %s', async (kind) => {
+it.each(ACCIDENT_KINDS)('the cluster survives the accident %s', async (kind) => {
   await new SwarmRun(SEED, withAccident({ ...choosePlan(SEED), ...CHEAP }, kind)).run();
 });

@@ -31,7 +31,7 @@ async function expectFinding(finding: RegExp): Promise<void> {
   expect(failures).toMatch(finding);
 }
 
-it('notices a service that confirms a batch and does not store it', () => {
+it('notices a service that acknowledges a batch and does not store it', () => {
   replace(Topics.prototype, 'append', (append, topic, records, count, moment) => {
     return count === 3 || append(topic, records, count, moment);
   });
@@ -49,7 +49,7 @@ it('notices a producer that sends a batch twice', () => {
   return expectFinding(/^doubled: one message has two places/m);
 });
 
-it('notices a producer that lets a message pass another one', () => {
+it('notices a producer that lets a message overtake another one', () => {
   let count = 0;
   replace(Producer.prototype, 'publish', (publish, ...args) =>
     ++count % 10 === 0 ? Promise.resolve().then(() => publish(...args)) : publish(...args),
@@ -66,7 +66,7 @@ it('notices a stored message whose call is reported as not applied', () => {
   return expectFinding(/^not-applied: /m);
 });
 
-it('notices a read that leaves a batch out', () => {
+it('notices a read that omits a batch', () => {
   replace(TopicLink.prototype, 'query', async (query, name, input, ...args) => {
     const result: ReadResult = await query(name, input, ...args);
     return name === 'aeron.read' && result.batches.length > 2
@@ -109,7 +109,7 @@ it('notices a delay that is ignored', () => {
   return expectFinding(/^early: /m);
 });
 
-it('notices a repeat without a reason', () => {
+it('notices a redelivery without a reason', () => {
   replace(Deliveries.prototype, 'reasonOf', () => undefined);
   return expectFinding(/^false repeat: /m);
 });

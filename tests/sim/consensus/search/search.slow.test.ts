@@ -24,12 +24,12 @@ it.each(BOUNDS)('finds every state safe: %s', (bounds) => {
   expect(search(bounds)).toBeGreaterThan(10_000);
 });
 
-it('finds the loss if a vote is no promise', () => {
+it('finds the loss if a vote is not binding', () => {
   jest.spyOn(Votes.prototype, 'makeBinding').mockImplementation();
   expect(() => search('all,2,1')).toThrow('without a committed entry');
 });
 
-it('finds the loss if empty terms are forgotten', () => {
+it('finds the loss if empty terms are discarded', () => {
   removeEmptyTerms();
   expect(() => search('pairs,4,1')).toThrow('without a committed entry');
 });
@@ -41,7 +41,7 @@ it('finds two quorums if a leader changes the members before a quorum has stored
   expect(() => search('pairs,2,0,vvvv')).toThrow('elected by different voters');
 });
 
-it('finds a member that ends by an undone move, if addresses outlive their change', () => {
+it('finds a member that terminates because of an undone move, if addresses outlive their change', () => {
   const { mergeAddresses } = addresses;
   jest
     .spyOn(addresses, 'mergeAddresses')

@@ -15,7 +15,7 @@ it.each<[string, typeof isSnapshot, string[]]>([
     (actionId, type) => isSnapshot(actionId, type) || actionId === BackupQuery.templateId,
     ['AdminRequest'],
   ],
-])('a policy for Java Aeron that %s lets nobody change the members by accident', (_, allows, expected) => {
+])('a policy for Java Aeron that %s lets no client change the members by accident', (_, allows, expected) => {
   const service = { isAuthorised: (_protocolId: number, actionId: number, type: unknown) => allows(actionId, type) };
   const names = ['AdminRequest', 'MemberRequest', 'MemberJoinRequest'] as const;
   expect(names.filter((name) => mayRequest(service, name, new Uint8Array(0)))).toEqual(expected);

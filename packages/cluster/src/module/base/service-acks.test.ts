@@ -21,7 +21,7 @@ describe('acknowledgements of services', () => {
     expect(acks.take()).toMatchObject({ logPosition: 640 });
   });
 
-  it('are dropped if nobody waits for them any more', () => {
+  it('are dropped if they are no longer awaited', () => {
     const acks = new ServiceAcks(1);
     acks.abandon();
     acks.add(ack(0, 0, 320));
@@ -30,7 +30,7 @@ describe('acknowledgements of services', () => {
     expect(acks.take()).toMatchObject({ logPosition: 640 });
   });
 
-  it('are refused if they do not fit together', () => {
+  it('are refused if they are inconsistent', () => {
     const acks = new ServiceAcks(2);
     acks.add(ack(0, 0, 0));
     expect(() => acks.add(ack(0, 0))).toThrow('two services have this id');

@@ -4,7 +4,7 @@ import { CatchupReplays } from './catchup-replays.ts';
 it.each([
   [false, 1],
   [true, 0],
-])('reports a failed replay unless its follower has stopped in order: hasStopped=%s', (hasStopped, errorCount) => {
+])('reports a failed replay unless its follower has stopped gracefully: hasStopped=%s', (hasStopped, errorCount) => {
   const [onError, onFailed, request] = [jest.fn(), jest.fn(), jest.fn().mockReturnValue({})];
   const dependencies = {
     config: { followerCatchupChannel: 'aeron:udp' },

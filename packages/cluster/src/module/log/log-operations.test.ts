@@ -26,7 +26,7 @@ describe('a log operation that fails', () => {
     expect(errors).toEqual(['disk full']);
   });
 
-  it('ends the member if it should have closed the log', () => {
+  it('terminates the member if it should have closed the log', () => {
     const operations = operationsThatFail([]);
     operations.begin({ type: 'closeLog', commitPosition: 0, truncatePosition: -1, truncateTermId: -1 });
     expect(() => operations.poll()).toThrow(expect.objectContaining({ code: 'TERMINATED' }));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SnapshotSchedule } from './take-snapshot.ts';
 
-it('lets a slow disk rest between the snapshots that the replay time asks for', () => {
+it('lets a slow disk idle between the snapshots that the replay time requires', () => {
   const config = { snapshotLogBytes: 0, snapshotIntervalNs: 0, snapshotReplayTimeNs: 4e9 };
   const dependencies = { config, clusterClock: { time: () => 0 }, recordingLog: { snapshots: [], terms: [] } };
   const busyServices = { totalNs: (name: string) => (name === 'CONTAINER_REPLAY_TIME' ? 5e9 : 0) };

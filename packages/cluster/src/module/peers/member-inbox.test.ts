@@ -143,7 +143,7 @@ describe('the inbox', () => {
     ).toEqual({ errors: [], types: ['reads: ReadHeartbeat', 'backups: BackupQuery', 'CommitPosition'] });
   });
 
-  it('keeps an announced stop from the rules, believes only another member, and forgets it at its next message', () => {
+  it("hides an announced stop from the rules, accepts it only from another member, and clears it at that member's next message", () => {
     const stop = (memberId: number, sender = {}) => encode('MemberStopping', { memberId }, sender);
     expect(receive(stop(1)).types).toEqual(['stopped: 1']);
     expect(receive(stop(1), encode('CommitPosition', COMMIT, {})).types).toEqual(['CommitPosition']);
@@ -151,7 +151,7 @@ describe('the inbox', () => {
     expect(receiveAs({ incarnationId: 7 }, stop(1, { incarnationId: 8 })).types).toEqual([]);
   });
 
-  it('holds back the messages of a peer with another configuration, but only until it has the same', () => {
+  it('defers the messages of a peer with another configuration, but only until it has the same', () => {
     expect(
       receive(encode('RequestVote', VOTE_REQUEST, { changeTermId: 0 }), encode('CommitPosition', COMMIT, {})),
     ).toEqual({
@@ -160,7 +160,7 @@ describe('the inbox', () => {
     });
   });
 
-  it.each([-1, 2, 4])('takes nothing from the configuration of term %i after a change in term 3', (changeTermId) => {
+  it.each([-1, 2, 4])('accepts nothing from the configuration of term %i after a change in term 3', (changeTermId) => {
     const sender = { changeTermId };
     const messages = [
       encode('RequestVote', VOTE_REQUEST, sender),
@@ -170,11 +170,11 @@ describe('the inbox', () => {
     expect(receiveAs({ changeTermId: 3 }, ...messages).types).toEqual(Array(3).fill('another configuration: 1'));
   });
 
-  it('takes nothing from a Java member after a change of the members', () => {
+  it('accepts nothing from a Java member after a change of the members', () => {
     expect(receiveAs({ changeTermId: 0 }, encode('RequestVote', VOTE_REQUEST)).types).toEqual([]);
   });
 
-  it.each([8, 10])('of incarnation 9 takes only the recovery probe from incarnation %i', (incarnationId) => {
+  it.each([8, 10])('of incarnation 9 accepts only the recovery probe from incarnation %i', (incarnationId) => {
     const commit = encode('CommitPosition', COMMIT, { incarnationId });
     expect(
       receiveAs({ incarnationId: 9 }, commit, commit, encode('LogStateReport', REPORT, { incarnationId })),
@@ -200,7 +200,7 @@ describe('the inbox', () => {
     ['mtuLength=1400', { mtuLength: 1400 }],
     ['mtuLength=8224', { mtuLength: 8224 }],
     ['mtuLength=65536', { termBufferLength: 2 ** 24, mtuLength: 65_536 }],
-  ])('skips a disk report with %s, and goes on', (item, invalid) => {
+  ])('skips a log state report with %s, and goes on', (item, invalid) => {
     const reports = [invalid, {}, NO_FORMAT].map((fields) => encode('LogStateReport', { ...REPORT, ...fields }, {}));
     expect(receive(...reports)).toEqual({
       errors: [expect.stringContaining(`memberId=1 ${item}`)],

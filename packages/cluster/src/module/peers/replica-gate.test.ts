@@ -13,7 +13,7 @@ const admitted = (senderId: number | undefined, hasTrailer = true) =>
     newGate().admits({ type }, senderId, hasTrailer, image, () => 0),
   );
 
-it('a replica speaks for no member that votes, and not as a Java member', () => {
+it('a replica cannot act as a voter or as a Java member', () => {
   const ofBackups = ['BackupQuery', 'ChallengeResponse', 'HeartbeatRequest'];
   for (const senderId of [VOTER, LEARNER, 9, undefined]) {
     expect(admitted(senderId).sort()).toEqual([...ofBackups, 'MemberConfiguration'].sort());
@@ -21,7 +21,7 @@ it('a replica speaks for no member that votes, and not as a Java member', () => 
   expect(admitted(STANDBY, false).sort()).toEqual(ofBackups);
 });
 
-it('a standby with such a key neither votes, leads, ends the cluster, offers a snapshot, nor begins a term', () => {
+it('a standby with such a key neither votes, leads, terminates the cluster, offers a snapshot, nor begins a term', () => {
   const harmful = /Vote|Leadership|CommitPosition|TerminationPosition|StopCatchup|StandbySnapshot|^ReadPosition$/;
   expect(admitted(STANDBY).filter((type) => harmful.test(type))).toEqual([]);
   const gate = newGate();

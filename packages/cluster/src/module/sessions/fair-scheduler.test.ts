@@ -66,16 +66,19 @@ describe.each([1, 2, 20, 200])('200 busy sessions of %d callers', (callerCount) 
     expect(shareOf(clients)).toBeGreaterThan(0.95);
   });
 
-  it.each(SEEDS)('all wait less than the timeout of a client, despite pauses and wrong prices: seed=%d', (seed) => {
-    const random = new SeededRandom(seed);
-    const clients = clientsOf(200, callerCount);
-    overload(clients, random, (client) => {
-      if (random.chance(0.001)) {
-        client[random.pick(['pauseMs', 'priceMs'] as const)] = random.nextBetween(20, 150);
-      }
-    });
-    expect(Math.max(...clients.map(({ longestWaitMs }) => longestWaitMs))).toBeLessThan(5000);
-  });
+  it.each(SEEDS)(
+    'all wait less than the timeout of a client, despite pauses and wrong cost estimates: seed=%d',
+    (seed) => {
+      const random = new SeededRandom(seed);
+      const clients = clientsOf(200, callerCount);
+      overload(clients, random, (client) => {
+        if (random.chance(0.001)) {
+          client[random.pick(['pauseMs', 'priceMs'] as const)] = random.nextBetween(20, 150);
+        }
+      });
+      expect(Math.max(...clients.map(({ longestWaitMs }) => longestWaitMs))).toBeLessThan(5000);
+    },
+  );
 });
 
 it.each([1, 200])('gives costly calls at most a quarter of the time beyond their share: callers=%d', (callerCount) => {
@@ -100,7 +103,7 @@ it('gives a caller no more time because its many sessions wait for long', () => 
   expect(shareOf(many)).toBeLessThan(1.2 / 20);
 });
 
-it('does not fill the room with the slack of a caller with many sessions', () => {
+it('does not fill the capacity with the slack of a caller with many sessions', () => {
   const light = new Client(new CallerAccount());
   overload([...clientsOf(250, 1), light], new SeededRandom(1));
   const meanLatencyMs = RUN_MS / (light.usedMs / light.costMs);

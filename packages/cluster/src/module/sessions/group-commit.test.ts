@@ -28,7 +28,7 @@ it('holds back the next batch until the commit, but not for a slow one', () => {
   expect(afterBatch(log).mustWait(30 * MS, 0, log)).toBe(false);
 });
 
-it('does not wait for a long batch', () => {
+it('does not wait for a large batch', () => {
   const log = { endPosition: 1024 ** 2, entryCount: 150 };
   expect(afterBatch(log).mustWait(0, 0, log)).toBe(false);
 });

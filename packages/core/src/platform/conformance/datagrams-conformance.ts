@@ -305,7 +305,7 @@ const BATCHES: readonly (readonly number[])[] = [
 function sendingBatches(make: MakeSubject): void {
   const test = withSubject(make);
 
-  test('a run arrives as separate datagrams', async (subject) => {
+  test('a batch arrives as separate datagrams', async (subject) => {
     const sender = await openSocket(subject, LARGE_BUFFER_SENDER);
     for (const isBulkReceiver of [false, true]) {
       const receiver = await openSocket(subject, { bind: LOOPBACK, isBulkReceiver, receiveBufferLength: 1048576 });
@@ -321,7 +321,7 @@ function sendingBatches(make: MakeSubject): void {
     closing([sender]);
   });
 
-  test('a run on a connected socket goes to its peer', async (subject) => {
+  test('a batch on a connected socket goes to its peer', async (subject) => {
     const peer = await openSocket(subject, { bind: LOOPBACK, isBulkReceiver: true });
     const socket = await openSocket(subject, { bind: LOOPBACK, connect: addressOf(peer) });
     const received = await exchangeBatch(subject, socket, peer, [320, 320, 64]);
@@ -329,7 +329,7 @@ function sendingBatches(make: MakeSubject): void {
     closing([peer, socket]);
   });
 
-  test('a datagram beyond the maximum length ends a run, or is rejected if it is the first', async (subject) => {
+  test('a datagram beyond the maximum length ends a batch, or is rejected if it is the first', async (subject) => {
     const sender = await openSocket(subject, { bind: LOOPBACK });
     const receiver = await openSocket(subject, { bind: LOOPBACK });
     const source = pattern(65600 + 64);
@@ -342,7 +342,7 @@ function sendingBatches(make: MakeSubject): void {
     closing([sender, receiver]);
   });
 
-  test('a closed socket rejects a run', async (subject) => {
+  test('a closed socket rejects a batch', async (subject) => {
     const sender = await openSocket(subject, { bind: LOOPBACK });
     closing([sender]);
     expect(sender.sendBatch(pattern(64), 0, Int32Array.of(32, 32), 2, { ...LOOPBACK, port: 9 })).toBe(0);

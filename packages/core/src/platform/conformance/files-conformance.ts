@@ -178,7 +178,7 @@ function openFiles(make: MakeSubject): void {
     expect(content.subarray(40)).toEqual(new Uint8Array(20));
   });
 
-  test('tells parts that were never written from zeros that were', (subject) => {
+  test('distinguishes parts that were never written from zeros that were', (subject) => {
     const { files } = subject.platform;
     const file = files.open(at(subject, 'file'), 'create');
     file.truncate(20 * BLOCK);
@@ -268,7 +268,7 @@ function openFiles(make: MakeSubject): void {
     }
   });
 
-  test('gives a lock to one opening at a time, until it is closed', (subject) => {
+  test('gives a lock to one open handle at a time, until it is closed', (subject) => {
     const { files } = subject.platform;
     const [first, second] = [1, 2].map(() => files.open(at(subject, 'file'), 'open-or-create')) as [OpenFile, OpenFile];
     expect([first.tryLock(), first.tryLock(), second.tryLock()]).toEqual(['locked', 'locked', 'busy']);

@@ -132,7 +132,7 @@ export function threadsConformance(name: string, make: MakeSubject, modules: Thr
       await thread.terminate();
     });
 
-    test('an error ends the thread and is reported, to late listeners, too', async (subject) => {
+    test('an error terminates the thread and is reported, to late listeners, too', async (subject) => {
       const thread = subject.platform.threads.spawn('failing', modules.failing, undefined);
       let code: number | undefined;
       void thread.exited.then((value) => {
@@ -145,7 +145,7 @@ export function threadsConformance(name: string, make: MakeSubject, modules: Thr
       expect(messages).toEqual(['thread failed']);
     });
 
-    test('a thread ends when it is terminated, and can be terminated twice', async (subject) => {
+    test('a thread exits when it is terminated, and can be terminated twice', async (subject) => {
       const thread = subject.platform.threads.spawn('echo', modules.echo, undefined);
       thread.setKeepAlive(false);
       thread.setKeepAlive(true);

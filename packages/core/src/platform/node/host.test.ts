@@ -29,7 +29,7 @@ describe('NodeHost in a worker thread', () => {
     expect(calls[0]).toBe(2);
   });
 
-  itUnless(NOT_LINUX)('has a thread id that other threads see end when the thread is terminated', async () => {
+  itUnless(NOT_LINUX)('has a thread id that other threads see disappear when the thread is terminated', async () => {
     const host = new NodeHost();
     const { worker, threadId } = await startThread();
     expect(threadId).not.toBe(host.threadId);
@@ -46,7 +46,7 @@ describe('NodeHost in a worker thread', () => {
 describe('the ids of threads without /proc', () => {
   const fixture = (name: string): string => join(__dirname, 'fixtures', name);
 
-  it('tell a busy thread of this process from a terminated one, and from the children of that', async () => {
+  it('distinguish a busy thread of this process from a terminated one, and from its children', async () => {
     const host = new NodeHost();
     const data = { module: fixture('busy-thread.ts'), entry: fixture('typescript-thread.mjs'), depth: 1 };
     const thread = new NodeThreads().spawn('busy', data.entry, data);

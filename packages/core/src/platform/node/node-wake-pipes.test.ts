@@ -59,7 +59,7 @@ describeUnless(NOT_LINUX)('real wake pipes', () => {
     file.close();
   });
 
-  it('can be read by those who may write them, and by nobody else', () => {
+  it('can be read by users who may write them, and by no other user', () => {
     const { mode } = statSync(`${directory}/pipe`);
     expect(mode & 0o444).toBe((mode & 0o222) << 1);
   });

@@ -8,11 +8,11 @@ const NO_THREAD_TIMES = existsSync('/proc/thread-self/schedstat')
   ? undefined
   : 'the test needs the processor time of a single thread';
 
-itUnless(NO_THREAD_TIMES)('a run that has got no processor is repeated', () => {
+itUnless(NO_THREAD_TIMES)('a run that got no CPU time is retried', () => {
   let runCount = 0;
   expect(runWithTimeout(200, () => (++runCount === 1 ? block() : 'done'))).toEqual({ result: 'done' });
 });
 
-it('a run that blocks each time is given up', () => {
+it('a run that blocks each time is abandoned', () => {
   expect(runWithTimeout(2, block)).toBeUndefined();
 });

@@ -103,7 +103,7 @@ describe('SimulatedWorld', () => {
     expect(sockets.map(({ state }) => state)).toEqual(['open', 'open', 'open']);
   });
 
-  it('ends the threads of a crashed process', () => {
+  it('terminates the threads of a crashed process', () => {
     const world = new SimulatedWorld(1);
     let exits = 0;
     world.registerThread('worker', ({ onExit }) => onExit(() => exits++));

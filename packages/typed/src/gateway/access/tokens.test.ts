@@ -142,7 +142,7 @@ describe('the token of a key', () => {
     ['it is revoked with another form of its signature', { revoked: `${billing.token}==` }],
     ['its key is removed', { peers: newPeer().line }],
     ['its key gets another name', { peers: billing.line.replace('billing', 'audit') }],
-  ])('ends when %s', (_, files) =>
+  ])('is invalidated when %s', (_, files) =>
     withGateway({ peers: billing.line, revoked: 'audit\n\nid-2' }, async ({ tokens, change, verdictOn }) => {
       const [open, released, ended] = [newBearer(), newBearer(), newBearer()];
       for (const bearer of [open, released]) {
@@ -241,7 +241,7 @@ describe('the token of an identity provider', () => {
     }),
   );
 
-  it('ends when the provider withdraws its key, and gets in no more', () =>
+  it('is invalidated when the provider withdraws its key, and is no longer admitted', () =>
     withGateway({ jwks }, async ({ change, verdictOn }) => {
       const [bearer, token] = [newBearer(), issue()];
       expect(await verdictOn(token, bearer)).toBe('caller user:ann');
@@ -266,7 +266,7 @@ describe('the token of an identity provider', () => {
     });
   });
 
-  it('does not get in if its key is withdrawn during the check of its signature', () =>
+  it('is not admitted if its key is withdrawn during the check of its signature', () =>
     withGateway({ jwks }, async ({ change, verdictOn }) => {
       const decision = verdictOn(issue());
       await Promise.resolve();

@@ -42,7 +42,7 @@ it.each([
   expect(() => config(option)).toThrow(problem);
 });
 
-it('needs no tokens only if nothing tells callers apart', () => {
+it('needs no tokens only if nothing distinguishes callers', () => {
   expect(config(true)).toMatchObject({ host: 'localhost', port: 9080, needsTokens: false });
   const keys = { securityKeyFile: 'a', securityPeersFile: 'b' };
   for (const each of [config(true, keys), config(true, { hasAuthenticator: true }), config({ provider })]) {

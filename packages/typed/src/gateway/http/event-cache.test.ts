@@ -30,13 +30,13 @@ it('encodes a long message in many steps for its first stream, and not again for
   expect(send()).toEqual({ stepCount: 1, value });
 });
 
-it('gives no stream the events of other records at the same place', () => {
+it('gives no stream the events of other records at the same cursor', () => {
   const cache = new EventCache();
   const values = ['secret', 'public'];
   expect(values.map((each) => finish(cache, cache.acquire('chat', runOf(each), newUser())).value)).toEqual(values);
 });
 
-it('lets the slowest streams pay for their events when it is full, but first drops those that nobody needs', () => {
+it('charges the slowest streams for their events when it is full, but first drops unneeded events', () => {
   const cache = new EventCache();
   const [slow, other] = [newUser(), newUser()];
   const run = runOf(new Uint8Array(400_000));
@@ -52,7 +52,7 @@ it('lets the slowest streams pay for their events when it is full, but first dro
   expect(slow.onDropped).toHaveBeenCalledTimes(1);
 });
 
-it('a value that is converted in steps is the same as one that is decoded at once, and is refused alike', () => {
+it('a value that is converted in steps is the same as one that is decoded in one step, and is refused alike', () => {
   const leaf = fc.constantFrom<unknown>(
     null,
     1.5,

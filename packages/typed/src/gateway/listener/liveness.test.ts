@@ -23,7 +23,7 @@ it.each<[string, (second: number) => number | undefined, { isProxied?: true; isP
   expect([second < 300 ? second : NEVER, ping.mock.calls.length]).toEqual([deadSecond, 1]);
 });
 
-it('takes data that has waited during a pause for no sign of life', () => {
+it('does not count data that was buffered during a pause as activity', () => {
   let isPaused = true;
   const liveness = new Liveness({ isProxied: false, isPaused: () => isPaused, segmentCount: () => 1, ping: jest.fn() });
   Array.from({ length: 9 }, () => liveness.check());

@@ -83,7 +83,7 @@ it('drops the requests that a client has sent before it knew of the new leader',
   expect(sent).toEqual(['1:1', '1:4']);
 });
 
-it('gives callers turns at a full stream, however many connections they have', () => {
+it('schedules callers fairly on a full stream, however many connections they have', () => {
   const { upstream, sent, connect, runTimers } = start();
   const clients = ['heavy', 'heavy', 'light'].map(connect);
   upstream.hasCapacity = false;
@@ -97,7 +97,7 @@ it('gives callers turns at a full stream, however many connections they have', (
   expect(clients[0]?.heard).toEqual(['ready', 'pause', 'pong', 'resume']);
 });
 
-it('tells a client once that the leader is away, and then sends it to another gateway', () => {
+it('tells a client once that the leader is unavailable, and then sends it to another gateway', () => {
   const { upstream, connect, runTimers } = start();
   const { heard } = connect('ann');
   upstream.unavailableReason = 'no leader';
@@ -105,7 +105,7 @@ it('tells a client once that the leader is away, and then sends it to another ga
   expect(heard).toEqual(['ready', 'unavailable', 'UNAVAILABLE', 'close']);
 });
 
-it('refuses a request that the log would not take', () => {
+it('refuses a request that the log would not accept', () => {
   const { sent, connect } = start();
   const { heard, send } = connect('ann');
   send(1, 100_001);
@@ -137,7 +137,7 @@ it('evicts from the caller that holds most, although another has the largest con
   expect(chooseEvicted(all, 16)).toEqual([many[3], many[2]]);
 });
 
-it('a tail gives each record once, from any place and in answers of any length', () => {
+it('a tail gives each record once, from any cursor and in answers of any length', () => {
   const recordOf = (offset: number) =>
     encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.alloc(offset, offset), isPacked: false });
   const batchCounts = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1 });

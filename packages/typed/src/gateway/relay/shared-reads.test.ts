@@ -95,7 +95,7 @@ function open() {
 it.each([
   [1 / 16, 16],
   [2, 1],
-])('if a delivery takes %d ms, a turn has %d of them, and the callers alternate', (sendMs, count) => {
+])('if a delivery takes %d ms, a time slice has %d of them, and the callers alternate', (sendMs, count) => {
   const { fixture, pendingQueries, response, connect, turn } = open();
   [...Array(100).fill('many'), 'one'].forEach((caller) => void connect(caller).follow('news'));
   fixture.sendMs = sendMs;
@@ -218,7 +218,7 @@ it.each([
   expect(topics.filter(Boolean)).toHaveLength(kind === 'stay' ? 1001 : 65);
 });
 
-it('the reads that a lost leader has not confirmed take no room at the next one', () => {
+it('the reads that a lost leader has not acknowledged take no room at the next one', () => {
   const { leader, pendingQueries, connect, drain } = open();
   const { follow } = connect('eve');
   range(100).forEach((index) => void follow(`room${index}`, index));

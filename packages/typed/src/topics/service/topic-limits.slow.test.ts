@@ -160,7 +160,7 @@ it('ids count for their publisher, end with their window, and go with the topic'
   expect(state.keys.quotas.usage(MIB).used).toBe(0);
 });
 
-it('a list begins only a few commands that look at all topics, but every publish, and none out of order', () => {
+it('a list begins only a few commands that scan all topics, but every publish, and none out of order', () => {
   const { callerOf, send, responses } = start();
   const { command, codeOf } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: {} });
@@ -365,7 +365,7 @@ describe('dead letters', () => {
     expect(bury(eve, 'c')).toBe(10);
   });
 
-  it('that were sent back make room for new ones, also if one fails again at a full quota', () => {
+  it('that were redriven make room for new ones, also if one fails again at a full quota', () => {
     const { eve, bury, advance } = withMessages();
     bury(eve, 'c');
     bury(eve, 'rest');
@@ -463,7 +463,7 @@ it('a million waiting retries fit the default limit, and a healthy key goes on b
   expect(arrays.reduce((sum, { byteLength }) => sum + byteLength, slotsLength)).toBeLessThan(72 * MIB);
 });
 
-it('the consumers of one caller push another neither out of a topic nor out of the metrics', () => {
+it('the consumers of one caller evict another caller neither from a topic nor from the metrics', () => {
   const { callerOf, state, requests } = start();
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   const acquire = (caller: typeof eve, consumer: string, from: string) =>
@@ -503,7 +503,7 @@ describe('the timer', () => {
   }
   const many = range(600).map((index) => `g${index}`);
 
-  it('leaves a topic alone while a consumer holds it back, and goes on when that has moved', () => {
+  it('leaves a topic alone while a consumer blocks it, and goes on when that has moved', () => {
     const stage = start();
     const eve = aging(stage, 'eve', many, { maxAgeMs: 1000, keepUnread: true });
     stage.advance(2000);
@@ -545,7 +545,7 @@ describe('removing a caller', () => {
     return { ...stage, member, ann, mentionsEve };
   }
 
-  it('leaves nothing of it, in steps, and keeps what others have', () => {
+  it('deletes all its data, in steps, and keeps what others have', () => {
     const { member, send, state, files, mentionsEve, requests } = withUsage();
     const remove = () => send('member', member.command('aeron.removeCaller', REMOVE))[2];
     expect([remove(), mentionsEve(), remove(), mentionsEve()]).toEqual([
@@ -580,7 +580,7 @@ describe('removing a caller', () => {
     expect(member.codeOf('aeron.removeCaller', REMOVE)).toBe('INVALID_INPUT');
   });
 
-  it('takes back what its workers hold of the consumer of another, also during a reset', () => {
+  it('reclaims what its workers hold of the consumer of another, also during a reset', () => {
     const { callerOf } = start(server);
     const [member, eve] = [callerOf('member'), callerOf('eve')];
     member.codeOf('aeron.grant', { caller: 'eve', topics: 't', permissions: ['read', 'consume', 'share'] });
@@ -598,7 +598,7 @@ describe('removing a caller', () => {
     expect(callerOf('').codeOf('aeron.removeCaller', { ...REMOVE, caller: 'member' })).toBe('INVALID_INPUT');
   });
 
-  it('with an heir deletes nothing, and moves each quota', () => {
+  it('with a new owner deletes nothing, and moves each quota', () => {
     const { member, ann, state, mentionsEve } = withUsage();
     const heldBy = (name: string) => ({
       ...state.topics.ownerUsage.infoOf(name),

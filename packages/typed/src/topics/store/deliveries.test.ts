@@ -22,7 +22,7 @@ describe('the order of a key', () => {
     expect([retry.ids, take().ids]).toEqual([[0], [1]]);
   });
 
-  it('lets one worker hold a run, and no other worker anything of that key', () => {
+  it('lets one worker hold a batch, and no other worker anything of that key', () => {
     const { take, infoOf } = start([A, B, A, A, A, B, A, A, A]);
     const first = take(1, RUNS);
     first.done(0, 1);
@@ -34,7 +34,7 @@ describe('the order of a key', () => {
     expect([retry.ids, infoOf(3), take(2, RUNS).ids]).toEqual([[2], 'undefined 0 0', [3, 4, 6]]);
   });
 
-  it('makes a message come again that is reported before an earlier one is done', () => {
+  it('redelivers a message that is reported before an earlier one is done', () => {
     const { take, infoOf, deliveries } = start([A, A, A]);
     const { lease, done, fail } = take(1, RUNS);
     expect(range(4).map((id) => deliveries.isOpen(lease, id))).toEqual([true, false, false, false]);
@@ -178,7 +178,7 @@ describe('a failure', () => {
     expect(errorOf(1)).toBe('bad');
   });
 
-  it('keeps no new texts while memory is scarce, and only so many otherwise', () => {
+  it('keeps no new error messages while memory is scarce, and only so many otherwise', () => {
     const fixture = start(Array(300).fill(NO_KEY));
     const { fail, done } = fixture.take(1, { concurrency: 300 });
     range(256).forEach((id) => void fail(id, { error: `e${id}` }));
@@ -211,7 +211,7 @@ describe('a failure', () => {
   it.each([
     [100, 10_000],
     [20_000, 20_000],
-  ])('without room for its letter comes again, with a back-off of %i ms after %i ms', (backoffMs, waitMs) => {
+  ])('without room for its dead letter comes again, with a back-off of %i ms after %i ms', (backoffMs, waitMs) => {
     const fixture = start([A], { maxDeliveries: 1, backoffMs, maxBackoffMs: backoffMs });
     fixture.take().fail(0);
     fixture
@@ -272,7 +272,7 @@ describe('a lease', () => {
     expect([infoOf(0), deliveries.memoryLength]).toEqual(['lost 1 0 poison?', 68]);
   });
 
-  it('forgets the ids that it no longer holds', () => {
+  it('discards the ids that it no longer holds', () => {
     const { take, instanceOf } = start(Array(8).fill(NO_KEY));
     const { done, fail, giveBack } = take();
     const idsAfter = (_: unknown) => [...(instanceOf(1).unreceived?.ids ?? [])];
@@ -347,7 +347,7 @@ describe('a worker that is lost', () => {
     expect(take(3).ids).toEqual([1]);
   });
 
-  it('during a trial makes that message wait like any other that has failed', () => {
+  it('during an isolated run makes that message wait like any other that has failed', () => {
     const { take, pass, unseen } = start([A]);
     take().fail(0, { reason: 'lost' });
     take().extend(0, 1, true);
@@ -469,7 +469,7 @@ describe('a hand-out', () => {
     expect([[3, 1, 2].map((id) => instanceOf(id).unreceived?.ids), unseen]).toEqual([[[0, 1], [2, 3], [4]], [A]]);
   });
 
-  it('leaves half of a worker to new messages, and lets a single place take turns', () => {
+  it('leaves half of a worker to new messages, and lets a single slot alternate', () => {
     const { take, unseen, deliveries, instanceOf, nowMs } = start(Array(20).fill(NO_KEY));
     const first = take(1, { concurrency: 20 });
     first.ids.forEach((id) => void first.fail(id, { next: 0 }));
@@ -536,14 +536,14 @@ it('retention ignores the copy of a row that a compaction has left after the end
   expect([deliveries.table.end, deliveries.table.count, deliveries.scalars.expiredCount]).toEqual([2, 1, 1]);
 });
 
-it('a reset still finds a dying message that is older than the held ones', () => {
+it('a reset still finds a pending dead letter that is older than the leased ones', () => {
   const { take, deliveries, infoOf } = start([A, B, 9]);
   take().fail(0, { next: 'never' });
   deliveries.reset();
   expect(range(3).map(infoOf)).not.toContain('ended');
 });
 
-it('a reset keeps only what is held or dying, which then does not come again', () => {
+it('a reset keeps only what is leased or a pending dead letter, which then does not come again', () => {
   const fixture = start([A, A, { key: B, isRedriven: true }, 9, 10, { isRedriven: true }]);
   const { deliveries, take, infoOf, unseen } = fixture;
   const first = take(1, RUNS);

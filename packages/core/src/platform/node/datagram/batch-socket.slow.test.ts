@@ -186,7 +186,7 @@ onLinux('errors of the system', () => {
     closeAll(sockets);
   });
 
-  it('in the middle of a run are reported by the next call', () => {
+  it('in the middle of a batch are reported by the next call', () => {
     const { sender, receiver, target, faults, sockets } = opened();
     const lengths = Int32Array.of(100, 65600);
     const source = pattern(65700);

@@ -17,7 +17,7 @@ function split(lengths: readonly number[], segmentLengthMax: number): number[] {
 
 const times = (count: number, length: number): number[] => Array.from({ length: count }, () => length);
 
-describe('messages of a run', () => {
+describe('messages of a batch', () => {
   it.each([
     ['contain datagrams of equal length', times(5, 1376), [5]],
     ['end after a shorter datagram', [1376, 1376, 512, 1376, 1376], [3, 2]],

@@ -178,7 +178,7 @@ describe('the mapping provider', () => {
   });
 });
 
-itUnless(NOT_LINUX)('many long mappings share few ArrayBuffers, and each is released on its own', () => {
+itUnless(NOT_LINUX)('many large mappings share few ArrayBuffers, and each is released on its own', () => {
   const length = 48 * 2 ** 20 + 4096;
   const mapper = chooseMapper({ mmapIoModule });
   const files = Array.from({ length: 100 }, (_, index) =>
