@@ -153,6 +153,6 @@ it('archive-tool refuses --dry-run for a command that would ignore it', () =>
     const ended = await stage.start(tool, [stage.createDirectory(), 'compact', '--dry-run', '--yes']).ended;
     expect(ended).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('compact has unknown option: option=--dry-run'),
+      stderr: expect.stringContaining('unknown option for command compact: option=--dry-run'),
     });
   }));

@@ -74,7 +74,7 @@ const ROWS: Record<string, Row> = {
   'aeron-agent': { badValue: 'status -t soon', failures: ['status -d MISSING'], reports: 'event-log.test.ts' },
   'aeron-key': {
     badValue: 'new MISSING --role soon',
-    failures: ['list --members DAMAGED/cnc.dat'],
+    failures: ['list --peers DAMAGED/cnc.dat'],
     reports: ['new NEW.key --role client'],
   },
   'aeron-sbe': {
