@@ -5,21 +5,12 @@
  */
 
 import type { RecordingDescriptor } from '@aeron/archive';
-import { openReplay, type ReplayTarget } from '@aeron/archive/internal';
+import { hashReplay, openReplay, type ReplayTarget } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import {
-  AeronError,
-  type AtomicBuffer,
-  fnv1a,
-  type Task,
-  watchProgress,
-  withFields,
-  withTimeout,
-} from '@aeron/core/internal';
+import { AeronError, type Task, watchProgress, withFields, withTimeout } from '@aeron/core/internal';
 import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 
-const FRAGMENT_LIMIT = 1000;
 const ADVICE = 'keep this backup, and start a new one in an empty directory';
 
 /** A log in an archive. */
@@ -91,18 +82,15 @@ function* hash(
   const target: ReplayTarget = { recordingId, replayChannel, replayStreamId: config.logStreamId, params };
   const replay = yield* openReplay(archive, target);
   const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'log comparison stalled:');
-  let value = 0;
-  const onFragment = ({ bytes }: AtomicBuffer, offset: number, length: number): void => {
-    value = fnv1a(value, bytes, offset, offset + length);
-  };
+  const task = hashReplay(replay.image, params.position + params.length, 'fragment');
   try {
-    const { image } = replay;
-    while (image.position < params.position + params.length) {
-      image.poll(onFragment, FRAGMENT_LIMIT);
-      checkProgress(image.position);
+    // A replay that closes early never gives a hash, so it fails as a stall.
+    let step = task.next();
+    for (; !step.done || step.value === undefined; step = task.next()) {
+      checkProgress(replay.image.position);
       yield 'COMPARE_LOGS';
     }
-    return value;
+    return step.value;
   } finally {
     replay.close();
   }

@@ -107,28 +107,37 @@ export function* compareSpans(
   spans: readonly MessageSpan[],
   unit: 'message' | 'fragment' = 'message',
 ): Task<boolean | undefined, 'REPLAY'> {
+  for (const [, end, expectedHash] of spans) {
+    const hash = yield* hashReplay(image, end, unit);
+    if (image.position !== end || hash !== expectedHash) {
+      return hash === undefined ? undefined : false;
+    }
+  }
+  return true;
+}
+
+/** Reads a replay up to the position `end`, and returns the hash of its payloads; undefined if it closes earlier. */
+export function* hashReplay(
+  image: Image,
+  end: number,
+  unit: 'message' | 'fragment',
+): Task<number | undefined, 'REPLAY'> {
   let hash = 0;
   const add = (buffer: AtomicBuffer, offset: number, length: number): void => {
     hash = mix(hash, hashOfPayload(buffer, offset, length));
   };
   const onFragment = unit === 'message' ? new ImageFragmentAssembler(add).onFragment : add;
-  for (const [, end, expectedHash] of spans) {
-    hash = 0;
-    while (image.position < end) {
-      const { position } = image;
-      image.boundedPoll(onFragment, end, FRAGMENT_LIMIT);
-      if (image.position === position) {
-        if (image.isClosed || image.isEndOfStream) {
-          return undefined;
-        }
-        yield 'REPLAY';
+  while (image.position < end) {
+    const { position } = image;
+    image.boundedPoll(onFragment, end, FRAGMENT_LIMIT);
+    if (image.position === position) {
+      if (image.isClosed || image.isEndOfStream) {
+        return undefined;
       }
-    }
-    if (image.position !== end || hash !== expectedHash) {
-      return false;
+      yield 'REPLAY';
     }
   }
-  return true;
+  return hash;
 }
 
 /**
