@@ -21,7 +21,7 @@ async function submit(button: string, fields: Readonly<Record<string, string>>):
   await viewer.press(button);
 }
 
-it('opens accounts, transfers, explains a refusal, and shows what others do', async () => {
+it('opens accounts, transfers, explains a rejection, and shows what others do', async () => {
   nodes = await ClusterNodes.plan({ count: 1, parentDirectory: tmpdir() });
   const member = nodes.serveSample(0, 'ledger-member', ['--http', '127.0.0.1:0']);
   viewer = await Viewer.launch();

@@ -187,7 +187,7 @@ async function goThrough(name: string, fault: () => Promise<unknown>): Promise<v
 it('both lose and duplicate nothing when the leader is killed with its gateway', () =>
   goThrough('failover', () => nodes.kill(leaderId())));
 
-it('both report an outage and its end once, and go on', async () => {
+it('both report an outage and its end once, and continue', async () => {
   const lists = Object.values(changes);
   await goThrough('outage', async () => {
     lists.forEach((list) => void list.splice(0));

@@ -14,7 +14,7 @@ jest.setTimeout(300_000);
 const ask = (client: ClusterClient, text: string, response = text) =>
   client.request(text, (message) => message.text().startsWith(response), { timeoutMs: 60_000 });
 
-it('goes on committing while its service blocks, and keeps serving after errors of its service', async () => {
+it('keeps committing while its service blocks, and keeps serving after errors of its service', async () => {
   await using nodes = await ClusterNodes.start(OPTIONS);
   const client = await nodes.connect();
   const gate = join(nodes.rootDirectory, 'gate');
@@ -91,7 +91,7 @@ it('runs each part in a separate process, and reports the exit of a service in t
 it.each([
   [['--parts', 'modul'], /unknown node parts/],
   [['./missing.mjs'], /failed to load module.*missing\.mjs/],
-])('refuses %j', async (args, error) => {
+])('rejects %j', async (args, error) => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   const { code, stderr } = await nodes.spawn(0, {}, args).ended;
   expect(stderr).toMatch(error);

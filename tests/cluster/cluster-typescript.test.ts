@@ -70,7 +70,7 @@ it('runs a service with its tsconfig and the packages of its host, and its stack
   expect(trueLine.test(errorLog)).toBe(true);
 });
 
-itUnless(NOT_ROOT)('refuses a tsconfig that another user has put into a public folder', async () => {
+itUnless(NOT_ROOT)('rejects a tsconfig that another user has put into a public directory', async () => {
   await using nodes = await planWith("throw new Error('the service was loaded');");
   chmodSync(nodes.rootDirectory, 0o1777);
   chownSync(join(nodes.rootDirectory, 'tsconfig.json'), 65_534, 65_534);

@@ -50,7 +50,7 @@ async function responses(health: string, path: string, pattern: RegExp): Promise
   await until(ask, () => `${pattern} at ${path}, but got ${text}`, LIMIT_MS);
 }
 
-it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that is in use', async () => {
+it('aeronmd and aeron-archive respond to probes and metrics, and reject a port that is in use', async () => {
   const [ofDriver, ofArchive] = [await freeAddress(), await freeAddress()];
   const settingsIn = (name: string) =>
     Object.entries({ ...SMALL, 'aeron.dir': join(directory, name) }).map(([key, value]) => `-D${key}=${value}`);
@@ -84,7 +84,7 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
   });
 });
 
-it('a member whose service hangs still answers, and says that it is not healthy @weekly', async () => {
+it('a member whose service hangs still responds, and reports that it is not healthy @weekly', async () => {
   const properties = { ...SMALL, 'aeron.cluster.log.channel': 'aeron:udp?term-length=1m' };
   await using nodes = await ClusterNodes.plan({ count: 1, properties });
   const health = await freeAddress();

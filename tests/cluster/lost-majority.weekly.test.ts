@@ -7,7 +7,7 @@ useShippedTimeouts();
 
 jest.setTimeout(2 * LIMIT_MS);
 
-it('after the loss of the majority, a member goes on as a new cluster, and grows again', async () => {
+it('after the loss of the majority, a member continues as a new cluster, and grows again', async () => {
   await using cluster = await MemberChanges.plan();
   await cluster.bootstrap();
   await cluster.add(2);

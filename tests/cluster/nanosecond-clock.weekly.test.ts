@@ -2,7 +2,7 @@
 // In CI, the same is proven by sim/cluster-nodes/clocks.
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 
-it('three members with the nanosecond clock elect a leader and answer', async () => {
+it('three members with the nanosecond clock elect a leader and respond', async () => {
   const startMs = Date.now();
   const properties = { 'aeron.cluster.clock': 'io.aeron.cluster.NanosecondClusterClock' };
   await using nodes = await ClusterNodes.start({ properties });

@@ -9,7 +9,7 @@ import { clusterTool } from './support/cluster-tool.ts';
 
 const SERVICE = fileURLToPath(new URL('programs/file-service.mjs', import.meta.url));
 
-it('a backup has the files, a restore brings them back, and damage restarts the service within its process', async () => {
+it('a backup has the files, a restore brings them back, and corruption restarts the service within its process', async () => {
   await using nodes = await ClusterNodes.start({ count: 1, service: SERVICE });
   const backup = join(nodes.rootDirectory, 'backup');
   const ask = async (text: string): Promise<string> => {

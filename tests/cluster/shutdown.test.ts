@@ -16,7 +16,7 @@ it('the systemd unit restarts a member only after a failure', () => {
   expect(text.match(/^Restart=.*$/gm)).toEqual(['Restart=on-failure']);
 });
 
-it('all members end with the status 0 under load, and a new minor version goes on @weekly', async () => {
+it('all members exit with code 0 under load, and a new minor version continues @weekly', async () => {
   await using nodes = await ClusterNodes.start({ properties: { [VERSION]: '1.0.0' } });
   await using ledger = await LedgerClient.start(nodes);
   await ledger.untilResponse(100);

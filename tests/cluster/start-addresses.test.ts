@@ -85,7 +85,7 @@ describeUnless(namespacesProblem())('a command with a wrong address', () => {
       ['cluster-tool', '/dev/shm/backup', 'backup', '10.78.0.8:9003', '--endpoint=localhost:0'],
       ON_LOOPBACK,
     ],
-  ])('says so at its start: %s', async (_, words, expected) => {
+  ])('reports the mistake at startup: %s', async (_, words, expected) => {
     await run(words).untilPrinted(expected);
   });
 

@@ -66,7 +66,7 @@ it('creates, publishes and tails, as text and as JSON', async () => {
   ]);
 });
 
-it('refuses bad input with one clear line @weekly', async () => {
+it('rejects bad input with one clear line @weekly', async () => {
   const cases = {
     'tail typo': /^1 .*topic not found: topic=typo/,
     'create trips --max-age 7': /^2 .*'7' is invalid/,
@@ -84,7 +84,7 @@ it('refuses bad input with one clear line @weekly', async () => {
   }
 });
 
-it('a client that no member answers says that it has no key @weekly', async () => {
+it('a client that gets no response from any member reports that it has no key @weekly', async () => {
   const nobody = await freeAddress();
   await expect(connect({ members: [nobody], connectTimeoutMs: '8s', messageTimeoutNs: '8s' })).rejects.toThrow(
     new RegExp(`^no response from any member: members=${nobody}\\. .* This client has no key`),
@@ -142,7 +142,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and redriv
   await working;
 });
 
-it('says why a consumer is stuck, and unblocks it @weekly', async () => {
+it('reports why a consumer is stuck, and unblocks it @weekly', async () => {
   const hooks = await client.topic('hooks');
   let failureCount = 0;
   const working = hooks

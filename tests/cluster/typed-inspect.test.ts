@@ -181,7 +181,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
   ]);
 });
 
-it('compare works with one module and with permissions, and a damaged backup is refused @weekly', async () => {
+it('compare works with one module and with permissions, and a corrupt backup is rejected @weekly', async () => {
   const backup = join(nodes.rootDirectory, 'backup');
   expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('contain no recorded results')]);
   expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('a different result')]);

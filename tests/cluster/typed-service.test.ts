@@ -147,7 +147,7 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   expect((await backup.ended).stdout).toMatch(/^key accepted: key=member .*backup is complete/s);
 });
 
-it('serve reports why a member is refused, also if its service first notices the exit of the media driver @weekly', async () => {
+it('serve reports why a member is rejected, also if its service first notices the exit of the media driver @weekly', async () => {
   await using nodes = await plan(2);
   await printed(nodes.serve(0, MEMBER, { step: 1 }), /leads/);
   const errors: string[] = [];
@@ -189,7 +189,7 @@ it.each([
   [{ self: 'a:9000', members: ['a:9000', 'a:9001'] }, 'the 5 ports above'],
   [{ self: 'a' }, 'address=a'],
   [{ self: 'a:9000', keyFile: 'a.key' }, 'option=keyFile'],
-])('serve refuses %j', async (options, problem) => {
+])('serve rejects %j', async (options, problem) => {
   await using nodes = await plan(0);
   await expect(serve(counter, { ...options, directory: nodes.rootDirectory })).rejects.toThrow(problem);
 });

@@ -69,7 +69,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       await eventually(`${kind} gone`, async () => (await valuesOf(typeId, port)).length === 0);
     });
 
-    it.each(kinds)('removes a %s before the driver has answered', async (kind, pattern, typeId) => {
+    it.each(kinds)('removes a %s before the driver has responded', async (kind, pattern, typeId) => {
       const port = String(await freePort());
       const streamId = kind === 'counter' ? COUNTER_TYPE : STREAM_ID;
       await client.asyncAddAndRemove(kind, pattern.replace('PORT', port), streamId);
@@ -80,7 +80,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       ['publication', 'aeron:udp?endpoint=127.0.0.1'],
       ['exclusive', 'aeron:udp?endpoint=127.0.0.1'],
       ['subscription', 'aeron:udp?endpoint=127.0.0.1'],
-    ] as const)('gets an error for a refused %s', async (kind, channel) => {
+    ] as const)('gets an error for a rejected %s', async (kind, channel) => {
       expect(await rejectionOf(client.asyncAdd(kind, 'bad', channel, STREAM_ID))).toMatchObject({ code: 1 });
     });
 

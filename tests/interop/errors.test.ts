@@ -260,7 +260,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       const both = (add: (client: InteropClient) => Promise<unknown>) =>
         Promise.all(clients.map((client) => codeOf(add(client))));
 
-      it.each(PUBLICATIONS)('refuses a publication on $channel', async (rejection) => {
+      it.each(PUBLICATIONS)('rejects a publication on $channel', async (rejection) => {
         const channel = rejection.channel.replace('PORT', String(await freePort())).replace('LONG', LONG);
         const codes = await both((client) => client.addPublication('p', channel, STREAM_ID));
         expect(codes).toEqual([expected(rejection), expected(rejection)]);
@@ -272,7 +272,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         expect(await both((client) => client[add]('ok', channel, STREAM_ID))).toEqual([undefined, undefined]);
       });
 
-      it('refuses destinations for publications and subscriptions without manual control', async () => {
+      it('rejects destinations for publications and subscriptions without manual control', async () => {
         for (const client of clients) {
           // A port for each client: the driver may still be closing that of the one before.
           const port = await freePort();
@@ -303,7 +303,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         }
       });
 
-      it.each(CLASHES)('refuses conflicting requests: $what', async (row) => {
+      it.each(CLASHES)('rejects conflicting requests: $what', async (row) => {
         const { there, added, code, words } = row;
         for (const [index, client] of clients.entries()) {
           // Closed resources linger, so each row and client uses its own ports, stream and tags.
@@ -326,7 +326,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
 
       const itWithReject = itUnless(lacks('reject', version, 'java'));
       // Our client does not send this. bad-commands.test.ts does.
-      itWithReject('refuses the rejection of an image with a reason of 1024 bytes', async () => {
+      itWithReject('rejects a request to reject an image with a reason of 1024 bytes', async () => {
         const client = clients[KINDS.indexOf('java')] as InteropClient;
         await client.addSubscription('s', 'aeron:ipc', STREAM_ID);
         await client.addPublication('p', 'aeron:ipc?term-length=64k', STREAM_ID);
@@ -340,7 +340,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       });
 
       const itWithAsyncCounter = itUnless(lacks('async-counter', version, 'java'));
-      itWithAsyncCounter('refuses a static counter with type and id of an existing counter', async () => {
+      itWithAsyncCounter('rejects a static counter with type and id of an existing counter', async () => {
         for (const client of clients) {
           const registrationId = await client.asyncAdd('counter', 'own', 'one that a client owns', COUNTER_TYPE);
           expect(
@@ -353,7 +353,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         }
       });
 
-      it.each(SUBSCRIPTIONS)('refuses a subscription to $channel', async (rejection) => {
+      it.each(SUBSCRIPTIONS)('rejects a subscription to $channel', async (rejection) => {
         const channel = rejection.channel.replace('PORT', String(await freePort()));
         const codes = await both((client) => client.addSubscription('s', channel, STREAM_ID));
         expect(codes).toEqual([expected(rejection), expected(rejection)]);

@@ -33,7 +33,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
 
     // Older drivers answer these two commands in another order.
     const itInOrder = itUnless(kind === 'java' ? NOT_NEWEST : undefined);
-    itInOrder('refuses a subscription while the previous one is being closed', async () => {
+    itInOrder('rejects a subscription while the previous one is being closed', async () => {
       const raw = RawClient.open((await setting.driver(kind, SLOW_RECEIVER)).directory);
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
       const subscription = [-1n, STREAM_ID, channel] as const;
@@ -54,7 +54,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
     });
 
     const problem = whyNoDisk();
-    itUnless(problem)('refuses a log for which there is no room', async () => {
+    itUnless(problem)('rejects a log for which there is no space', async () => {
       await onDisk(80 * MIB, async (disk) => {
         try {
           const driver = await setting.driver(kind, {}, join(disk, 'driver'));

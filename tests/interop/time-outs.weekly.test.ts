@@ -56,7 +56,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         await expectClosed(client);
       });
 
-      it('a client that closes is removed at once, and no timeout is counted', async () => {
+      it('a client that closes is removed immediately, and no timeout is counted', async () => {
         const driver = await setting.driver(driverKind, TIMER);
         const [client, observer] = [await setting.client(clientKind, driver), await setting.client('node', driver)];
         await observer.addSubscription('s', CHANNEL, 1);
@@ -78,7 +78,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
         await expectClosed(client);
       });
 
-      it('a driver that shuts down is noticed at once', async () => {
+      it('a driver that shuts down is noticed immediately', async () => {
         const driver = await setting.driver(driverKind, TIMER);
         const client = await setting.client(clientKind, driver);
         await client.addPublication('p', CHANNEL, 1);

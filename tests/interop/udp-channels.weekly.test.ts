@@ -288,7 +288,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
     });
 
     if (publisherDriver === 'java') {
-      it('refuses a term beyond the limit, and both drivers show that', async () => {
+      it('rejects a term beyond the limit, and both drivers show that', async () => {
         const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
         const strict = await setting.driver(subscriberDriver, { ...SETTINGS, [TERM_LIMIT]: '128m' });
         const errorFrames = async () =>

@@ -115,7 +115,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       await subscription.close();
     });
 
-    it('media-rcv-ts-offset: refused by both, which do not support it', async () => {
+    it('media-rcv-ts-offset: rejected by both, which do not support it', async () => {
       for (const client of [publisher, subscriber]) {
         const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|media-rcv-ts-offset=reserved`;
         await expect(client.addSubscription(channel, streamId)).rejects.toThrow(/media-rcv-ts-offset|media timestamp/i);

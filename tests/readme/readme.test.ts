@@ -56,7 +56,7 @@ describe('README.md', () => {
     expect(elapsedMs).toBeLessThan(TIMEOUT_MS);
   });
 
-  it('leaves out only what CI runs in a separate step', () => {
+  it('omits only what CI runs in a separate step', () => {
     expect(blocks.filter(({ notRun }) => notRun !== undefined)).toEqual([]);
     const ci = readFileSync(join(root, 'tools', 'ci', 'steps.mjs'), 'utf8');
     expect(ci).toContain(`'${STEP_OF_ITS_OWN}'`);

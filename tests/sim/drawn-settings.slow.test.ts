@@ -30,7 +30,7 @@ it.each(['{host}', '0.0.0.0'])('a driver with keys at %s may be its own bootstra
 );
 
 it.each([undefined, '100', '5,106', '107'])(
-  "a member refuses the archive's retention for the streams %s",
+  "a member rejects the archive's retention for the streams %s",
   async (ids) => {
     const properties = { 'aeron.archive.retention.max.count': '1', 'aeron.archive.retention.stream.ids': ids };
     await expect(simulate({ service: createTally, nodes: 1, properties }, () => Promise.resolve())).rejects.toThrow(
@@ -39,7 +39,7 @@ it.each([undefined, '100', '5,106', '107'])(
   },
 );
 
-it('an archive with retention for all streams refuses a backup of another process', () =>
+it('an archive with retention for all streams rejects a backup of another process', () =>
   withFixture({ nodes: 1, stepMs: 8 }, async (stage) => {
     await stage.startArchive({ ...PROPERTIES, 'aeron.archive.retention.max.bytes': '1g' });
     await expect(stage.startBackup()).rejects.toThrow('aeron.archive.retention.max.bytes=1g would delete');

@@ -45,7 +45,7 @@ describe('a driver and its clients over IPC', () => {
 });
 
 describe('npm run sim', () => {
-  it('runs the seeds that it is asked for, and says how many passed', async () => {
+  it('runs the seeds that it is asked for, and reports how many passed', async () => {
     const { status, output } = await simulate('--scenario', 'ipc', '--seeds', '3', '--first', '7');
     expect(output).toContain('ipc: 3 of 3 seeds from 7 passed');
     expect(status).toBe(0);

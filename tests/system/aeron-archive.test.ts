@@ -137,7 +137,7 @@ describe('aeron-archive', () => {
     [['-Daeron.archive.threading.mode=INVOKER'], 2, /requires an application that calls the invoker/],
     [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER requires an application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
-  ] as const)('answers %j @weekly', (args, code, response) =>
+  ] as const)('responds to %j @weekly', (args, code, response) =>
     withFixture(async (stage) => {
       const archiveDirectory = `-Daeron.archive.dir=${stage.createDirectory()}`;
       const ended = await stage.start(AERON_ARCHIVE, [archiveDirectory, ...args]).ended;
@@ -147,7 +147,7 @@ describe('aeron-archive', () => {
   );
 });
 
-it('archive-tool refuses --dry-run for a command that would ignore it', () =>
+it('archive-tool rejects --dry-run for a command that would ignore it', () =>
   withFixture(async (stage) => {
     const tool = join(ARCHIVE_PACKAGE, 'dist', 'bin', 'archive-tool.js');
     const ended = await stage.start(tool, [stage.createDirectory(), 'compact', '--dry-run', '--yes']).ended;

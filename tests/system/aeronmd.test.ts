@@ -64,7 +64,7 @@ function servingPid(directory: string): number | undefined {
 }
 
 describe('aeronmd', () => {
-  it.each(['SIGINT', 'SIGTERM'] as const)('shuts down on %s, with the exit status 0', async (signal) => {
+  it.each(['SIGINT', 'SIGTERM'] as const)('shuts down on %s, with the exit code 0', async (signal) => {
     const directory = newDirectory();
     const child = await startDriver(directory);
     const ring = new ManyToOneRingBuffer(mapCncFile(platform, cncFilePath(directory)).toDriver);
@@ -100,14 +100,14 @@ describe('aeronmd', () => {
     running.delete(shell);
   });
 
-  it('exits with status 0 when a permitted client terminates it @weekly', async () => {
+  it('exits with code 0 when a permitted client terminates it @weekly', async () => {
     const directory = newDirectory();
     const child = await startDriver(directory, '-Daeron.driver.termination.validator=allow');
     expect(requestDriverTermination(platform, directory)).toBe(true);
     expect(await child.ended).toMatchObject({ code: 0 });
   });
 
-  it('refuses a directory that is in use, and takes over that of a killed driver', async () => {
+  it('rejects a directory that is in use, and takes over that of a killed driver', async () => {
     const directory = newDirectory();
     const first = await startDriver(directory);
     const rejected = await start(`-Daeron.dir=${directory}`).ended;
@@ -181,7 +181,7 @@ describe('aeronmd', () => {
   });
 
   it.each([['-Dnonsense'], ['--nonsense'], ['/nonexistent.properties']])(
-    'exits with status 2 for %s @weekly',
+    'exits with code 2 for %s @weekly',
     async (argument) => {
       const { code, stderr } = await start(argument).ended;
       expect(code).toBe(2);

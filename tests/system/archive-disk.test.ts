@@ -49,7 +49,7 @@ async function textsOf(client: ArchiveClient, recordingId: number): Promise<numb
 }
 
 whereMountable('the disk of an archive', () => {
-  it('fills up: that is reported before data is lost, and the archive goes on once there is space', () =>
+  it('fills up: that is reported before data is lost, and the archive continues once there is space', () =>
     onDisk(24 * MIB, async (disk) => {
       const { driver, launch, errors } = await open(disk);
       let archive = await launch();
@@ -98,7 +98,7 @@ whereMountable('the disk of an archive', () => {
       await driver.close();
     }));
 
-  it('loses the segment file that is being written: the archive says so, and restores it', () =>
+  it('loses the segment file that is being written: the archive reports it, and restores it', () =>
     onDisk(24 * MIB, async (disk) => {
       const { driver, launch, errors } = await open(disk);
       const archive = await launch();

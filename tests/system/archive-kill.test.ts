@@ -50,7 +50,7 @@ async function openArchive(stage: SystemFixture) {
   return { client, controlChannel, killAndRestart, [Symbol.asyncDispose]: () => client.close() };
 }
 
-it('a replication and a replay go on after kill -9, with no message lost or duplicated', () =>
+it('a replication and a replay continue after kill -9, with no message lost or duplicated', () =>
   withFixture(async (stage) => {
     await using source = await openArchive(stage);
     await using copy = await openArchive(stage);

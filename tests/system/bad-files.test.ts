@@ -79,7 +79,7 @@ async function connectError(aeronDirectoryName: string, driverTimeoutMs = WAIT_M
 }
 
 describe('a client', () => {
-  it('waits for another driver if the last one is gone, and says so', async () => {
+  it('waits for another driver if the last one is gone, and reports it', async () => {
     const { directory } = corrupt(() => undefined);
     const error = await connectError(directory);
     expect(error).toMatchObject({
@@ -107,7 +107,7 @@ describe('a client', () => {
     },
   );
 
-  it.each([129, 4096, 1024 * 1024, 3 * 1024 * 1024])('refuses a file of %i bytes', async (length) => {
+  it.each([129, 4096, 1024 * 1024, 3 * 1024 * 1024])('rejects a file of %i bytes', async (length) => {
     const { directory, file } = corrupt((path) => truncateSync(path, length));
     const error = await connectError(directory);
     expect(error.code).toBe('CNC_CORRUPT');
@@ -116,7 +116,7 @@ describe('a client', () => {
   });
 
   it.each(FIELDS.flatMap(({ name, offset, impossible }) => impossible.map((value) => ({ name, offset, value }))))(
-    'refuses $name=$value',
+    'rejects $name=$value',
     async ({ name, offset, value }) => {
       const { directory, file } = corrupt((path) => patch(path, offset, value));
       const error = await connectError(directory);
@@ -131,7 +131,7 @@ describe('a client', () => {
     [0x010000, 'file=1.0.0'],
     [0x090100, 'file=9.1.0'],
     [0x000100, 'driverVersion=0.1.0'],
-  ])('refuses version %i at once', async (version, words) => {
+  ])('rejects version %i immediately', async (version, words) => {
     const { directory, file } = corrupt((path) => patch(path, VERSION_OFFSET, version));
     const startMs = Date.now();
     const error = await connectError(directory, 60_000);
@@ -173,7 +173,7 @@ describe('a driver', () => {
     ['of another version', (file: string) => patch(file, VERSION_OFFSET, 0x070000), 'CNC_VERSION', 'file=7.0.0'],
   ];
   it.each(variants(corruptions, ([what]) => what === 'cut off'))(
-    'reports a file that is %s, says what to do, and changes nothing',
+    'reports a file that is %s, suggests a fix, and changes nothing',
     async (_what, change, code, words) => {
       const { directory, file } = corrupt(change);
       const before = readFileSync(file);
@@ -189,7 +189,7 @@ describe('a driver', () => {
     },
   );
 
-  it('refuses the directory of a running driver, which is not affected @weekly', async () => {
+  it('rejects the directory of a running driver, which is not affected @weekly', async () => {
     await withFixture(async (own) => {
       const directory = own.newDirectory();
       const driver = await own.startDriver(directory);
@@ -207,7 +207,7 @@ describe('a driver', () => {
     });
   });
 
-  it('refuses a path that is a file, or a directory with other files', async () => {
+  it('rejects a path that is a file, or a directory with other files', async () => {
     const file = join(stage.createDirectory(), 'file');
     writeFileSync(file, 'x');
     expect(await stage.launchDriver(file).ended).toMatchObject({

@@ -63,7 +63,7 @@ async function rejection(add: () => Promise<unknown>): Promise<RegistrationError
   return error;
 }
 
-describeUnless(NOT_POSIX)('a publication is refused for', () => {
+describeUnless(NOT_POSIX)('a publication is rejected for', () => {
   it.each([
     ['a term length below the least', 'term-length=32k', 'term-length=32k'],
     ['a term length above the most', 'term-length=2g', 'term-length=2g'],
@@ -144,7 +144,7 @@ describeUnless(NOT_POSIX)('a publication is refused for', () => {
   });
 });
 
-describeUnless(NOT_POSIX)('a subscription is refused for', () => {
+describeUnless(NOT_POSIX)('a subscription is rejected for', () => {
   it.each([
     ['session-id=first', 'session-id=first'],
     ['session-id=tag:1', 'session-id=tag:1'],
@@ -160,7 +160,7 @@ describeUnless(NOT_POSIX)('a subscription is refused for', () => {
   });
 });
 
-describeUnless(NOT_POSIX)('a counter is refused for', () => {
+describeUnless(NOT_POSIX)('a counter is rejected for', () => {
   it.each([
     ['a key that is too long', { label: 'x', key: new Uint8Array(113) }, '0 to 112: keyLength=113'],
     ['a label that is too long', 'x'.repeat(381), '0 to 380: labelLength=381'],
@@ -172,7 +172,7 @@ describeUnless(NOT_POSIX)('a counter is refused for', () => {
   });
 });
 
-describeUnless(NOT_POSIX)('a message is refused for', () => {
+describeUnless(NOT_POSIX)('a message is rejected for', () => {
   it('a length above the maximum, for offer and tryClaim', async () => {
     const { BufferClaim } = await import('@aeron/client');
     const closed = expect.objectContaining({ code: 'INVALID_ARGUMENT', message: expect.stringContaining('8193') });

@@ -89,7 +89,7 @@ describe('in a container', () => {
   );
 
   itWithMounts(
-    'a start leaves alone what a stopped process of another container uses, and takes it at once after a kill',
+    'a start leaves alone what a stopped process of another container uses, and takes it immediately after a kill',
     async () => {
       await withFixture(async (stage) => {
         const directory = stage.createDirectory();

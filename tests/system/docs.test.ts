@@ -13,7 +13,7 @@ describe('blocks', () => {
     ['```sh skip\nx\n```', 'nothing is known'],
     ['```ts terminal\nx\n```', 'nothing is known'],
     ['```sh not-run=""\nx\n```', 'nothing is known'],
-  ])('with unknown languages or markers are refused: %j', (page, problem) => {
+  ])('with unknown languages or markers are rejected: %j', (page, problem) => {
     expect(() => parseBlocks(page)).toThrow(problem);
   });
 

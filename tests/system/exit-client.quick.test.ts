@@ -50,7 +50,7 @@ async function expectDisconnect(name: string, end: string): Promise<void> {
   publication.close();
 }
 
-describeUnless(NOT_POSIX)('a subscriber disconnects at once when its process exits', () => {
+describeUnless(NOT_POSIX)('a subscriber disconnects immediately when its process exits', () => {
   it.each([
     ['by process.exit', `await eval(\`(async () => {\${subscribe}})()\`); ready(); await ended; process.exit(0);`],
     [

@@ -27,7 +27,7 @@ whereMountable('on a disk without room', () => {
     });
   });
 
-  it('a publication is refused, and existing ones go on', async () => {
+  it('a publication is rejected, and existing ones continue', async () => {
     await onDisk(32 * MIB, async (disk) => {
       const aeronDirectoryName = join(disk, 'aeron');
       const errors: Error[] = [];
@@ -74,7 +74,7 @@ whereMountable('on a disk without room', () => {
     });
   });
 
-  it('a refused driver can start once there is space', async () => {
+  it('a rejected driver can start once there is space', async () => {
     await onDisk(64 * MIB, async (disk) => {
       await withFixture(async (stage) => {
         const directory = join(disk, 'aeron');

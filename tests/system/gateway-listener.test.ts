@@ -116,7 +116,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-it('refuses by name what a newer release has written, and serves a client that offers both versions', async () => {
+it('rejects by name what a newer release has written, and serves a client that offers both versions', async () => {
   const { url, page, open } = await start({ peersFile });
   const tooNew = (format: string) => ({
     code: 'FORMAT_TOO_NEW',
@@ -203,7 +203,7 @@ describe('tokens', () => {
     expect((await open(await own.sign())).first).toMatchObject({ caller: 'user:shop' });
   });
 
-  it('whose header has many values are refused before it is parsed', async () => {
+  it('whose header has many values are rejected before it is parsed', async () => {
     const { page } = await start({ peersFile });
     const header = Buffer.from(JSON.stringify({ alg: 'EdDSA', more: Array(500).fill({ 1000: 0 }) }));
     const { body } = await http(page, { token: shop.token.replace(/^[^.]+/, header.toString('base64url')) });
@@ -222,7 +222,7 @@ describe('tokens', () => {
     }
   });
 
-  it('name an email address only if the provider says that it has verified it', async () => {
+  it('name an email address only if the provider reports that it has verified it', async () => {
     const { keys, sign } = await newProvider();
     const { page } = await start({ provider: { ...providerAt(write('mail', keys)), claim: 'email' } });
     const statusOf = async (flag: unknown) =>
@@ -293,7 +293,7 @@ describe('tokens', () => {
   });
 });
 
-it('a gateway without tokens refuses foreign pages and undeclared proxies', async () => {
+it('a gateway without tokens rejects foreign pages and undeclared proxies', async () => {
   const origin = 'https://app.example';
   const { page, open } = await start({ origins: [origin] });
   for (const headers of [
@@ -425,7 +425,7 @@ describe('a hostile peer', () => {
     expect(await next()).toEqual(rejected('INVALID_MESSAGE', 'fragments'));
   });
 
-  it('is charged for the memory of short answers, until they have left', async () => {
+  it('is charged for the memory of short responses, until they have left', async () => {
     const { open, sessions } = await start();
     await open(null);
     const [peer] = sessions;
@@ -434,7 +434,7 @@ describe('a hostile peer', () => {
     await until(() => peer?.bufferedLength === 0, 'an empty buffer');
   });
 
-  it('loses its unread answers with its connection, because they count against no quota then', async () => {
+  it('loses its unread responses with its connection, because they count against no quota then', async () => {
     const { open, sessions } = await start();
     const { closed, frames } = await open(null);
     const [peer] = sessions;

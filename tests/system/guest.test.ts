@@ -21,7 +21,7 @@ it.each([
   expect([code, stdout]).toEqual([0, expect.stringContaining('delivered TIMEOUT 0 true')]);
 });
 
-it('the handler of a responder begins in the async context in which it was added', async () => {
+it('the handler of a responder starts in the async context in which it was added', async () => {
   const storage = new AsyncLocalStorage<string>();
   const loopback = new Loopback();
   try {

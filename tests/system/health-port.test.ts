@@ -37,7 +37,7 @@ function received(socket: Socket): Promise<string> {
   return new Promise((resolve) => socket.on('data', (bytes) => (text += bytes)).on('close', () => resolve(text)));
 }
 
-it('answers each probe with its status, and refuses a bad endpoint', async () => {
+it('responds to each probe with its status, and rejects a bad endpoint', async () => {
   const { port, source, get } = await open();
   const responses = await Promise.all(['/health?a=1', '/ready', '/other', '/metrics'].map(get));
   expect(responses.map(({ status }) => status)).toEqual([200, 503, 404, 200]);
@@ -46,7 +46,7 @@ it('answers each probe with its status, and refuses a bad endpoint', async () =>
   await expect(serveHealth('8080', source)).rejects.toThrow('expected host:port');
 });
 
-it('needs about as much processor time for a long malformed request as for a valid one', async () => {
+it('needs about as much CPU time for a long malformed request as for a valid one', async () => {
   const { socketWith } = await open();
   const processorMsOf = async (end: string, status: string): Promise<number> => {
     const start = process.cpuUsage();
@@ -60,7 +60,7 @@ it('needs about as much processor time for a long malformed request as for a val
 });
 
 it.each(['', 'GET /hea', REQUEST])(
-  'answers a probe beside more connections than it keeps, which have sent %j',
+  'responds to a probe beside more connections than it keeps, which have sent %j',
   async (text) => {
     const { get, socketWith } = await open();
     const first = received(await socketWith(text));
@@ -81,7 +81,7 @@ itUnless(NOT_LINUX)('a flood of connections from one address does not displace a
   expect(await received(probe.end(REQUEST))).toMatch(/^HTTP\/1.1 200/);
 });
 
-it('a connection gets one answer, and an invalid request gets none or a refusal', async () => {
+it('a connection gets one response, and an invalid request gets none or a rejection', async () => {
   const { socketWith } = await open();
   const responseTo = async (text: string) => (await received(await socketWith(text))).match(/HTTP\/1.1 \d+/g);
   expect(await responseTo(REQUEST.repeat(20))).toEqual(['HTTP/1.1 200']);
@@ -89,7 +89,7 @@ it('a connection gets one answer, and an invalid request gets none or a refusal'
   expect(await responseTo(`GET /${'a'.repeat(9000)} HTTP/1.1\r\n\r\n`)).toBeNull();
 });
 
-it('scrapes that wait share the next metrics, and do not hold up a probe', async () => {
+it('scrapes that wait share the next metrics, and do not block a probe', async () => {
   const steps = new EventEmitter();
   const [gate, begun] = [once(steps, 'go'), once(steps, 'begun')];
   let count = 0;

@@ -78,7 +78,7 @@ describeUnless(NOT_POSIX)('a project', () => {
     expect(results).toEqual({ isSame: true });
   });
 
-  it('is told when it passes an object from a second copy of a package', async () => {
+  it('is notified when it passes an object from a second copy of a package', async () => {
     const results = await resultsOf(
       `
       const second = createRequire(import.meta.url);

@@ -45,7 +45,7 @@ async function untilEnded(client: RemoteClient): Promise<Status> {
 }
 
 describe('a killed driver', () => {
-  it('is noticed by its clients at once, and its successor works', async () => {
+  it('is noticed by its clients immediately, and its successor works', async () => {
     await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
@@ -80,7 +80,7 @@ describe('a killed driver', () => {
     });
   });
 
-  it('does not crash clients that go on until they notice @weekly', async () => {
+  it('does not crash clients that continue until they notice @weekly', async () => {
     await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory);
@@ -107,7 +107,7 @@ describe('a killed driver', () => {
 });
 
 describe('a stopped driver', () => {
-  it('notifies its clients at once @weekly', async () => {
+  it('notifies its clients immediately @weekly', async () => {
     await withFixture(async (stage) => {
       const directory = stage.newDirectory();
       const driver = await stage.startDriver(directory, { 'aeron.dir.delete.on.shutdown': 'false' });

@@ -96,7 +96,7 @@ it('takes IPv6 where a name has nothing else', async () => {
   expect([await resolveHost('localhost'), await resolveHost('[::1]')]).toEqual(['::1', '::1']);
 });
 
-it('refuses a localhost that other machines could reach', async () => {
+it('rejects a localhost that other machines could reach', async () => {
   resolveTo('10.0.0.7');
   await expect(resolveHost('localhost')).rejects.toThrow('host=localhost address=10.0.0.7');
 });

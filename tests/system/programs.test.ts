@@ -181,9 +181,9 @@ describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
       });
     }
 
-    it('names a wrong value, and ends with status 2', () => expectUsageError(name, badValue, 'soon'));
+    it('names a wrong value, and exits with code 2', () => expectUsageError(name, badValue, 'soon'));
 
-    it('names the file of a failure without a stack, and ends with status 1', async () => {
+    it('names the file of a failure without a stack, and exits with code 1', async () => {
       for (const line of failures) {
         const { code, stderr } = await start(name, line).ended;
         // The error is a record if a part of the server, such as its driver, has started.
@@ -211,7 +211,7 @@ describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
 
 // The help of each program has shown that `runProgram` runs it, and these two are its work alone.
 describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd'))('%s', (name, { badValue }) => {
-  it('names a wrong option, and ends with status 2', () =>
+  it('names a wrong option, and exits with code 2', () =>
     expectUsageError(name, `${badValue.replace('soon', '1s')} --nonsense`, '--nonsense'));
 
   it('exits quietly if its output is not read', async () => {
@@ -240,7 +240,7 @@ it('the help of aeron-topics serve fits on one screen, and --help-all has the re
   expect(long).toMatch(/--gateway-cert <.*aeron\.mtu\.length=/s);
 });
 
-it('a command refuses the options of other commands, and its help leaves them out @weekly', async () => {
+it('a command rejects the options of other commands, and its help leaves them out @weekly', async () => {
   await expectUsageError(
     'cluster-tool',
     'DAMAGED restore NEW NEW --follow',
@@ -255,7 +255,7 @@ it('--stack-trace adds the stack to an error @weekly', async () => {
   expect([code, stderr]).toEqual([1, expect.stringMatching(STACK_FRAME)]);
 });
 
-it('a duration without a unit is refused, because 7 ns would delete everything', async () => {
+it('a duration without a unit is rejected, because 7 ns would delete everything', async () => {
   const ended = await start('archive-tool', 'ARCHIVE retain --max-age 7 --yes').ended;
   expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('Expected a duration') });
 });

@@ -69,7 +69,7 @@ describeUnless(NOT_POSIX).each([
     expect(first.pendingCount + second.pendingCount).toBe(0);
   });
 
-  it('reject when the responder fails, when it does not answer, and when they are cancelled', async () => {
+  it('reject when the responder fails, when it does not respond, and when they are cancelled', async () => {
     const channels = await makeChannels();
     const errors: string[] = [];
     const { aeron } = responding();

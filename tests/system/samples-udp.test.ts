@@ -85,7 +85,7 @@ describe('multi-destination subscriber', () => {
 });
 
 describe('response client and server', () => {
-  it('answer each client on a separate stream @weekly', async () => {
+  it('respond to each client on a separate stream @weekly', async () => {
     const control = `aeron:udp?control=localhost:${await freePort()}`;
     const ends = ['-c', await endpoint(), '-s', '3006', '-d', control, '-r', '3007'];
     const server = startFar('response-server', ...ends);
@@ -129,7 +129,7 @@ describe('file sender and receiver', () => {
     expect(await receiver.interrupt()).toBe(0);
   });
 
-  it('refuse invalid messages and paths outside of the folder, and go on', async () => {
+  it('reject invalid messages and paths outside of the directory, and continue', async () => {
     const [channel, stored] = [await endpoint(), mkdtempSync(join(directory, 'stored-'))];
     const receiver = startFar('file-receiver', '-c', channel, '-s', '3009', stored);
     await receiver.untilPrinted(/Receiving from/);

@@ -174,7 +174,7 @@ it('aeron-key gives two keys one name on request, and loses no change of concurr
   expect(await list()).toEqual([['member', next, 'a']]);
 });
 
-itWithMounts('a revocation reaches a peers file that is mounted alone, or the driver says that it does not', () =>
+itWithMounts('a revocation reaches a peers file that is mounted alone, or the driver reports that it does not', () =>
   withFixture(async (stage) => {
     const mounted = join(stage.directory, 'peers.txt');
     writeFileSync(mounted, '');

@@ -32,7 +32,7 @@ async function publishManyWindows(publication: Publication, onTurn = (): void =>
   });
 }
 
-describe('a publisher goes on without a slow untethered subscriber', () => {
+describe('a publisher continues without a slow untethered subscriber', () => {
   it.each([
     ['with timeouts on the subscription', '', `|${TIMEOUTS}`],
     ['with timeouts on the publication', `?${TIMEOUTS}`, ''],

@@ -128,7 +128,7 @@ describe('a tool', () => {
     expect(await output('driver-tool', 'pid')).toBe(`${pid}\n`);
   });
 
-  it('says what to do if there is no driver @weekly', async () => {
+  it('reports what to do if there is no driver @weekly', async () => {
     const { code, stdout, stderr } = await run('stream-stat', '-t', '0', '-d', join(parent, 'aeron-none'));
     expect([code, stdout]).toEqual([1, '']);
     expect(stderr).toMatch(/^stream-stat: CNC_NOT_READY: CnC file not found: path=.*aeron-none\/cnc\.dat\n/);
@@ -136,7 +136,7 @@ describe('a tool', () => {
     expect(stderr).toContain(`Other directories with driver files: ${directory}\n`);
   });
 
-  it('reports a file of another version and a damaged file @weekly', async () => {
+  it('reports a file of another version and a corrupt file @weekly', async () => {
     const broken = join(parent, 'broken');
     mkdirSync(broken);
     const content = readFileSync(cncFilePath(directory));
@@ -232,7 +232,7 @@ describe('aeron-stat', () => {
     });
   });
 
-  it('refuses unknown arguments @weekly', async () => {
+  it('rejects unknown arguments @weekly', async () => {
     for (const [argument, message] of [
       ['nonsense', 'name=pattern format'],
       ['colour=red', "Unrecognised argument: 'colour=red'"],
@@ -434,7 +434,7 @@ describe('log-inspector @weekly', () => {
     ]);
   });
 
-  it('refuses other files', async () => {
+  it('rejects other files', async () => {
     expect(await run('log-inspector', cncFilePath(directory))).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('log-inspector: LOG_BUFFER_CORRUPT'),

@@ -101,7 +101,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     },
   );
 
-  it('report unreachable channels and destinations, and go on @weekly', async () => {
+  it('report unreachable channels and destinations, and continue @weekly', async () => {
     await open();
     const { near, far } = scene;
     const aeron = await Aeron.connect({ aeronDirectoryName: near.directory });

@@ -131,7 +131,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     await (await add(kind, channel)).close();
   });
 
-  it('a port of another endpoint of the same driver is refused @weekly', async () => {
+  it('a port of another endpoint of the same driver is rejected @weekly', async () => {
     const port = await freePort();
     const subscription = await add('subscription', `aeron:udp?endpoint=127.0.0.1:${port}`);
     const error = await rejection('subscription', `aeron:udp?endpoint=localhost:${port}`);
@@ -162,7 +162,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
       'GENERIC_ERROR',
       'rcv-wnd=32768 so-rcvbuf=16384',
     ],
-  ] as const)('a %s on %s is refused @weekly', async (kind, parameters, errorCode, words) => {
+  ] as const)('a %s on %s is rejected @weekly', async (kind, parameters, errorCode, words) => {
     const error = await rejection(kind, `aeron:udp?${parameters}`, words);
     expect([error.errorCode, error.message]).toEqual([errorCode, expect.stringContaining(words)]);
   });

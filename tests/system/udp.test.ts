@@ -158,7 +158,7 @@ describe.each(variants(MODES, ([name]) => name === 'DEDICATED'))(
       }
     });
 
-    it('report errors of the operating system, and go on', async () => {
+    it('report errors of the operating system, and continue', async () => {
       const unknownHost = 'aeron:udp?endpoint=no-such-host.invalid:40123';
       await expect(a.aeron.addPublication(unknownHost, STREAM)).rejects.toMatchObject({
         message: expect.stringContaining('no-such-host.invalid:40123'),

@@ -55,7 +55,7 @@ for (const symbol of paths.flatMap(symbolsOf)) {
   }
 }
 
-it('each public asynchronous function and method names its errors, or says that it never rejects', () => {
+it('each public asynchronous function and method names its errors, or states that it never rejects', () => {
   const names = [...calls.keys()].filter((place) => !place.includes(' #'));
   expect(names.map((place) => place.split(' ')[1])).toEqual(expect.arrayContaining(['connect', 'replay', 'serve']));
   expect(names.filter((place) => !NAMES_ITS_ERRORS.test(calls.get(place) ?? ''))).toEqual([]);

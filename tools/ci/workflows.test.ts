@@ -165,7 +165,7 @@ describe('a release', () => {
     expect(publish.needs).toContain('test');
   });
 
-  it('gives its rights and its secret only to a job that installs nothing', () => {
+  it('gives its permissions and its secret only to a job that installs nothing', () => {
     expect([pack.permissions, test.permissions]).toEqual([undefined, undefined]);
     expect(text.indexOf('secrets.')).toBeGreaterThan(text.indexOf('\n  publish:'));
     const programs = commandsOf(publish).map((command) => command.split(' ', 2).join(' '));

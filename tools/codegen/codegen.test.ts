@@ -18,7 +18,7 @@ describe('generated code', () => {
     expect(readFileSync(join(root, path), 'utf8')).toBe(text);
   });
 
-  it('is complete: the generated folders contain no other files', () => {
+  it('is complete: the generated directories contain no other files', () => {
     for (const directory of new Set(TABLES.map((source) => generatedDirectory(source.directory)))) {
       const wanted = files.map((file) => file.path).filter((path) => path.startsWith(`${directory}/`));
       expect(readdirSync(join(root, directory)).map((name) => `${directory}/${name}`)).toEqual(wanted.sort());
@@ -50,13 +50,13 @@ describe('layout', () => {
     expect(derived.blockLength).toBe(19);
   });
 
-  it('refuses an offset that contradicts the rows before', () => {
+  it('rejects an offset that contradicts the rows before', () => {
     expect(() => layout('Wrong', { a: i32, b: i32.at(8) }, about)).toThrow(
       'Wrong.b: stated offset=8 computed offset=4',
     );
   });
 
-  it('refuses an offset for a field that follows a variable-length field', () => {
+  it('rejects an offset for a field that follows a variable-length field', () => {
     expect(() => layout('Wrong', { a: ascii().at(0), b: ascii().at(8) }, about)).toThrow('Wrong.b: stated offset=8');
   });
 
@@ -68,7 +68,7 @@ describe('layout', () => {
     expect(() => layout('Wrong', base, { flags: u8.at(1) }, about)).toThrow('stated offset=1 computed offset=0');
   });
 
-  it('refuses fixed rows after variable-length ones, and names of flyweight members', () => {
+  it('rejects fixed rows after variable-length ones, and names of flyweight members', () => {
     expect(() => layout('Wrong', { a: ascii(), b: i32 }, about)).toThrow('Wrong.b: fixed fields come before');
     expect(() => layout('Wrong', { offset: i32 }, about)).toThrow('Wrong.offset: the name is taken');
     expect(() => layout('Wrong', { Name: i32 }, about)).toThrow('Wrong.Name: names are camelCase');
@@ -85,14 +85,14 @@ describe('layout', () => {
     expect(minimumLength(layout('Two', { a: i32, b: varBytes(), c: ascii() }, about))).toBe(12);
   });
 
-  it('refuses padding that does not end at a multiple of 4', () => {
+  it('rejects padding that does not end at a multiple of 4', () => {
     const unaligned = layout('Odd', { a: u8, b: ascii(), c: ascii() }, about);
     expect(() => generate([{ directory: 'x', table: 'x.layout.ts', exports: { unaligned } }])).toThrow(
       'layout Odd: padding',
     );
   });
 
-  it('refuses two layouts with the same name in a folder', () => {
+  it('rejects two layouts with the same name in a directory', () => {
     const exports = { a: layout('Same', { x: i32 }, about), b: layout('Same', { y: i32 }, about) };
     expect(() => generate([{ directory: 'x', table: 'x.layout.ts', exports }])).toThrow('two layouts have one name');
   });

@@ -117,7 +117,7 @@ describe.each(LAYOUTS.map((layout) => [layout.name, layout] as const))('%s', (_n
     });
   });
 
-  it('refuses a message that ends before its fields do', () => {
+  it('rejects a message that ends before its fields do', () => {
     check(layout, (given, offset) => {
       const { buffer, message, length } = encode(layout, given, offset);
       const optionalAt = layout.fields.find((field) => field.presence === 'receivedLength')?.offset ?? length;
@@ -129,7 +129,7 @@ describe.each(LAYOUTS.map((layout) => [layout.name, layout] as const))('%s', (_n
     });
   });
 
-  it('refuses a length that goes beyond the buffer', () => {
+  it('rejects a length that goes beyond the buffer', () => {
     check(layout, (given, offset) => {
       const { buffer, message } = encode(layout, given, offset);
       expect(message.validate(buffer.capacity - offset + 1)).toMatch(/^too short/);
@@ -166,7 +166,7 @@ describe.each(WITH_TAIL.map((layout) => [layout.name, layout] as const))(
       });
     });
 
-    it('are refused with a negative length or one beyond the message', () => {
+    it('are rejected with a negative length or one beyond the message', () => {
       check(layout, (given, offset) => {
         for (const [index, { prefix }] of layout.tail.entries()) {
           for (const wrong of [
@@ -220,7 +220,7 @@ describe('optional fields', () => {
     expect(command.dissectRemovePublication(remove.buffer, 0, 32)).toHaveProperty('revokeFlag', false);
   });
 
-  it('are there when the frame length says so, and then the datagram must hold them', () => {
+  it('are present when the frame length indicates it, and then the datagram must hold them', () => {
     const message = new protocol.StatusMessageFlyweight().wrap(AtomicBuffer.allocate(44), 0);
     message.frameLength = 36;
     expect([message.hasGroupTag, message.encodedLength, message.validate(36)]).toEqual([false, 36, undefined]);
@@ -259,7 +259,7 @@ describe('flags', () => {
 });
 
 describe('a flyweight that was not wrapped', () => {
-  it.each(LAYOUTS.map((layout) => [layout.name, layout] as const))('refuses every access: %s', (_name, layout) => {
+  it.each(LAYOUTS.map((layout) => [layout.name, layout] as const))('rejects every access: %s', (_name, layout) => {
     const message = new (rowOf(layout).Flyweight)() as unknown as Record<string, Value>;
     for (const field of layout.fields) {
       expect(() => message[field.name]).toThrow(RangeError);

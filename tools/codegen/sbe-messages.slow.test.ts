@@ -85,7 +85,7 @@ describe.each(MESSAGES.map((row) => [`${row.schema.name} ${row.name}`, row] as c
     });
   });
 
-  it('is refused with any byte missing at its end', () => {
+  it('is rejected with any byte missing at its end', () => {
     check(row, (values, offset) => {
       const { message, length } = encode(row, values, offset);
       const lengths = Array.from({ length }, (_, i) => i);
@@ -93,7 +93,7 @@ describe.each(MESSAGES.map((row) => [`${row.schema.name} ${row.name}`, row] as c
     });
   });
 
-  it('is refused where it goes beyond the buffer', () => {
+  it('is rejected where it goes beyond the buffer', () => {
     check(row, (values, offset) => {
       const { buffer, message } = encode(row, values, offset);
       expect(message.validate(buffer.capacity - offset + 1)).toMatch(/^too short/);

@@ -24,7 +24,7 @@ const PRINTERS = {
 const namesWith = (pattern: RegExp): string[] =>
   SOURCES.filter(({ text }) => pattern.test(text)).map(({ name }) => name);
 
-it('a file that writes to the console has a row that says what cleans its text', () => {
+it('a file that writes to the console has a row that states what sanitises its output', () => {
   const pattern = /^(?! *\/?\*).*\b(console(\.\w+|\[\w+\])|process\.std(out|err)\.write)\(/m;
   expect(namesWith(pattern).sort()).toEqual(Object.keys(PRINTERS));
 });

@@ -44,7 +44,7 @@ describe('tidy', () => {
     expect(findingsFor(path, body)).toEqual(expected);
   });
 
-  it('refuses a package of Aeron that depends on one of our additions', () => {
+  it('rejects a package of Aeron that depends on one of our additions', () => {
     const findings = upwardDependencies([
       { name: 'cluster', imports: ['archive', 'thin-client'] },
       { name: 'topics', imports: ['cluster', 'typed'] },
@@ -80,11 +80,11 @@ describe('tidy', () => {
     ['cluster/src/module/a.ts', "import { b } from './log/b.ts';", []],
     ['cluster/src/module/log/a.ts', "import { b } from '../b.ts';", ['layers']],
     ['codecs/src/protocol/generated/a.ts', "import { b } from '../../uri/b.ts';", ['layers']],
-  ])('lets a folder import only those that ARCHITECTURE lists below it: %s %s', (path, body, expected) => {
+  ])('lets a directory import only those that ARCHITECTURE lists below it: %s %s', (path, body, expected) => {
     expect(findingsFor(`packages/${path}`, body)).toEqual(expected);
   });
 
-  it('compares the folders of a package with those that ARCHITECTURE lists', () => {
+  it('compares the directories of a package with those that ARCHITECTURE lists', () => {
     const paths = ['index', 'stray', 'snapshot/a', 'monitor/a', 'http/a', 'unknown/a'];
     expect(tidy(paths.map((path) => parseSource(`packages/view/src/${path}.ts`, LICENCE)))).toMatchObject([
       { message: 'a listed folder does not exist: packages/view/src/bin' },
@@ -99,7 +99,7 @@ describe('tidy', () => {
     ['tests/system/a.test.ts', "start({ 'aeron.image.liveness.timeout': '1s' });", ['timeouts']],
     ['tests/interop/a.ts', "start({ clientLivenessTimeoutNs: '1s' });", ['timeouts']],
     ['tests/sim/a.test.ts', "start({ 'aeron.image.liveness.timeout': '1s' });", []],
-  ])('refuses hidden conditions and tests with short timeouts: %s %s', (path, body, expected) => {
+  ])('rejects hidden conditions and tests with short timeouts: %s %s', (path, body, expected) => {
     expect(findingsFor(path, body)).toEqual(expected);
   });
 
@@ -165,12 +165,12 @@ describe('tidy', () => {
     expect(findingsFor('packages/core/src/a.ts', body)).toEqual(expected);
   });
 
-  it('reports a long file, and does not refuse it', () => {
+  it('reports a long file, and does not reject it', () => {
     const file = parseSource('packages/core/src/a.ts', LICENCE + 'f();\n'.repeat(5000));
     expect(tidy([file])).toMatchObject([{ rule: 'size', advice: true }]);
   });
 
-  it('refuses a hand-written class with more than 30 fields', () => {
+  it('rejects a hand-written class with more than 30 fields', () => {
     const fields = (count: number): string => Array.from({ length: count }, (_, index) => `#f${index} = 0;`).join(' ');
     expect(findingsFor('packages/core/src/a.ts', `class A { ${fields(30)} m() {} get g() {} }`)).toEqual([]);
     expect(findingsFor('packages/core/src/a.ts', `class A { ${fields(31)} }`)).toEqual(['fields']);

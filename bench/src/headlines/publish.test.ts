@@ -68,7 +68,7 @@ describe('the published figures', () => {
     ['two commits', RECORD.with(0, { ...FIRST, commit: 'b' }), 'commit=b and a'],
     ['two machines', RECORD.with(0, { ...FIRST, machine: 'n' }), 'machine=n and m'],
     ['quick runs', RECORD.map((each) => ({ ...each, isQuick: true })), '--quick'],
-  ])('are refused for a record with %s', (_, record, reason) => {
+  ])('are rejected for a record with %s', (_, record, reason) => {
     expect(() => pageOf(record)).toThrow(reason);
   });
 });

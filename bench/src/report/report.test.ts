@@ -79,7 +79,7 @@ describe('a row', () => {
     ]);
   });
 
-  it('of a workload that failed says why', () => {
+  it('of a workload that failed reports why', () => {
     const samples = new Samples();
     samples.fail(OURS, ['rate'], 'it broke');
     const table = textTable(rowsOf([workload(RATE)], samples), true);

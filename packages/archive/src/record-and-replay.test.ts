@@ -191,7 +191,7 @@ describeUnless(NOT_POSIX)('a recording with checksums', () => {
 });
 
 describeUnless(NOT_POSIX)('a replay', () => {
-  it.each([4096, 2 ** 31 - 1])('fails at a frame whose length was damaged to %i', (frameLength) => {
+  it.each([4096, 2 ** 31 - 1])('fails at a frame whose length was corrupted to %i', (frameLength) => {
     const publisher = newPublisher();
     stage.record(publisher, RECORDING);
     publisher.offer(1000);
@@ -236,7 +236,7 @@ describeUnless(NOT_POSIX)('a replay', () => {
     expect(stage.replayerReplies.at(-1)).toMatchObject({ type: 'replayEnded', position: bound, isComplete: true });
   });
 
-  it('sends a frame whole that begins before the limit', () => {
+  it('sends a frame whole that starts before the limit', () => {
     const publisher = newPublisher();
     stage.record(publisher, RECORDING);
     const sent = [...publisher.offer(1000), ...publisher.offer(1000), ...publisher.offer(1000)];
@@ -246,7 +246,7 @@ describeUnless(NOT_POSIX)('a replay', () => {
     expect(receive(stage.replay(RECORDING, replay))).toEqual(sent.slice(0, 2));
   });
 
-  it('refuses a position inside a frame before the client is told that it started', () => {
+  it('rejects a position inside a frame before the client is notified that it started', () => {
     const publisher = newPublisher();
     stage.record(publisher, RECORDING);
     publisher.offer(1000);

@@ -61,7 +61,7 @@ describe('an earlier version', () => {
     [{ side: 2 }, 'Order.side=LEND'],
     [{ leg: { side: 2 } }, 'Order.leg.side=LEND'],
     [{ bits: 2n ** 40n + 1n }, 'Order.bits=fresh'],
-  ])('refuses what it would lose: %#', (newer, name) => {
+  ])('rejects what it would lose: %#', (newer, name) => {
     const values = { ...ORDER, ...newer };
     expect(() => Order.encode(values, { version: 1 })).toThrow(`no ${name}: version=1 sinceVersion=2`);
     expect(() => Order.encode(values, { version: 2 })).not.toThrow();
@@ -84,7 +84,7 @@ describe('an earlier version', () => {
     ['Late', 0, 'from 1 to 2; before version 1, the message did not exist'],
     ['Moved', 1, 'before version 2, a newer field moved the field b'],
     ['Wider', 1, 'before version 2, the composite of the field grown had fewer members'],
-  ])('is refused if its layout is unknown: %s', (name, version, text) => {
+  ])('is rejected if its layout is unknown: %s', (name, version, text) => {
     expect(() => generated[`${name}Flyweight`].encode({}, { version })).toThrow(text);
   });
 
@@ -147,12 +147,12 @@ describe('encode and decode', () => {
     expect(`${order}`).toContain(`side=${side} bits=1 leg={side=1}`);
   });
 
-  it('encode refuses unknown options', () => {
+  it('encode rejects unknown options', () => {
     expect(() => Order.encode(ORDER, { verison: 1 })).toThrow('verison');
     expect(() => Order.encode(ORDER, 1)).toThrow('options: value=1, expected an object');
   });
 
-  it('decode refuses other messages, and incomplete ones', () => {
+  it('decode rejects other messages, and incomplete ones', () => {
     const bytes: Uint8Array = Order.encode(ORDER);
     expect(() => Order.decode(generated.LateFlyweight.encode({}))).toThrow('expected templateId=1, actual=2');
     expect(() => Order.decode(bytes.with(4, 9))).toThrow('expected schemaId=1, actual=9');

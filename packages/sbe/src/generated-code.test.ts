@@ -72,7 +72,7 @@ it.each<[object, string]>([
   [{ cap: 99.5 }, 'Order.cap: value=99.5'],
   [{ cap: { mantissa: 2n ** 63n } }, 'Order.cap.mantissa: value=9223372036854775808'],
   [{ rows: [{ a: 128 }] }, 'OrderRows.a: value=128'],
-])('refuses a wrong value: %#', (wrong, text) => {
+])('rejects a wrong value: %#', (wrong, text) => {
   expect(() => write({ ...REQUIRED, ...wrong })).toThrow(`invalid ${text}, expected`);
 });
 

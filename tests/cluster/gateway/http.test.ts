@@ -128,7 +128,7 @@ it('resumes a stream at another gateway, also one that has had no message', asyn
   expect((await stream.data(3))[2]).toMatchObject({ code: 'UNKNOWN_TOPIC' });
 });
 
-it('a stream that is not read holds up no other of its caller @weekly', async () => {
+it('a stream that is not read blocks no other of its caller @weekly', async () => {
   const topic = await client.topic('long', { schema: v.string() });
   const stalled = await follow('/topics/long/messages?');
   stalled.response.pause();
@@ -191,7 +191,7 @@ it('the input of a command is stripped and gets its defaults before the log', as
   expect([order.id, 'open sesame'].map((text) => logs.some((log) => log.includes(text)))).toEqual([true, false]);
 });
 
-it('runs a command once for each key, answers queries, and filters events', async () => {
+it('runs a command once for each key, responds to queries, and filters events', async () => {
   const add = (key: string) => ok('/commands/add', undefined, { method: 'POST', ...keyed(key) });
   expect([await add('a'), await add('a'), await add('b')]).toEqual([1, 1, 2]);
   expect(await ok('/queries/width', { children: [{ children: [] }] })).toBe(1);
@@ -223,11 +223,11 @@ it.each<[string, number, string, HttpOptions]>([
   ['/topics/new/messages', 400, 'INVALID_INPUT', { json: 'a'.repeat(600_000) }],
   ['/topics/new/messages', 404, 'UNKNOWN_TOPIC', {}],
   ['/topics/%ff', 400, 'INVALID_INPUT', {}],
-])('%s answers %d %s', async (path, status, code, options) => {
+])('%s responds with %d %s', async (path, status, code, options) => {
   expect(await call(path, options)).toMatchObject({ status, body: { code, outcome: 'not-applied' } });
 });
 
-it('a stream and a series of publishes go on when the leader changes', async () => {
+it('a stream and a series of publishes continue when the leader changes', async () => {
   await ok('/topics/steady/messages', 0);
   const stream = await follow('/topics/steady/messages?');
   const leaderMemberId = client.cluster.session?.leaderMemberId;

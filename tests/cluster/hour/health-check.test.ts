@@ -9,7 +9,7 @@ it.each<[string, Point['measure'], (minute: number) => number, boolean]>([
   ['files that pile up across restarts', 'restartedDescriptors', (minute) => 90 + 2 * minute, false],
   ['a disk that retention frees', 'disk', (minute) => 500 + 50 * (minute % 5), true],
   ['a process that could not be measured', 'memory', () => Number.NaN, false],
-])('the verdict on %s', (_, measure, valueAt, isStable) => {
+])('the assessment of %s', (_, measure, valueAt, isStable) => {
   const points = Array.from({ length: 60 }, (_, minute) => ({ measure, name: 'a', minute, value: valueAt(minute) }));
   expect(trendsOf(points, 60)).toMatchObject([{ isStable }]);
 });
@@ -29,7 +29,7 @@ it('only a kill exempts the warnings that follow it, but no stack', () => {
 it.each([
   [10, true],
   [400, false],
-])('the verdict on %i pauses in an hour', (count, areRare) => {
+])('the assessment of %i pauses in an hour', (count, areRare) => {
   const lines = Array(count).fill({ name: 'a', minute: 30, text: 'member 0 paused for 104 ms' });
   expect(pausesOf(lines, 60)).toEqual({ count, areRare });
 });

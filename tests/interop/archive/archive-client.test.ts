@@ -26,7 +26,7 @@ describe('an ArchiveClient of a Java archive', () => {
     return texts;
   };
 
-  it.each(['IPC', 'UDP'])('records and replays over %s, and goes on with a recording', async (medium) => {
+  it.each(['IPC', 'UDP'])('records and replays over %s, and continues with a recording', async (medium) => {
     const { aeronDirectory, controlChannel } = await setting.archive('java');
     await using archive = await ArchiveClient.connect({
       aeronDirectoryName: aeronDirectory,
@@ -90,7 +90,7 @@ describe('an ArchiveClient of a Java archive', () => {
     await expect(consumeUntil('four')).rejects.toMatchObject({ reason: 'RECORDING_REWRITTEN' });
   });
 
-  it('says that the stream to record has no publisher, and records nothing then', async () => {
+  it('reports that the stream to record has no publisher, and records nothing then', async () => {
     const { aeronDirectory } = await setting.archive('java');
     await using archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });
     await expect(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 1500 })).rejects.toMatchObject({

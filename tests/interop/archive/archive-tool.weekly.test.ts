@@ -94,7 +94,7 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
     expect(own).toEqual(await outcomeOf(javaTool, intact, [command]));
   });
 
-  it('finds the same damage', async () => {
+  it('finds the same corruption', async () => {
     const own = await outcomeOf(nodeTool, cut, ['verify']);
     expect(own.lines.join()).toContain(`(recordingId=${CUT_ID}, file=<directory>/${CUT_ID}-0.rec) ERR`);
     const theirs = await outcomeOf(javaToolAlone, cut, ['verify']);
@@ -103,7 +103,7 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
     expect([{ ...own, lines }, theirs.status]).toEqual([{ ...theirs, status: 1 }, JAVA_FAILURE]);
   });
 
-  it('refuses the same: an unknown command', async () => {
+  it('rejects the same: an unknown command', async () => {
     const own = await outcomeOf(nodeTool, intact, ['no-such-command']);
     const theirs = await outcomeOf(javaToolAlone, intact, ['no-such-command']);
     expect([own.status, theirs.status, own.files]).toEqual([2, JAVA_FAILURE, theirs.files]);

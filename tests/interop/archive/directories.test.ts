@@ -73,7 +73,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 }, 60 * SECONDS);
 
-it.each([...ways].reverse())('an archive of kind $to goes on after the $end of one of kind $from', async (way) => {
+it.each([...ways].reverse())('an archive of kind $to continues after the $end of one of kind $from', async (way) => {
   const { archiveDirectory, stopped, purgedId, unfinished } = recorded.get(way) as Recorded;
   const { client, archive } = await setting.user('java', localAddress(await takeOver(way.to, archiveDirectory)));
   const replay = async (recordingId: number, run: typeof RUN): Promise<void> => {

@@ -166,7 +166,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     await user.client.closePublication('p');
   });
 
-  it('goes on with a recording that has stopped', async () => {
+  it('continues with a recording that has stopped', async () => {
     const { recordingId, position } = await recordStream(user, streamId, run);
     await extendStream(user, recordingId, { ...run, first: run.count });
     await replayAll(recordingId);

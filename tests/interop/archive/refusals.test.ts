@@ -274,7 +274,7 @@ describe.each(SIDES)('an archive of kind %s denies a client of kind %s', (archiv
     await expectRejection(ask(user.archive, recorded), isOlder ? 'GENERIC' : code, isOlder ? olderWords : words);
   });
 
-  it('to continue a recording with a stream that does not fit, when it begins', async () => {
+  it('to continue a recording with a stream that does not fit, when it starts', async () => {
     const { recordingId, position } = recorded.stopped;
     await user.archive.extendRecording(recordingId, CHANNEL, STOPPED_STREAM_ID, 'LOCAL');
     await user.client.addExclusivePublication('other', CHANNEL, STOPPED_STREAM_ID);

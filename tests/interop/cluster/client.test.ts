@@ -38,7 +38,7 @@ describe('a ClusterClient of a Java cluster', () => {
     return response.text().slice(0, 20);
   };
 
-  it('gets an answer to each message, also to long ones, and stays connected while it is idle', async () => {
+  it('gets a response to each message, also to long ones, and stays connected while it is idle', async () => {
     await using client = await connect();
     const { session } = client;
     expect(session).toMatchObject({ leaderMemberId: 0 });
@@ -72,7 +72,7 @@ describe('a ClusterClient of a Java cluster', () => {
     expect([await ask(client, 'path'), errors]).toEqual([expect.stringMatching(/:path$/), []]);
   });
 
-  it('says why it may not ask for a snapshot', async () => {
+  it('reports why it may not ask for a snapshot', async () => {
     await using client = await connect();
     await expect(client.requestSnapshot(TIMEOUT)).rejects.toMatchObject({
       code: 'CLUSTER',

@@ -40,7 +40,7 @@ describe('our services under three Java consensus modules', () => {
   };
 
   it(
-    'go on without the leader, and are equal again when it is back',
+    'continue without the leader, and are equal again when it is back',
     async () => {
       const services = await Promise.all(nodes.memberIds.map(launch));
       await eventually('a leader', () => services.some(({ role }) => role === 'LEADER'));

@@ -37,7 +37,7 @@ describe('our service under a Java consensus module', () => {
   };
 
   it(
-    'serves clients, timers and itself, and goes on from a snapshot and the log after it',
+    'serves clients, timers and itself, and continues from a snapshot and the log after it',
     async () => {
       const first = await launch();
       await eventually('a leader', () => first.service.role === 'LEADER');

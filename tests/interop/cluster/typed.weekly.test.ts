@@ -9,7 +9,7 @@ import { ofKind, startMixedNodes, untilCaughtUp } from './support/java-nodes.ts'
 
 const SOURCE = join(__dirname, '..', '..', '..', 'samples', 'src', 'ledger', 'ledger.ts');
 
-it('a typed service runs under a Java module, where queries go through the log, and goes on under ours', async () => {
+it('a typed service runs under a Java module, where queries go through the log, and continues under ours', async () => {
   await using nodes = await startMixedNodes(['Java module, our service'], { service: SOURCE });
   const node = 0;
   // As with `peers`, the client opens a path. No member takes it here.

@@ -140,7 +140,7 @@ export function describeIpc(driverKind: DriverKind): void {
       );
 
       itUnless(lacks('revoke', version, driverKind, publisherKind))(
-        'ends the image of a revoked publication at once',
+        'ends the image of a revoked publication immediately',
         async () => {
           await subscriber.addSubscription('s', CHANNEL, streamId);
           await publisher.addExclusivePublication('p', CHANNEL, streamId);
@@ -209,7 +209,7 @@ export function describeIpc(driverKind: DriverKind): void {
       ['aeron:ipc?mtu=100', outOfBounds],
       ['aeron:ipc?init-term-id=1', driverKind === 'java' && version === JAVA_AERON_VERSIONS[1] ? 11 : 1],
     ])(
-      'refuses %s to both with the same code',
+      'rejects %s for both with the same code',
       async (channel, code) => {
         const add = (kind: (typeof KINDS)[number]) => client(kind).addPublication('bad', channel, STREAM_ID);
         await expect(add('node')).rejects.toMatchObject({ errorCodeValue: code });

@@ -108,7 +108,7 @@ it('each place where a server names a command or a fix has a row in proofs.ts', 
   expect(rows.sort()).toEqual(places.map(({ path, name }) => `${path} ${name}`).sort());
 });
 
-it('each remedy is followed, also by each case that a row names for it', () => {
+it('each suggested fix is applied, also by each case that a row names for it', () => {
   const isFollowed = (fix: string, trouble?: unknown): boolean =>
     CASES.some(({ name, step }) => step === fix && name === (trouble ?? name));
   const rows = Object.values(PROOFS).flat();

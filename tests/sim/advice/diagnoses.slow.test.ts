@@ -14,7 +14,7 @@ it.each([
   ['false claim', [KILL, '2.000 node1: member 1 follows member 0', `50.000 ${WAITS}`]],
   ['harmful advice', [KILL, `2.000 node0 reports: ${FIXES.FORCE} [CLUSTER_ELECTION]`]],
   ['no condition', [KILL, '2.000 clients reports: anything [CLUSTER]']],
-])('the verdict is %s for %j', (verdict, trace) => {
+])('the assessment is %s for %j', (verdict, trace) => {
   expect(verdictsOn(trace, 'all')[0]?.split(':')[0]).toBe(verdict);
 });
 
@@ -27,7 +27,7 @@ it.each([
   ['logged twice', [KILL, SILENT, SILENT, BACK]],
   ['no end', [KILL, `2.000 ${WAITS}`]],
   ['end without a beginning', [BACK]],
-])('the verdict on changes of state is %s for %j', (verdict, trace) => {
+])('the assessment of changes of state is %s for %j', (verdict, trace) => {
   expect([...verdictsOn(trace, 'all'), ...checkStateTransitions(trace)][0]?.split(':')[0]).toBe(verdict);
 });
 

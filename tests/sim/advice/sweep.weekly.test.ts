@@ -5,7 +5,7 @@ const LIMIT_MS = 300_000;
 
 describe.each(['kill', 'stop'] as const)('after a %s', (end) => {
   it.each(Object.entries(CORRUPTIONS))(
-    'a single server goes on if any file has %s',
+    'a single server continues if any file has %s',
     (_, harm) => sweep(harm, end),
     LIMIT_MS,
   );

@@ -19,7 +19,7 @@ it('repeats a run exactly for the same seed', async () => {
   expect(await runSeed('archive', 7)).toEqual(await runSeed('archive', 7));
 });
 
-it('keeps recordings correct, or reports their damage, while they are truncated, purged and replicated', async () => {
+it('keeps recordings correct, or reports their corruption, while they are truncated, purged and replicated', async () => {
   const { failures, actions } = await runSeeds('archive-changes', { first: 1, count: 6, budgetMs: 0 });
   expect(failures).toEqual([]);
   expect(['truncate', 'purge segments', 'replicate', 'reported'].filter((name) => !actions.has(name))).toEqual([]);

@@ -149,7 +149,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   const endings = variants(['stop', 'kill'] as const, (ending) => ending === 'kill');
 
   it.each(endings)(
-    'after a %s and a start, calls and loops go on within 3 s, and a publication with autoRecover loses nothing',
+    'after a %s and a start, calls and loops continue within 3 s, and a publication with autoRecover loses nothing',
     async (end) => {
       const { world, stage, start, vault, client, read } = await open({ hasKeys });
       const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001, { autoRecover: true }));
@@ -195,7 +195,7 @@ it('an archive that stalls or pings rarely keeps its session, and a lost one is 
   expect(reports.join()).toMatch(/lost the connection to the archive.*reconnected to the archive: outageMs=\d+$/);
 });
 
-it('one request acknowledges all waiting positions, and a far position holds up no other', async () => {
+it('one request acknowledges all waiting positions, and a far position blocks no other', async () => {
   const { stage, client } = await open();
   const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
   await stage.settle(client.awaitRecorded(0, 0));
@@ -219,7 +219,7 @@ it('one request acknowledges all waiting positions, and a far position holds up 
   }
 });
 
-it('a client that closes says if the archive has not acknowledged its last messages', async () => {
+it('a client that closes reports if the archive has not acknowledged its last messages', async () => {
   const { stage, vault, client, reports } = await open();
   const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
   await stage.settle(publication.offerAsync('last'));
@@ -228,7 +228,7 @@ it('a client that closes says if the archive has not acknowledged its last messa
   expect(reports.join()).toContain('closed with unrecorded messages: recordingId=0');
 });
 
-it('a reader that gets no replay says so, and goes on when there is one', async () => {
+it('a reader that gets no replay reports it, and continues when there is one', async () => {
   const { stage, client, read, publish, reports } = await open({ maxConcurrentReplays: 1 });
   await publish(client, await stage.settle(client.addRecordedPublication(ORDERS, 1001)), 'a');
   const first = client.consume(0, { name: 'first' })[Symbol.asyncIterator]();
@@ -242,7 +242,7 @@ it('a reader that gets no replay says so, and goes on when there is one', async 
   expect(await stage.settle(second)).toEqual(['a']);
 });
 
-it('a copy keeps its times, also when it is continued, and a consumer goes on in it', async () => {
+it('a copy keeps its times, also when it is continued, and a consumer continues in it', async () => {
   const { stage, start, client, read, publish } = await open();
   const copy = await (await start('mirror', true)).connect('mirror');
   await stage.settle(copy.addRecordedPublication('aeron:ipc', 1000)); // so that the copy gets another id

@@ -101,7 +101,7 @@ it('a request that is too long to be sent fails alone, also if it has waited for
     expect(errors).toEqual([]);
   }));
 
-it('a bad message behind waiting offers fails at once, and alone', () =>
+it('a bad message behind waiting offers fails immediately, and alone', () =>
   withFixture(async ({ aeron, errors }) => {
     const publication = await aeron.addPublication(IPC, 2002);
     const first = publication.offerAsync('first');
@@ -118,12 +118,12 @@ it('a bad message behind waiting offers fails at once, and alone', () =>
     expect(errors).toEqual([]);
   }));
 
-it('the negative result of an offer is not taken for a position that has been recorded', () =>
+it('the negative result of an offer is not mistaken for a position that has been recorded', () =>
   withFixture(async (scene) => {
     await expect(scene.archive.awaitDurable(await record(scene, 2001), -2)).rejects.toMatchObject(REJECTED);
   }));
 
-it('a mistake in a rule or a principal lets nobody in', () => {
+it('a mistake in a rule or a principal admits no caller', () => {
   const encodedPrincipal = Buffer.from('admin');
   const withRule = (rule: object) => () => new SimpleAuthorisationService([{ protocolId: 101, ...rule } as never]);
   expect(withRule({ isAllowed: true, principal: encodedPrincipal })).toThrow('unknown option: principal=');

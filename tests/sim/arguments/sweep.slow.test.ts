@@ -30,7 +30,7 @@ it('finds inherited methods, setters, and options inside options', () => {
   expect(live?.options.map(({ name }) => name)).toEqual(['channel', 'streamId']);
 });
 
-it('each bad argument is refused by name and value, has no effect, and leaves the clients usable', async () => {
+it('each bad argument is rejected by name and value, has no effect, and leaves the clients usable', async () => {
   await withFixture(async (scene) => {
     await scene.simulated.advance(1000); // Lets the member finish its start, which takes ids too.
     const before = scene.effects();

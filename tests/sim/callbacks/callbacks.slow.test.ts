@@ -90,7 +90,7 @@ describe('a poll', () => {
     ({ kind, isMethod, text }) => kind === 'class' && isMethod && /\(\w+: \w*(Fragment|Block)Handler\b/.test(text),
   );
 
-  it('of each class refuses an async handler, and reads nothing', async () => {
+  it('of each class rejects an async handler, and reads nothing', async () => {
     const stage = await ArchiveFixture.open();
     const aeron = stage.connect();
     const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', 1));
@@ -150,7 +150,7 @@ describe('a poll', () => {
   });
 });
 
-describe('a promise is refused', () => {
+describe('a promise is rejected', () => {
   let stage: ArchiveFixture;
 
   beforeAll(async () => {
@@ -283,7 +283,7 @@ describe('a service', () => {
   const ask = async (asker: ClusterClient): Promise<string> => (await asker.request('go', () => true)).text();
   const errorsOf = ({ nodes }: SimulatedCluster): string => String(nodes[0]?.errors);
 
-  it('is told that steps and writers must be synchronous, and goes on', () => {
+  it('is notified that steps and writers must be synchronous, and continues', () => {
     function* waiting() {
       yield Promise.resolve();
     }

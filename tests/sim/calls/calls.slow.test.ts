@@ -151,7 +151,7 @@ describe('a loop over a recording', () => {
       () => archive.consume(recordingId, { name: 'a', checkpoints: '/checkpoints' }),
     ].map((call) => use(call).catch((error) => error.code));
 
-  it('fails when its archive stays away', async () => {
+  it('fails when its archive stays down', async () => {
     const scene = await openFixture();
     const loops = Promise.all(loopsOf(scene));
     await scene.stage.advance(300);
@@ -169,7 +169,7 @@ describe('a loop over a recording', () => {
   });
 });
 
-it('a typed command keeps its timeout when one message answers commands of two messages', async () => {
+it('a typed command keeps its timeout when one message responds to commands of two messages', async () => {
   const { stage, typed, members } = await openFixture();
   const outcomeOf = (id: number) => typed.transfer(pay(id)).catch((error) => error.code);
   const first = [outcomeOf(1), outcomeOf(2)];

@@ -166,7 +166,7 @@ it('a flush does not wait for a destination that was removed', async () => {
   await stage.settle(publication.flush({ timeoutMs: 100 }));
 });
 
-it('a responder that drains answers the requests that it is handling', async () => {
+it('a responder that drains responds to the requests that it is handling', async () => {
   const { stage, aeron, receiver, errors } = await openStream();
   const near = stage.host.name;
   const channels = {

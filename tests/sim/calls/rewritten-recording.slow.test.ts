@@ -190,7 +190,7 @@ describe('a reader of a recording', () => {
     ['a power failure', 'is longer'],
   ] as [keyof Scene['accidents'], keyof typeof GROWTHS][];
 
-  it.each(cases)('fails after %s if the new recording %s, and can begin again', async (accident, growth) => {
+  it.each(cases)('fails after %s if the new recording %s, and can start again', async (accident, growth) => {
     const scene = await openFixture();
     const stored: { text?: string | undefined } = {};
     const running = accident === 'a power failure' ? [] : Object.values(RUNNING).map((open) => open(scene));
@@ -212,7 +212,7 @@ describe('a reader of a recording', () => {
     expect(await readers[0]?.(all.length)).toEqual(all);
   });
 
-  it('goes on after a restart, and after a restore that has kept all that it has read', async () => {
+  it('continues after a restart, and after a restore that has kept all that it has read', async () => {
     for (const [accident, count] of [
       ['a restart', 6],
       ['a restore', 3],
@@ -231,7 +231,7 @@ describe('a reader of a recording', () => {
     }
   });
 
-  it('fails also if it began at `now`, and has not got a message yet', async () => {
+  it('fails also if it started at `now`, and has not got a message yet', async () => {
     const scene = await openFixture();
     scene.stage.host.disk.faults.syncMs = 0;
     const options = { name: 'a', checkpoints: '/checkpoints', from: 'now' } as const;
@@ -319,7 +319,7 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
   },
 );
 
-it('a reader of events fails after a restore unless the backup has all that it has read, and can go on', async () => {
+it('a reader of events fails after a restore unless the backup has all that it has read, and can continue', async () => {
   await simulateService({ service: bankV1, nodes: 1, timeLimitMs: 120_000 }, async ({ cluster, connect }) => {
     const stage = new BackupFixture(cluster as never);
     const client = await connect();

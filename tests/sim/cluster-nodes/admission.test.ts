@@ -70,7 +70,7 @@ function run(
 }
 
 it.each(['request', 'query'] as const)(
-  'answers a light call beside a batch of kind %s, which outlasts all timeouts',
+  'responds to a light call beside a batch of kind %s, which outlasts all timeouts',
   (way) =>
     run({ properties: { 'aeron.cluster.session.timeout': '2s' } }, async (cluster, light, connect) => {
       const heavy = await connect();
@@ -113,7 +113,7 @@ it('shares the time equally between keys, whatever their calls cost and however 
     await expectLightCalls(cluster, () => call(sibling, 0), 500);
   }));
 
-it('answers a light call when the calls of another caller turn from cheap to costly', () =>
+it('responds to a light call when the calls of another caller turn from cheap to costly', () =>
   run({}, async (cluster, light, connect) => {
     const heavy = await connect();
     await new Batch(1000, () => call(heavy, 0)).ended;
@@ -124,7 +124,7 @@ it('answers a light call when the calls of another caller turn from cheap to cos
     await expectLightCalls(cluster, light);
   }));
 
-it('answers a light call beside a caller that keeps opening sessions, and beside long messages', () =>
+it('responds to a light call beside a caller that keeps opening sessions, and beside long messages', () =>
   run({}, async (cluster, light, connect) => {
     const attack = async (): Promise<void> => {
       for (let i = 0; i < 8; i++) {
@@ -136,7 +136,7 @@ it('answers a light call beside a caller that keeps opening sessions, and beside
     await Promise.all([attack(), expectLightCalls(cluster, light, 2500)]);
   }));
 
-it('keeps the sessions that share a publication with one that is held back', () =>
+it('keeps the sessions that share a publication with one that is throttled', () =>
   run({ properties: { 'aeron.cluster.session.timeout': '2s' } }, async (cluster, _light, connect) => {
     const [heavy, idle] = [await connect({ isIngressExclusive: false }), await connect({ isIngressExclusive: false })];
     await new Batch(200, () => call(heavy, 20)).ended;
@@ -144,7 +144,7 @@ it('keeps the sessions that share a publication with one that is held back', () 
     expect(counterOf(cluster, 'CLIENT_TIMEOUTS')).toBe(0);
   }));
 
-it('handles what a held-back client has delivered before it closes, and then closes its session', () =>
+it('handles what a throttled client has delivered before it closes, and then closes its session', () =>
   run({}, async (cluster, _light, connect) => {
     const heavy = await connect();
     for (let i = 0; i < 100; i++) {
@@ -172,7 +172,7 @@ it.each<[string, number, (cluster: Stage) => void]>([
   }),
 );
 
-it('goes on after a change of the leader during an overload, and fails no query that had to wait for long', () =>
+it('continues after a change of the leader during an overload, and fails no query that had to wait for long', () =>
   run(
     {
       nodes: 3,
@@ -216,7 +216,7 @@ it.each([30, 7000])(
     }),
 );
 
-it('bounds the memory for all sessions of a caller that reads no answers', () =>
+it('bounds the memory for all sessions of a caller that reads no responses', () =>
   run({ properties: { 'aeron.cluster.service.egress.queue.bytes': '200k' } }, async (cluster, light, connect) => {
     // All answers of one session fit its own limit, so only that of the caller can close it.
     const clients = await Promise.all(Array.from({ length: 16 }, () => connect()));
@@ -234,7 +234,7 @@ it('bounds the memory for all sessions of a caller that reads no answers', () =>
     expect(Math.max(...(lengths ?? []))).toBeLessThan(200 * 1024);
   }));
 
-it('is not ready, and says why, while its service is far behind', () =>
+it('is not ready, and reports why, while its service is far behind', () =>
   run({ nodes: 3 }, async (cluster, _light, connect) => {
     const follower = cluster.nodes.find((node) => node !== cluster.leader) as Stage['nodes'][number];
     const heavy = await connect();

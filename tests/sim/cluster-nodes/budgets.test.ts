@@ -85,7 +85,7 @@ it('a stream with a very long term counts as several streams', () =>
 
 const TERM_LIMIT = { 'aeron.driver.peer.max.term.length': '128m' };
 
-it('a publisher is told why its stream is refused, and a slot is free again when a stream has gone', () =>
+it('a publisher learns why its stream is rejected, and a slot is free again when a stream has gone', () =>
   onMember(
     { ...TERM_LIMIT, 'aeron.driver.peer.max.streams': '3' },
     async ({ cluster, member, remote, errorFrames }) => {
@@ -114,7 +114,7 @@ it.each([
     'remote',
     'aeron:udp?endpoint=clients:7000|owner=address:10.9.9.9',
   ],
-] as const)('%s goes on at speed within the memory of its peer', (_, from, to, channel) =>
+] as const)('%s continues at speed within the memory of its peer', (_, from, to, channel) =>
   onMember({ 'aeron.driver.peer.max.memory.bytes': '2m', 'aeron.term.buffer.length': '4m' }, async (scene) => {
     const { cluster, member } = scene;
     const subscription = await scene[to].addSubscription(channel.replace(/\|owner=.*/, ''), 1);
@@ -175,7 +175,7 @@ it.each(keyModes)('a connect request makes a member send little to another addre
   ),
 );
 
-it("a client can't reserve memory with its response channel, and is told if its term is too long", () =>
+it("a client can't reserve memory with its response channel, and is notified if its term is too long", () =>
   onMember(TERM_LIMIT, async ({ cluster, member }) => {
     const egress = (parameters: string) => ({ egressChannel: `aeron:udp?endpoint=clients:0|${parameters}` });
     await expect(cluster.connect(egress('term-length=256m|sparse=false'))).rejects.toThrow(
@@ -248,7 +248,7 @@ it('a client beyond the limit on connect requests gets its session in the next p
     expect(cluster.nowMs - startMs).toBeLessThan(6000);
   }));
 
-it('the consensus channel assembles the long messages of a stranger one after the other', () =>
+it('the consensus channel assembles the long messages of an unknown peer one after the other', () =>
   onMember({}, async ({ cluster, member, remote }) => {
     const add = () => remote.addExclusivePublication(`${CONSENSUS}|term-length=16m`, 108);
     const publications = [await add(), await add()];

@@ -4,7 +4,7 @@ import { ClusterClient } from '@aeron/cluster';
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
-it('a catch-up shows in counters, and begins again if it stands still', () =>
+it('a catch-up shows in counters, and starts again if it stalls', () =>
   simulate({ service, properties: { 'aeron.cluster.leader.heartbeat.timeout': '2s' } }, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();

@@ -40,7 +40,7 @@ const SKEWS = [
 const skews = variants(SKEWS, ([role, offsetMs]) => role === 'LEADER' && offsetMs > 0);
 
 it.each(skews)(
-  'the wrong clock of a %s is reported and not followed, also after restarts: offsetMs=%i',
+  'the skewed clock of a %s is reported and not followed, also after restarts: offsetMs=%i',
   (role, offsetMs) =>
     play(3, async (cluster, error) => {
       const leader = await cluster.awaitLeader();
@@ -78,7 +78,7 @@ it('follows a quorum forward, runs on when all clocks go back, and ends no sessi
     expect(leader.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
   }));
 
-it('compensates for a downtime at once, although one member is missing and another has lost its clock', () =>
+it('compensates for a downtime immediately, although one member is missing and another has lost its clock', () =>
   play(3, async (cluster, error) => {
     const [first, second] = cluster.nodes as [SimulatedNode, SimulatedNode];
     await error();

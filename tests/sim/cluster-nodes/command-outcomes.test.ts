@@ -63,7 +63,7 @@ it('at whatever time a change is interrupted, the tool reports the true outcome'
     expect(outcomes.size).toBe(4);
   }));
 
-it('a change may still happen if the leader has the request and stands still, or the member itself does', () =>
+it('a change may still happen if the leader has the request and stalls, or the member itself does', () =>
   simulate(options, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const follower = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
@@ -132,7 +132,7 @@ it('a command fails within 2 s if its member is killed before or while it runs',
     ]);
   }));
 
-it.each(['snapshot', 'suspend', 'shutdown'])('%s waits for the end of a snapshot, and says so', (command) =>
+it.each(['snapshot', 'suspend', 'shutdown'])('%s waits for the end of a snapshot, and reports it', (command) =>
   simulate({ ...options, nodes: 1 }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const progress: string[] = [];

@@ -31,7 +31,7 @@ it('the clients of one thread connect in sequence, keep their sessions through a
     expect(new Set(await Promise.all(clients.map((client) => count(client)))).size).toBe(CLIENT_COUNT);
   }));
 
-it('overdue attempts keep their permits while others succeed, but do not hold up the rest for long', () =>
+it('overdue attempts keep their permits while others succeed, but do not block the rest for long', () =>
   simulate({ service: createCounter, nodes: 1, stepMs: 16 }, async (cluster) => {
     const first = await cluster.connect();
     const shared = { aeron: first.aeron, platform: first.config.platform, connectTimeoutMs: 60_000 };

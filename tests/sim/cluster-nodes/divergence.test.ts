@@ -84,7 +84,7 @@ it('a member that diverges again warns once that it discards its log', async () 
   expect(warnings).toEqual([expect.stringMatching(`${oddName}.* logPosition=\\d+`)]);
 });
 
-it('a leader answers after a failure only if the others have failed, too', () =>
+it('a leader responds after a failure only if the others have failed, too', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     const failOnce = (...nodes: SimulatedNode<Sum>[]) => {
@@ -193,7 +193,7 @@ describe('members with different versions that disagree', () => {
   });
 });
 
-it('all members go on if no majority agrees', () =>
+it('all members continue if no majority agrees', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();
@@ -205,7 +205,7 @@ it('all members go on if no majority agrees', () =>
     expect(cluster.nodes.map((node) => reports(node) !== '' && sumOf(node).total)).toEqual([5, 6, 7]);
   }));
 
-it('correct services raise no alarm through faults, also if they answer only as leader, or name their member', () => {
+it('correct services raise no alarm through faults, also if they respond only as leader, or name their member', () => {
   const responding = (responseOf: (cluster: Cluster) => string[]) => (): Sum => ({
     ...createSum(),
     onSessionMessage(session) {

@@ -31,7 +31,7 @@ function mount({ disk }: Node, volume: readonly FileCopy[], directory = '/data/'
   }
 }
 
-it('refuses the volume of an earlier cluster, and that of another member, and names both ids', async () => {
+it('rejects the volume of an earlier cluster, and that of another member, and names both ids', async () => {
   let [volume, oldId]: [FileCopy[], unknown] = [[], undefined];
   await run(1001, async (cluster, [leader]) => {
     await count(await cluster.connect());
@@ -104,7 +104,7 @@ it('a member whose empty log was filled from another member accepts it as its ow
     expect(hasReported(emptied, 'needs a repair')).toBe(false);
   }));
 
-it('a log that begins anew from a snapshot is not mixed with the old log of a member that was left out', () =>
+it('a log that starts afresh from a snapshot is not mixed with the old log of a member that was left out', () =>
   run(1, async (cluster, [leader, second, forgotten]) => {
     await expectCount(cluster, await count(await cluster.connect()));
     leader.counter('CONTROL_TOGGLE')?.set(TOGGLE.SHUTDOWN);
@@ -151,7 +151,7 @@ it('a member whose archive has gone back by a moment elects no leader', () =>
     await expectCount(cluster, completed);
   }));
 
-it('a killed leader keeps its answered entries if the others have lost them unnoticed', () =>
+it('a killed leader keeps its acknowledged entries if the others have lost them unnoticed', () =>
   run(1, async (cluster, roles) => {
     const [leader] = roles;
     await goBack(cluster, roles, '/data/');

@@ -5,7 +5,7 @@ import { count, createCounter as service } from './counter-service.ts';
 
 const PATH = '/data/file';
 
-it('damages files for good, and loses the data of a failed sync', () =>
+it('corrupts files permanently, and loses the data of a failed sync', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = cluster.leader as SimulatedNode;
     const { disk } = node;

@@ -28,7 +28,7 @@ async function fork(cluster: SimulatedCluster, node: SimulatedNode): Promise<voi
   cluster.heal();
 }
 
-it.each(['leader', 'follower'])('a client that was given only the %s goes on without it after a blackout', (kind) =>
+it.each(['leader', 'follower'])('a client that was given only the %s continues without it after a blackout', (kind) =>
   simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
     const named = cluster.nodes.find((node) => (node === cluster.leader) === (kind === 'leader')) as SimulatedNode;
     const client = await connect(only(named));
@@ -40,7 +40,7 @@ it.each(['leader', 'follower'])('a client that was given only the %s goes on wit
   }),
 );
 
-it('clients stay with their incarnation while one of its members answers, and report when they change', () =>
+it('clients stay with their incarnation while one of its members responds, and report when they change', () =>
   simulateService({ service, stepMs: 20 }, async ({ cluster, connect }) => {
     const forked = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
     const [first, second] = cluster.nodes.filter((node) => node !== forked) as [SimulatedNode, SimulatedNode];

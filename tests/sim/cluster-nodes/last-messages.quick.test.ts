@@ -54,7 +54,7 @@ it('a client that sends to a closed session gets the last messages and the reaso
     expect(client.closeReason?.message).toContain('SERVICE_ACTION');
   }));
 
-it('a session ends although another one, which reads nothing, holds up its last messages', () =>
+it('a session ends although another one, which reads nothing, blocks its last messages', () =>
   simulate({ service: responding(500, 1000, [1, 2]), nodes: 1 }, async (cluster) => {
     const { client, events } = await connect(cluster);
     await connect(cluster);

@@ -76,7 +76,7 @@ const CORRUPTIONS: [string, Corruption][] = [
 ];
 const corruptions = variants(CORRUPTIONS, ([name]) => /flipped|neither|lost again/.test(name));
 
-it.each(corruptions)('a member notices the loss of its last commit, with a power cut and %s', (_, corruption) =>
+it.each(corruptions)('a member notices the loss of its last commit, with a power failure and %s', (_, corruption) =>
   run(async (cluster, roles) => {
     const completed = await loseLastCommit(cluster, roles, corruption);
     expect(cluster.leader).toBeUndefined();

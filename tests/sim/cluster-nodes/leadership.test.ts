@@ -179,7 +179,7 @@ describe('a slow disk', () => {
   );
 });
 
-describe('a leader that clients can not reach', () => {
+describe('a leader that clients cannot reach', () => {
   it.each(['to', 'from'])('transfers leadership if the path %s it is cut', (direction) =>
     play(async (scene) => {
       const { cluster, leader } = scene;
@@ -223,7 +223,7 @@ describe('a leader that clients can not reach', () => {
 });
 
 // The requests are short, so the log still reaches the followers, and the leader goes on committing.
-describe('an MTU black hole that only an answer hits', () => {
+describe('an MTU black hole that only a response hits', () => {
   const LONG_RESPONSE = 'x'.repeat(2000);
   const BURST_COUNT = 100;
   const createTalker = (): ClusteredService => ({
@@ -241,7 +241,7 @@ describe('an MTU black hole that only an answer hits', () => {
     });
   }
 
-  it('lets short answers pass, although they were first sent in long datagrams', () =>
+  it('lets short responses pass, although they were first sent in long datagrams', () =>
     playBlackHole(async (cluster) => {
       const client = await cluster.connect();
       let responseCount = 0;
@@ -250,7 +250,7 @@ describe('an MTU black hole that only an answer hits', () => {
       await cluster.until(() => responseCount === BURST_COUNT, 1000);
     }));
 
-  it('holds up an answer that is too long for the path, and those behind it, until the path is repaired', () =>
+  it('blocks a response that is too long for the path, and those behind it, until the path is repaired', () =>
     playBlackHole(async (cluster) => {
       const { leader } = cluster;
       const client = await cluster.connect();
@@ -402,7 +402,7 @@ it('a follower catches up under steady load, also after an interrupted attempt',
     expect(hasReported(leader, 'clashing sessionId')).toBe(false);
   }));
 
-it('a second catch-up does not clash with one that a slow archive has not begun yet', () =>
+it('a second catch-up does not clash with one that a slow archive has not started yet', () =>
   play(async ({ client, cluster, follower, leader }) => {
     follower.kill();
     await count(client);

@@ -56,7 +56,7 @@ it.each([
   }),
 );
 
-it('a member whose service fails does not announce an orderly stop', () => {
+it('a member whose service fails does not announce a graceful stop', () => {
   let failingId = -1;
   const failing = (): ClusteredService => {
     let own: Cluster | undefined;

@@ -51,7 +51,7 @@ const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL'
 
 const survivors = variants(['follower', 'standby'], (kind) => kind === 'follower');
 
-it.each(survivors)('a %s that has missed calls bootstraps a new cluster, which refuses the old one', (kind) =>
+it.each(survivors)('a %s that has missed calls bootstraps a new cluster, which rejects the old one', (kind) =>
   simulateService({ service, stepMs: 8, properties }, async ({ cluster, connect }) => {
     const client = await connect();
     await client.add();
@@ -100,7 +100,7 @@ it.each(survivors)('a %s that has missed calls bootstraps a new cluster, which r
   }),
 );
 
-it('the dry run shows which survivor has an answered call that neither knows to be committed', () =>
+it('the dry run shows which survivor has an acknowledged call that neither knows to be committed', () =>
   simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
     const client = await connect();
     await client.add();
@@ -148,7 +148,7 @@ it('the dry run shows which survivor has an answered call that neither knows to 
   }));
 
 it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
-  'a survivor with a damaged snapshot needs salvage unless the log before it is intact: %s',
+  'a survivor with a corrupt snapshot needs salvage unless the log before it is intact: %s',
   (log) =>
     simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
       const client = await connect();
@@ -207,7 +207,7 @@ it.each(['a start', 'salvage'])('%s helps if the catalog ends the log before the
   });
 });
 
-it('salvage says that an intact member needs none', () =>
+it('salvage reports that an intact member needs none', () =>
   simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
     await (await connect()).add();
     const follower = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;

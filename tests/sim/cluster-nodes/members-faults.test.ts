@@ -40,7 +40,7 @@ async function addVoter(cluster: Cluster, client: ClusterClient): Promise<void> 
   await cluster.poll(async () => !(await roles(client)).includes('learner'));
 }
 
-it('a change that has waited for a snapshot is refused if a voter has died meanwhile', () => {
+it('a change that has waited for a snapshot is rejected if a voter has died meanwhile', () => {
   let gate: Promise<void> | undefined;
   const service = (): Counter => ({
     ...createCounter(),
@@ -63,7 +63,7 @@ it('a change that has waited for a snapshot is refused if a voter has died meanw
   });
 });
 
-it('a change is refused if a voter has stopped just before the request', () =>
+it('a change is rejected if a voter has stopped just before the request', () =>
   run({}, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [stopped, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];

@@ -158,7 +158,7 @@ it('a busy standby does not blame its own recording when the log of the leader e
 it.each([
   ['99th percentile', true, (waits: number[]) => waits.sort((a, b) => a - b)[593] as number],
   ['mean with random pauses', false, (waits: number[]) => waits.reduce((a, b) => a + b) / waits.length],
-])('a distant or stopped standby does not slow the answers: %s', (_, hasFixedOrder, statisticOf) =>
+])('a distant or stopped standby does not slow the responses: %s', (_, hasFixedOrder, statisticOf) =>
   run({ stepMs: 2, hasFixedOrder }, async (cluster, client) => {
     const latencyMs = async (): Promise<number> => {
       const waits: number[] = [];
@@ -182,7 +182,7 @@ it.each([
   }),
 );
 
-it('refuses a change that would cost the quorum, and replaces a dead member', () =>
+it('rejects a change that would cost the quorum, and replaces a dead member', () =>
   run({ allowsNodeFailures: true }, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
@@ -320,7 +320,7 @@ it('with keys, nobody joins through an ingress that is open to clients without k
   });
 });
 
-it('initial members that may have different member lists refuse a change, which would give all of them one list', () => {
+it('initial members that may have different member lists reject a change, which would give all of them one list', () => {
   const prepare = ({ nodes }: SimulatedCluster): void => {
     for (const { id, properties } of nodes) {
       const port = 9003 + 100 * id;
@@ -462,7 +462,7 @@ it('an empty member trusts only the cluster that its settings name', () => {
   });
 });
 
-it('refuses addresses at which no member can be reached, and tolerates a name that does not resolve', () =>
+it('rejects addresses at which no member can be reached, and tolerates a name that does not resolve', () =>
   run({}, async (cluster, client) => {
     const five = (first: string): string => `${first},d:2,d:3,d:4,d:5`;
     const wrong = ['0.0.0.0:9000', '[::]:9000', '224.0.1.1:9000', '10.0.0.256:9000', 'localhost:9000', 'a=b:9000'];

@@ -41,7 +41,7 @@ it('a member restarts under a limit that is lower than the length of its log', (
     await expectService(cluster, await cluster.connect());
   }));
 
-it('refused clients of cluster and archive learn the limit, and existing sessions go on', () =>
+it('rejected clients of cluster and archive learn the limit, and existing sessions continue', () =>
   simulate({ service, nodes: 1, stepMs: 8, prepare: limitTo(128) }, async (cluster) => {
     const first = await cluster.connect();
     sharedMemoryOf(cluster).used += 30 * MIB;
@@ -58,7 +58,7 @@ it('refused clients of cluster and archive learn the limit, and existing session
   }));
 
 // peer-budgets.test.ts shows that 2 GiB hold 1,200 sessions. Each may take a 1,200th of that quota of 386 MiB.
-it('the sessions of one address fill its quota, and the first refused one learns the setting', () =>
+it('the sessions of one address fill its quota, and the first rejected one learns the setting', () =>
   simulate(
     {
       service,
@@ -112,7 +112,7 @@ function logBytesOf({ leader }: SimulatedCluster): number {
 }
 
 it.each([false, true])(
-  'unread answers stay within the quota of their client, and block no other client: hasKeys=%s',
+  'unread responses stay within the quota of their client, and block no other client: hasKeys=%s',
   (hasKeys) => {
     const prepare = (cluster: SimulatedCluster): void => {
       limitTo(96)(cluster);
@@ -145,7 +145,7 @@ it.each([false, true])(
   },
 );
 
-it('an answer that waits only for its memory does not count as unread', () =>
+it('a response that waits only for its memory does not count as unread', () =>
   simulate(
     { service: echo, nodes: 1, properties: { 'aeron.cluster.service.egress.queue.bytes': '1m' } },
     async (cluster) => {
@@ -155,7 +155,7 @@ it('an answer that waits only for its memory does not count as unread', () =>
     },
   ));
 
-it('without any free memory, sessions still close, and a leader whose log is blocked says why', () =>
+it('without any free memory, sessions still close, and a leader whose log is blocked reports why', () =>
   simulate({ service: echo, nodes: 1, stepMs: 8, properties: LARGE_TERMS, prepare: limitTo(96) }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const problems = () => readProblems(leader.aeron?.countersReader as CountersReader, 0);

@@ -104,7 +104,7 @@ it('a member whose log has a later term than its old recording.log does not foll
     await expectCount(cluster, 1);
   }));
 
-it('a term in the log that is far beyond recording.log counts as damage, because Java Aeron writes no frame checksums', () =>
+it('a term in the log that is far beyond recording.log counts as corruption, because Java Aeron writes no frame checksums', () =>
   run(async (cluster, [, node]) => {
     const completed = await count(await cluster.connect());
     const older = node.disk.copy('/data/cluster/recording.log');

@@ -90,7 +90,7 @@ function withAdviceFixture(
   });
 }
 
-it('transfers leadership within 500 ms and without a warning, and says why it does not', () =>
+it('transfers leadership within 500 ms and without a warning, and reports why it does not', () =>
   withAdviceFixture({}, async (site) => {
     const { cluster, followers, leader } = site;
     expect(await site.tool(followers[0], 'transfer-leadership')).toBe(
@@ -174,7 +174,7 @@ it('does not lose entries that only a stopped member still has', () =>
     await site.expectEqualServices();
   }));
 
-it('says what is missing after a purge that was done manually, and repairs it', () =>
+it('reports what is missing after a purge that was done manually, and repairs it', () =>
   withAdviceFixture({}, async (site) => {
     const { cluster, followers, leader } = site;
     await followers[0].stop();

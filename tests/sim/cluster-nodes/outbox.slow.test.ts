@@ -123,7 +123,7 @@ it('an old relay forwards the fields that a newer service has added', () => {
   });
 });
 
-it('an answer is discarded only when no duplicate of its request can be handled', () => {
+it('a response is discarded only when no duplicate of its request can be handled', () => {
   const service = createService();
   const resultAt = (nowMs: number, requestId: number, deadlineMs: number): Result | undefined => {
     let result: Result | undefined;

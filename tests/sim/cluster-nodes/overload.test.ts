@@ -49,7 +49,7 @@ it('replaces a leader whose service does not read the log', () =>
 it.each([
   ['whose service stalls', (_: SimulatedCluster, follower: SimulatedNode) => follower.pause('service')],
   ['that receives nothing', (cluster: SimulatedCluster, follower: SimulatedNode) => cluster.partition(follower)],
-])('goes on without a follower %s, which catches up later', (_, disturb) =>
+])('continues without a follower %s, which catches up later', (_, disturb) =>
   simulate(OPTIONS, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();

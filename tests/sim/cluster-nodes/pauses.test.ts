@@ -132,7 +132,7 @@ async function countDuringSnapshot(cluster: SimulatedCluster, client: ClusterCli
   return result;
 }
 
-it('a snapshot has the state of its entry, although the service has gone on', () =>
+it('a snapshot has the state of its entry, although the service has continued', () =>
   simulate({ service: createLiveCounter }, async (cluster) => {
     const client = await cluster.connect();
     await count(client);

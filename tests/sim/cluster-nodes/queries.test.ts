@@ -64,7 +64,7 @@ afterEach(() => jest.restoreAllMocks());
 
 const memberCounts = variants([1, 3], (nodes) => nodes === 3);
 
-it.each(memberCounts)('%i members answer queries in batches, and the log does not grow', (nodes) =>
+it.each(memberCounts)('%i members respond to queries in batches, and the log does not grow', (nodes) =>
   simulate({ service, nodes }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();
@@ -124,9 +124,9 @@ function readFromDeposedLeader(): Promise<unknown> {
   });
 }
 
-it('a deposed leader answers no query, and the next one does', readFromDeposedLeader);
+it('a deposed leader responds to no query, and the next one does', readFromDeposedLeader);
 
-it('the check notices a leader that answers without its quorum', async () => {
+it('the check notices a leader that responds without its quorum', async () => {
   jest.spyOn(ReadBarrier.prototype, 'isConfirmed').mockReturnValue(true);
   await expect(readFromDeposedLeader()).rejects.toThrow('stale read: 0 barrier');
 });
@@ -175,7 +175,7 @@ it('a service that stalls throttles the client, and loses nothing', () =>
     expect(leader.service.queryCount).toBe(count + 1);
   }));
 
-it('no read is older than an answer before it, under random faults', () =>
+it('no read is older than a response before it, under random faults', () =>
   simulate({ service, seed: 7, stepMs: 4 }, async (cluster) => {
     const clients = [await connect(cluster), await connect(cluster)];
     let newest = 0;

@@ -123,7 +123,7 @@ const corruptFiles = variants(Object.entries(FILES), ([file]) =>
   ['recording.log', 'the log', 'the snapshot of the service'].includes(file),
 );
 
-it.each(corruptFiles)('a stopped follower recovers from each kind of damage to %s', (file, locate) =>
+it.each(corruptFiles)('a stopped follower recovers from each kind of corruption in %s', (file, locate) =>
   withAdviceFixture(3, async (site) => {
     const [node] = site.followers;
     await site.cluster.snapshot();
@@ -180,7 +180,7 @@ it('two of five members repair frame headers concurrently, and then delete their
     await site.cluster.until(() => [first, second].every(({ disk }) => !disk.files().includes(path)));
   }));
 
-it('a leader that finds damage transfers leadership, and repairs it without a supervisor', () =>
+it('a leader that finds corruption transfers leadership, and repairs it without a supervisor', () =>
   withAdviceFixture(3, async (site) => {
     await site.followers[0].stop();
     await site.write();
@@ -191,7 +191,7 @@ it('a leader that finds damage transfers leadership, and repairs it without a su
     expect(site.cluster.leader).not.toBe(site.leader);
   }));
 
-it('a damaged member does not vote, says why, and keeps its log while no intact copy exists', () =>
+it('a corrupt member does not vote, reports why, and keeps its log while no intact copy exists', () =>
   withAdviceFixture(3, async (site) => {
     const { cluster, leader } = site;
     const [lagging, corrupt] = site.followers;
@@ -210,7 +210,7 @@ it('a damaged member does not vote, says why, and keeps its log while no intact 
     );
   }));
 
-it('a repair survives power cuts', () =>
+it('a repair survives power failures', () =>
   withAdviceFixture(3, async (site) => {
     const [node] = site.followers;
     await site.cluster.snapshot();

@@ -33,7 +33,7 @@ it('a client whose session is slow to commit gets it, although it is the last th
   });
 });
 
-it('a request that crosses its answer has no effect, and is a new request on another publication', () =>
+it('a request that crosses its response has no effect, and is a new request on another publication', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const { aeron, config } = await cluster.connect();
@@ -56,7 +56,7 @@ it('a request that crosses its answer has no effect, and is a new request on ano
     expect(onSessionEvent).not.toHaveBeenCalled();
   }));
 
-it('a client that has missed its answer gets a new session, because it may have missed messages too', () =>
+it('a client that has missed its response gets a new session, because it may have missed messages too', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron, config } = await cluster.connect();
     const getSubscription = jest.spyOn(aeron, 'getSubscription');

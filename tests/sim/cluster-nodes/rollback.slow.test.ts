@@ -113,7 +113,7 @@ it('acknowledges the feature flag only when a majority would reject the rollback
     restartAll(cluster, newer);
   }));
 
-it('responds at once after a failover and after a restart', () =>
+it('responds immediately after a failover and after a restart', () =>
   simulate(options, async (cluster) => {
     await send(await cluster.connect(), 'on');
     for (const fail of [() => cluster.leader?.kill(), () => restartAll(cluster, newer)]) {
@@ -201,7 +201,7 @@ it('does not start with a corrupt record, until that is deleted', () =>
     await cluster.until(() => node.disk.files().includes(PATH));
   }));
 
-it('a declaration that throws counts as the own version, and does not stop the member', () => {
+it("a declaration that throws counts as the member's own version, and does not stop the member", () => {
   const service = (): Tally => ({
     ...createTally(true),
     minReaderVersion() {

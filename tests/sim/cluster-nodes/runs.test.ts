@@ -40,7 +40,7 @@ async function expectEchoes(client: ClusterClient, random: SeededRandom): Promis
 }
 
 it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
-  'each client gets all answers once and in order: seed %i',
+  'each client gets all responses once and in order: seed %i',
   (seed) => {
     const properties = { 'aeron.cluster.log.channel': SHORT_TERMS, 'aeron.cluster.egress.channel': SHORT_TERMS };
     return simulate({ seed, service, properties }, async (cluster) => {

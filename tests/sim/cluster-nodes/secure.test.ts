@@ -101,7 +101,7 @@ it('a client reaches no port of a member except ingress', () =>
     );
   }));
 
-it('a client cannot have the leader write to a member, or answer without security', () =>
+it('a client cannot have the leader write to a member, or respond without security', () =>
   secured(async (cluster) => {
     const client = await cluster.connect();
     const follower = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;

@@ -104,7 +104,7 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     expect(await repair(wiped)).toMatch(/^0 .*repairedBytes=0/);
   }));
 
-it('a member whose damage only another one has found learns of it, and gets the block after a repair of the third', () =>
+it('a member whose corruption only another one has found learns of it, and gets the block after a repair of the third', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -120,7 +120,7 @@ it('a member whose damage only another one has found learns of it, and gets the 
     await site.expectWhole();
   }));
 
-it('damage that a backup reports restarts no member, until one reads it and writes it again for all', () =>
+it('corruption that a backup reports restarts no member, until one reads it and writes it again for all', () =>
   withFileFixture({ stepMs: 8 }, async (site) => {
     const { cluster, followers } = site;
     const stage = new BackupFixture(cluster as unknown as BackupFixture['cluster']);
@@ -150,7 +150,7 @@ it('a member alone writes again what its log has, also from before its newest sn
     expect(hasReported(leader, 'is still corrupt')).toBe(false);
   }));
 
-it('a member alone starts and goes on without its files, and the advised repair brings them back', () =>
+it('a member alone starts and continues without its files, and the advised repair brings them back', () =>
   withFileFixture({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -176,7 +176,7 @@ it('a member alone starts and goes on without its files, and the advised repair 
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
   }));
 
-it('members whose entry needs a block without any copy wait, and go on after a repair of one of them', () =>
+it('members whose entry needs a block without any copy wait, and continue after a repair of one of them', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -193,7 +193,7 @@ it('members whose entry needs a block without any copy wait, and go on after a r
     await site.expectWhole();
   }));
 
-it('a member that answers with an error may still have a copy', () =>
+it('a member that responds with an error may still have a copy', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [witness, other] = site.followers;

@@ -57,7 +57,7 @@ it('an idle cluster takes the two snapshots that a deleted file waits for', () =
     },
   ));
 
-it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
+it('a power failure at any point of a copy leaves no unverified bytes in use', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
@@ -74,7 +74,7 @@ it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
     }
   }));
 
-it('a power cut at any point of a repair in a running member harms no other block', () =>
+it('a power failure at any point of a repair in a running member harms no other block', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;

@@ -65,7 +65,7 @@ it('a file whose last sector is bad gets its rest, and that sector', () =>
     expect(await copiesOf(site, behind)).toContain('a1.dat');
   }));
 
-it('a read of a damaged block ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
+it('a read of a corrupt block ends the entry without a response, even if the service catches it, and the file is repaired', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -78,7 +78,7 @@ it('a read of a damaged block ends the entry without an answer, even if the serv
     expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
   }));
 
-it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do', () =>
+it('a member alone repairs from its log what lies after a snapshot, and otherwise reports what to do', () =>
   withFileFixture({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -103,7 +103,7 @@ it('a member alone repairs from its log what lies after a snapshot, and otherwis
     await site.expectWhole();
   }));
 
-it('the scrub finds a flipped bit that is never read, and the repair passes over a source with a damaged copy', () =>
+it('the scrub finds a flipped bit that is never read, and the repair skips a source with a corrupt copy', () =>
   withFileFixture(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);

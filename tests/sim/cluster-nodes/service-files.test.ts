@@ -9,7 +9,7 @@ import { contentOf, createService } from './file-service.ts';
 
 const RETAINING = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
 
-it('a start reads no file, truncates the files to its snapshot, and replays the rest, also after a power cut', () =>
+it('a start reads no file, truncates the files to its snapshot, and replays the rest, also after a power failure', () =>
   withFileFixture({}, async (site) => {
     const { cluster } = site;
     await site.append('a', 100_000, 3);
@@ -34,7 +34,7 @@ it('a start reads no file, truncates the files to its snapshot, and replays the 
     expect(cluster.nodes.some((node) => hasReported(node, 'corrupt') || hasReported(node, 'diverged'))).toBe(false);
   }));
 
-it('short appends share their writes, and a snapshot syncs only what has changed, while the log goes on', () =>
+it('short appends share their writes, and a snapshot syncs only what has changed, while the log continues', () =>
   withFileFixture({ nodes: 1 }, async (site) => {
     const { cluster, leader } = site;
     await site.append('old', 1000, 20);
@@ -63,7 +63,7 @@ it('short appends share their writes, and a snapshot syncs only what has changed
     await site.expectWhole();
   }));
 
-it('refuses bad names and ranges, and changes outside an entry', () =>
+it('rejects bad names and ranges, and changes outside an entry', () =>
   withFileFixture({ nodes: 1, allowsServiceErrors: true }, async (site) => {
     await site.append('a', 40);
     const files = site.leader.service.cluster?.files;
@@ -92,7 +92,7 @@ it('a deleted file stays until no kept snapshot names it, also through a restart
     await site.expectWhole();
   }));
 
-it('at a low disk the leader takes those snapshots at once, and no more', () =>
+it('at a low disk the leader takes those snapshots immediately, and no more', () =>
   withFileFixture(
     {
       stepMs: 4,

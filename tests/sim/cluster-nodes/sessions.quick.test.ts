@@ -62,7 +62,7 @@ it('clients are authenticated, and the next leader knows what each may do', () =
     await cluster.until(() => cluster.leader?.counter('SNAPSHOT_COUNT')?.get() === 1);
   }));
 
-it('a rejected promise of the authenticator, and a promise of the authorisation service, are refusals', () => {
+it('a rejected promise of the authenticator, and a promise of the authorisation service, are rejections', () => {
   const module = () => ({
     authenticator: {
       ...secured().authenticator,
@@ -79,7 +79,7 @@ it('a rejected promise of the authenticator, and a promise of the authorisation 
   });
 });
 
-it('a stranger who guesses the id of a session can neither answer its challenge, use it nor close it', () =>
+it('an unknown peer that guesses the id of a session can neither respond to its challenge, use it nor close it', () =>
   simulate({ service, nodes: 1, module: secured }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const admin = await cluster.connect(as('admin'));
@@ -104,7 +104,7 @@ it('a stranger who guesses the id of a session can neither answer its challenge,
     expect(connecting.poll()?.clusterSessionId).toBe(2);
   }));
 
-it('a stranger who is the first to name a session to a new leader does not get it', () =>
+it('an unknown peer that is the first to name a session to a new leader does not get it', () =>
   simulate({ service, module: secured }, async (cluster) => {
     const { aeron, config } = await cluster.connect(as('guest'));
     const connecting = new AsyncConnect(aeron, { ...config, ...as('admin') } as typeof config);
@@ -123,7 +123,7 @@ it('a stranger who is the first to name a session to a new leader does not get i
     await cluster.until(() => leader.service.count === 1, 1000);
   }));
 
-it('a stranger over UDP is not taken for a client over IPC whose publication has the same session id', () =>
+it('an unknown peer over UDP is not mistaken for a client over IPC whose publication has the same session id', () =>
   simulate(
     { service, nodes: 1, module: secured, properties: { 'aeron.cluster.ingress.ipc.allowed': 'true' } },
     async (cluster) => {
@@ -242,7 +242,7 @@ it('a suspension defers messages, and costs no session', () =>
     expect(node.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
   }));
 
-it('a session has a counter, and the service answers with the parameters of the egress channel', () =>
+it('a session has a counter, and the service responds with the parameters of the egress channel', () =>
   simulate(
     { service, nodes: 1, properties: { 'aeron.cluster.egress.channel': 'aeron:udp?mtu=1024' } },
     async (cluster) => {
@@ -265,7 +265,7 @@ it('a leader whose ingress port is in use serves clients as soon as it is free',
     expect(await count(await cluster.connect())).toBe(1);
   }));
 
-it('a client that has missed the end of its session is told again when it sends', () =>
+it('a client that has missed the end of its session is notified again when it sends', () =>
   simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '200ms' } }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const options = {
@@ -280,7 +280,7 @@ it('a client that has missed the end of its session is told again when it sends'
     expect(client.closeReason?.message).toContain('the session is already closed');
   }));
 
-it('admin requests are answered although their client had no room', () =>
+it('admin requests get a response although their client had no space', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron } = await cluster.awaitLeader();
     const egressChannel = 'aeron:udp?endpoint=node0:0|term-length=64k';

@@ -10,7 +10,7 @@ import { count, hasReported, createCounter as service } from './counter-service.
 
 const MEMBERS = 'aeron.cluster.members';
 
-it('a member of another cluster is refused, and causes no election', () =>
+it('a member of another cluster is rejected, and causes no election', () =>
   simulate({ service }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const { leadershipTermId } = leader;
@@ -57,7 +57,7 @@ it("Java Aeron's settings for its timer wheel are accepted, and reported once as
     ]);
   }));
 
-it('timers count in the unit of the clock, and a log of another unit is refused', () => {
+it('timers count in the unit of the clock, and a log of another unit is rejected', () => {
   const delays: number[] = [];
   const timing = (): ClusteredService => {
     const base = service();
@@ -96,7 +96,7 @@ it('a member copies a missed term over the response channel of the archive', () 
     expect(hasReported(late, 'progress')).toBe(false);
   }));
 
-it('a member says that its log keeps the old term length', async () => {
+it('a member reports that its log keeps the old term length', async () => {
   const { trace } = await simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     node.kill();
@@ -118,7 +118,7 @@ it('an empty member takes the format of the log from the cluster, whatever its o
     expect(hasReported(odd, "the leader's log has")).toBe(false);
   }));
 
-it("an empty member says that the cluster's log does not fit its /dev/shm, and joins when it does", () =>
+it("an empty member reports that the cluster's log does not fit its /dev/shm, and joins when it does", () =>
   simulate(
     { service, allowsNodeFailures: true, properties: { 'aeron.cluster.log.channel': 'aeron:udp?term-length=16m' } },
     async (cluster) => {
@@ -206,7 +206,7 @@ describe('a changed number of services', () => {
     }
   }
 
-  it('is refused by its name after a purge, and a rollback works', () =>
+  it('is rejected by its name after a purge, and a rollback works', () =>
     simulate(options, async (cluster) => {
       const { nodes } = cluster;
       restartWith(nodes, 1);
@@ -280,7 +280,7 @@ describe('a changed number of services', () => {
     }));
 });
 
-it('a client is told that IPC ingress needs a setting', () =>
+it('a client is notified that IPC ingress needs a setting', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron } = await cluster.awaitLeader();
     const connecting = ClusterClient.connect({

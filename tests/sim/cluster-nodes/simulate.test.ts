@@ -15,7 +15,7 @@ it('repeats a run exactly for the same seed', async () => {
   expect(await run()).toEqual(report);
 });
 
-it('names the first entry to which two members give different answers', async () => {
+it('names the first entry to which two members give different responses', async () => {
   let shared = 0;
   const service = (): ClusteredService => ({ onSessionMessage: (session) => session?.send(`ticket ${++shared}`) });
   await expect(simulate({ ...CALM, service, seed: 5 })).rejects.toThrow(
@@ -23,7 +23,7 @@ it('names the first entry to which two members give different answers', async ()
   );
 });
 
-it('finds state that differs without any effect on answers', async () => {
+it('finds state that differs without any effect on responses', async () => {
   let shared = 0;
   const service = (): ClusteredService => ({
     onSessionMessage: () => undefined,
@@ -44,7 +44,7 @@ it('notices that a cluster has lost applied entries', async () => {
   await expect(run).rejects.toThrow('the cluster lost part of its log');
 });
 
-it('stops a script that waits for ever', async () => {
+it('stops a script that waits forever', async () => {
   const run = simulate({ service: createTally, nodes: 1, timeLimitMs: 1000 }, () => new Promise(() => undefined));
   await expect(run).rejects.toThrow('timeLimitMs=1000');
 });
@@ -53,7 +53,7 @@ it.each([
   [{ service: createTally() as never }, 'service must be a function'],
   [{ service: createTally, nodes: 0 }, 'nodes=0'],
   [{ service: createTally, seed: Number.NaN }, 'seed=NaN'],
-])('refuses wrong options: %#', (options, message) => expect(simulate(options)).rejects.toThrow(message));
+])('rejects wrong options: %#', (options, message) => expect(simulate(options)).rejects.toThrow(message));
 
 it('lets each agent of a node fall behind the others', async () => {
   const stoppedLags = new Set<SimulatedLag>();

@@ -44,7 +44,7 @@ it.each<[string, (cluster: SimulatedCluster) => void]>([
   }),
 );
 
-it('a client that asks again while the leader can not answer gets one session', () =>
+it('a client that retries while the leader cannot respond gets one session', () =>
   simulate({ service: createCounter, nodes: 1, stepMs: 16 }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     await cluster.connect();

@@ -73,7 +73,7 @@ it.each(nameFaults)('each member returns at a new address, though its name is %s
   }),
 );
 
-it('snapshots of the consensus modules are equal byte for byte, while clients connect and are refused', () =>
+it('snapshots of the consensus modules are equal byte for byte, while clients connect and are rejected', () =>
   simulate({ service, seed: SEED, properties: { 'aeron.cluster.max.sessions': '6' } }, async (cluster) => {
     const visit = async (): Promise<void> => {
       await cluster.advance(cluster.random.nextInt(300));

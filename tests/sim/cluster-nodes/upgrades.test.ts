@@ -13,7 +13,7 @@ function startAs(version: string, node: SimulatedNode): void {
   node.start();
 }
 
-it('a member refuses the log of another minor version, unless that is switched off', () =>
+it('a member rejects the log of another minor version, unless that is switched off', () =>
   simulate({ ...options, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     await count(await cluster.connect());
@@ -90,7 +90,7 @@ describe('a snapshot of a newer version', () => {
     'as a standby': (cluster) => cluster.addNode({ standby: true }),
   };
 
-  it.each(Object.entries(WAYS))('is refused by a member that gets it %s, unless the operator accepts it', (_, way) => {
+  it.each(Object.entries(WAYS))('is rejected by a member that gets it %s, unless the operator accepts it', (_, way) => {
     const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
     const lines: string[] = [];
     return simulate({ ...newer, properties, log: (line) => void lines.push(line) }, async (cluster) => {
@@ -153,7 +153,7 @@ describe('a snapshot of a newer version', () => {
     });
   });
 
-  it('is refused whatever a validator says, and also just beyond what is declared or accepted', () => {
+  it('is rejected whatever a validator says, and also just beyond what is declared or accepted', () => {
     const module = () => ({ appVersionValidator: () => true });
     const service = () => ({ ...createCounter(), minReaderVersion: '1.0.1' });
     return simulate<ReturnType<typeof createCounter>>(
@@ -175,7 +175,7 @@ describe('a snapshot of a newer version', () => {
     );
   });
 
-  it.each(['declared', 'accepted'])('is refused by an extension, unless it is %s as readable', (how) => {
+  it.each(['declared', 'accepted'])('is rejected by an extension, unless it is %s as readable', (how) => {
     let minReaderVersion: string | undefined;
     let version: string | undefined;
     const module = () => ({

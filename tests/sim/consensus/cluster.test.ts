@@ -13,7 +13,7 @@ const ELECTION_SEEDS = variants(
   (seed) => seed <= 10,
 );
 
-it('agrees on one log and goes on serving clients, whatever crashes or is partitioned', async () => {
+it('agrees on one log and keeps serving clients, whatever crashes or is partitioned', async () => {
   const actions = new Map<string, number>();
   for (const seed of SEEDS) {
     const summary = await runSeed('cluster', seed);

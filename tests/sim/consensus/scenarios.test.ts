@@ -170,7 +170,7 @@ describe('partial partitions', () => {
 });
 
 describe('a snapshot', () => {
-  it('goes on while a new leader is elected, and counts', () => {
+  it('continues while a new leader is elected, and counts', () => {
     const cluster = new ScriptedCluster(3);
     cluster.elect(0, 1, 2);
     for (const { service } of cluster.processes) {

@@ -80,7 +80,7 @@ it('lets no other publication use a relayed session, even with the same name', (
     expect(onResponse).not.toHaveBeenCalled();
   }));
 
-it('answers a light caller while a heavy one has more waiting than the leader keeps', () =>
+it('responds to a light caller while a heavy one has more waiting than the leader keeps', () =>
   run(async ({ cluster, gateways }) => {
     const onHeld = jest.spyOn(Sessions.prototype, 'onThrottled');
     const [light, heavy] = [await gateways.connect(shop, 'light'), await gateways.connect(shop, 'heavy')];
@@ -94,7 +94,7 @@ it('answers a light caller while a heavy one has more waiting than the leader ke
     ]);
   }));
 
-it('stops reading from a client that reads no answers, and serves the others', () =>
+it('stops reading from a client that reads no responses, and serves the others', () =>
   run(async ({ cluster, gateways }) => {
     const light = await gateways.connect(shop, 'light');
     const deaf = gateways.open({ onOpen: () => undefined, onFrame: () => undefined, onClose: () => undefined });
@@ -298,7 +298,7 @@ it('copies a shared message for the loops of a connection only as fast as that r
     await cluster.until(() => lengths.length === 400);
   }));
 
-it('begins more shared reads than fit into its window, and stops them all when their caller disconnects', () =>
+it('starts more shared reads than fit into its window, and stops them all when their caller disconnects', () =>
   run(async (stage) => {
     const { cluster, operator } = stage;
     const { socket, lengths, ask } = await openRawFollower(stage);
@@ -315,7 +315,7 @@ it('begins more shared reads than fit into its window, and stops them all when t
     expect(onResponse).not.toHaveBeenCalled();
   }));
 
-it('sends a short answer before the long ones that wait for the stream of the gateway', () =>
+it('sends a short response before the long ones that wait for the stream of the gateway', () =>
   run(async ({ cluster, gateways }) => {
     const light = await gateways.connect(shop, 'light');
     const readers = await Promise.all(range(80).map((index) => gateways.connect(shop, `reader${index}`)));

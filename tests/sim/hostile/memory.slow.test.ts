@@ -76,7 +76,7 @@ it.each([
   sessions.remove(image);
 });
 
-it('peers that never finish their messages lose their images, and a peer well under quota goes on', async () => {
+it('peers that never finish their messages lose their images, and a peer well under quota continues', async () => {
   const rejected: string[] = [];
   const delivered: string[] = [];
   const quotas = new PeerQuotas('ARCHIVE_ASSEMBLY', { increment: () => undefined });
@@ -110,7 +110,7 @@ it('peers that never finish their messages lose their images, and a peer well un
   );
 });
 
-it('a responder stops reading a peer that takes no responses on many streams, and answers another one', async () => {
+it('a responder stops reading a peer that takes no responses on many streams, and responds to another one', async () => {
   const stage = await ArchiveFixture.open();
   const [server, hostile, honest] = [await connect(stage), await connect(stage), await connect(stage)];
   const channels = { requestChannel: 'aeron:ipc?term-length=64k', requestStreamId: 1, responseStreamId: 2 };
@@ -206,7 +206,7 @@ describe('an archive', () => {
     await expect(stage.settle(client.request('ListRecordingsForUriRequest', fields))).rejects.toThrow('too large');
   });
 
-  it('counts the answers to waits that a client does not read', async () => {
+  it('counts the responses to waits that a client does not read', async () => {
     const limitCounters = { POSITION_WAITS: { increment: () => undefined } };
     const added: { doWork(nowNs: number): number }[] = [];
     const dependencies = {

@@ -98,7 +98,7 @@ it('a busy stream among idle ones soon has its whole window, and releases it whe
   expect(stream.publication.availableWindow).toBeLessThan(MIB / 2);
 });
 
-it('a shortage slows publishers down before it refuses a stream, and the refusal names the limit', async () => {
+it('a shortage slows publishers down before it rejects a stream, and the rejection names the limit', async () => {
   const { driver, add, repeat } = await launch({ limitMiB: 64 });
   const unread = add(4, LONG_IPC);
   repeat(300, () => unread.map((stream) => stream.send(100_000, 4)));
@@ -109,7 +109,7 @@ it('a shortage slows publishers down before it refuses a stream, and the refusal
 });
 
 it.each([{ limitMiB: 64 }, { fileSystemMiB: 26 }])(
-  "long messages to many streams within one duty cycle can't fill %j, and short messages go on",
+  "long messages to many streams within one duty cycle can't fill %j, and short messages continue",
   async (sizes) => {
     const { driver, add, repeat } = await launch(sizes);
     const [unread, other] = [add(16, LONG_IPC), driver.add(LONG_IPC)];

@@ -33,7 +33,7 @@ function run(nodes: number, script: (cluster: SimulatedCluster, deploy: Deploy) 
   );
 }
 
-it('rises only when all voters can run it and no operator holds it, and then refuses the old build', () =>
+it('rises only when all voters can run it and no operator holds it, and then rejects the old build', () =>
   run(3, async (cluster, deploy) => {
     const [a, b, c] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
     const client = await connect(cluster, bankV1);

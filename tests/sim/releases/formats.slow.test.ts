@@ -142,7 +142,7 @@ it('each file has a format header, and a newer one stops members and tools befor
     await cluster.recover();
   }));
 
-it('a member that is given a newer snapshot stops, and does not copy it again and again', () =>
+it('a member that is given a newer snapshot stops, and does not copy it repeatedly', () =>
   run(3, async (cluster) => {
     const client = await connect(cluster, shop);
     await client.place('first');
@@ -160,7 +160,7 @@ it('a member that is given a newer snapshot stops, and does not copy it again an
     await cluster.recover();
   }));
 
-it('members go on after a newer message, and stop at a newer entry of the log', () => {
+it('members continue after a newer message, and stop at a newer entry of the log', () => {
   disguise('MemberBuild');
   return run(3, async (cluster) => {
     const client = await connect(cluster, shop);

@@ -85,7 +85,7 @@ it('passes with all messages reworded', async () => {
   expect((await replayWith('reworded', reworded)).split('(reworded)').length).toBeGreaterThan(300);
 });
 
-it('fails with a changed rule, and says what to do', () =>
+it('fails with a changed rule, and reports what to do', () =>
   expect(
     replayWith('changed', (source) => source.replace('untilMs: nowMs + leaseMs', 'untilMs: nowMs + leaseMs + 1')),
   ).rejects.toThrow(/the state differs after an entry.*Raise newestLevel/s));

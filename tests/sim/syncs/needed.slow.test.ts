@@ -14,13 +14,16 @@ it('each sync has a script that needs it, or a comment that says "No power cut n
   expect([...new Set(SCRIPTS.flatMap(({ needs }) => needs))].sort()).toEqual(CALLS.map(({ name }) => name).sort());
 });
 
-it.each(CALLS.map((call) => [call.name, call] as const))('a power cut causes loss without %s', async (name, call) => {
-  const cuts = new PowerCuts();
-  const undo = leaveOut(call, cuts);
-  try {
-    await SCRIPTS.find(({ needs }) => needs.includes(name))?.run(cuts);
-  } finally {
-    undo();
-  }
-  expect(cuts.violation).toBeDefined();
-});
+it.each(CALLS.map((call) => [call.name, call] as const))(
+  'a power failure causes loss without %s',
+  async (name, call) => {
+    const cuts = new PowerCuts();
+    const undo = leaveOut(call, cuts);
+    try {
+      await SCRIPTS.find(({ needs }) => needs.includes(name))?.run(cuts);
+    } finally {
+      undo();
+    }
+    expect(cuts.violation).toBeDefined();
+  },
+);

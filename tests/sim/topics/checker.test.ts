@@ -32,7 +32,7 @@ function findingsOf({ backupMs, outstandingId }: { backupMs: number; outstanding
 }
 
 describe('a duplicate whose offset had another message before a restore', () => {
-  it('is right if an unanswered call can have filled that offset again', () => {
+  it('is correct if a call without a response can have filled that offset again', () => {
     expect(findingsOf({ backupMs: 10, outstandingId: 'new' })).toEqual([]);
   });
 

@@ -3,7 +3,7 @@
 import { as, authenticator, follow, range, run, texts } from './fixture.ts';
 
 describe('a single consumer', () => {
-  it('has one active instance, and the next goes on after the last message that was done @weekly', () =>
+  it('has one active instance, and the next continues after the last message that was done @weekly', () =>
     run(async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');
       const instances = await Promise.all(range(2).map(async () => (await connect()).topic('t')));
@@ -127,7 +127,7 @@ describe('shared work', () => {
       await cluster.snapshot();
     }));
 
-  it('retries with back-off, holds up only the key that fails, and keeps dead letters that can be redriven', () =>
+  it('retries with back-off, blocks only the key that fails, and keeps dead letters that can be redriven', () =>
     run(async ({ client, cluster, reports }) => {
       const topic = await client.topic('t');
       await topic.publish('poison', { key: 'a', id: 'p', headers: { source: 'x' } });
@@ -204,7 +204,7 @@ describe('shared work', () => {
       expect(results.filter(Boolean)).toEqual([]);
     }));
 
-  it('gives back at once what a worker that stops has not begun, and ends when retention has passed it @weekly', () =>
+  it('releases immediately what a worker that stops has not started, and ends when retention has passed it @weekly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       await Promise.all(range(500).map((n) => topic.publish(`${n}`)));
@@ -230,7 +230,7 @@ describe('shared work', () => {
     }));
 });
 
-it('each topic says who may publish, read, consume and manage it', () => {
+it('each topic defines who may publish, read, consume and manage it', () => {
   return run(
     async ({ client, cluster, connect }) => {
       await client.admin.grant('ann', ['create'], 'pay');
@@ -293,7 +293,7 @@ it('transfers the name of an instance that has crashed together with the leader,
     await waiting.stop();
   }));
 
-it('logs each change of rights and each deleted topic, and nothing that is refused or changes nothing', () => {
+it('logs each change of permissions and each deleted topic, and nothing that is rejected or changes nothing', () => {
   const lines: string[] = [];
   return run(
     async ({ client, connect }) => {

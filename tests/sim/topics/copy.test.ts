@@ -3,7 +3,7 @@ import { copyTopic } from '@aeron/topics/tool/copy-topic';
 import * as v from 'valibot';
 import { range, run } from './fixture.ts';
 
-it('a copy has the keys, headers and values, and goes on after an interruption among the messages of others', () =>
+it('a copy has the keys, headers and values, and continues after an interruption among the messages of others', () =>
   run(
     async ({ client }) => {
       const schema = v.unknown();

@@ -68,7 +68,7 @@ async function workOff({ cluster }: TopicsFixture, topic: Topic, handle: (offset
   return { offsets: offsets.sort((a, b) => a - b), error };
 }
 
-it('a single server names the damaged message, serves all others, and passes over it once the loss is accepted', () =>
+it('a single server names the corrupt message, serves all others, and skips it once the loss is accepted', () =>
   run(async (stage) => {
     const { client, cluster } = stage;
     const [node] = cluster.nodes as [Node];
@@ -108,7 +108,7 @@ it('a replay gives the same results, dead letters too, after a file that the wor
     expect(await readAll(clicks)).toEqual({ offsets: without(...range(26)) });
   }, SINGLE));
 
-it('a worker that was given a damaged message releases it, and that counts as no delivery', () =>
+it('a worker that was given a corrupt message releases it, and that counts as no delivery', () =>
   run(async (stage) => {
     const [node] = stage.cluster.nodes as [Node];
     await workOff(stage, await stage.client.topic('clicks', { maxBytes: '1m' }));
@@ -121,7 +121,7 @@ it('a worker that was given a damaged message releases it, and that counts as no
     expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
   }, SINGLE));
 
-it('verify queries the members again, so it finds no damage just after a repair of a follower', () =>
+it('verify queries the members again, so it finds no corruption just after a repair of a follower', () =>
   run(
     async (stage) => {
       const { client, cluster } = stage;
@@ -195,7 +195,7 @@ it('readers notice nothing if the growing file of the leader is that of another 
     { stepMs: 8 },
   ));
 
-it('new damage beside a message without any copy is repaired, and not abandoned with it', () =>
+it('new corruption beside a message without any copy is repaired, and not abandoned with it', () =>
   run(
     async (stage) => {
       const { client, cluster } = stage;

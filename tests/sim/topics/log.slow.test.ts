@@ -77,7 +77,7 @@ it('keeps the messages of seven producers once and in their order, for three rea
     await cluster.snapshot();
   }));
 
-it('gives the next leader the loops that have begun at a leader that is partitioned', () =>
+it('gives the next leader the loops that have started at a leader that is partitioned', () =>
   run(
     async ({ client, cluster }) => {
       const topic = await client.topic('t');

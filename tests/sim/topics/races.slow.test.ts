@@ -71,7 +71,7 @@ it('admission learns what the queries about topics cost, so that many share a ro
     { stepMs: 1 },
   ));
 
-it('a read goes on at a leader whose terms are shorter than those of the one before @weekly', () =>
+it('a read continues at a leader whose terms are shorter than those of the one before @weekly', () =>
   run(async ({ client, cluster, connect }) => {
     const first = await cluster.awaitLeader();
     for (const node of cluster.nodes) {
@@ -97,7 +97,7 @@ it('a read goes on at a leader whose terms are shorter than those of the one bef
     expect(offsets).toEqual(range(100));
   }));
 
-it('a message does not wait while a worker is idle, after another was woken without room @weekly', () =>
+it('a message does not wait while a worker is idle, after another was woken without space @weekly', () =>
   run(
     async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');
@@ -163,7 +163,7 @@ it.each([
   ['reset', 0],
   ['reset', 70],
   ['reconnect', 35],
-] as const)('at most one instance begins messages after a %s, phase %d', (kind, phaseMs) =>
+] as const)('at most one instance starts messages after a %s, phase %d', (kind, phaseMs) =>
   run(
     async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');
@@ -238,7 +238,7 @@ it('dead letters that were redriven are not dropped silently', () =>
     { nodes: 1 },
   ));
 
-it('publishes are acknowledged in the order of the calls, also if the first one was made when the turn of the event loop was over', () =>
+it('publishes are acknowledged in the order of the calls, also if the first one was made when the event loop iteration was over', () =>
   run(
     async ({ client }) => {
       const topic = await client.topic('t');

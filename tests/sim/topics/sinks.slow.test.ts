@@ -108,7 +108,7 @@ it('a spare takes over from a sink that stops, and from one that has lost its se
     expect(await first.orders.consumers()).toMatchObject([{ offset: 300, isActive: false }]);
   }));
 
-it('a sink goes on after a restore, which reverts its position with its effects', () =>
+it('a sink continues after a restore, which reverts its position with its effects', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
     const stage = new BackupFixture(cluster as never);
@@ -133,7 +133,7 @@ it('a sink goes on after a restore, which reverts its position with its effects'
     expect(reports).toContainEqual(expect.stringContaining('the cluster was restored'));
   }));
 
-it('a refused message is done, and one that the command cannot take stops the sink until the advised reset @weekly', () =>
+it('a rejected message is done, and one that the command cannot take stops the sink until the advised reset @weekly', () =>
   run(1, async (simulation) => {
     const { client, orders, publish, effects, isDone } = await program(simulation);
     const loose = await client.topic('orders', { schema: v.any() });
@@ -161,7 +161,7 @@ it('a refused message is done, and one that the command cannot take stops the si
     await expect(orders.sink('other', (order) => client.place(order))).rejects.toThrow('without a wrapper function');
   }));
 
-it('each call of onRejected begins in the async context in which sink was called', () =>
+it('each call of onRejected starts in the async context in which sink was called', () =>
   run(1, async (simulation) => {
     const { client, orders, publish, isDone } = await program(simulation);
     const storage = new AsyncLocalStorage<string>();

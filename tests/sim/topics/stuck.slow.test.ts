@@ -88,7 +88,7 @@ it('retries now and skips, without a dead letter', () =>
     expect(await topic.consumers()).toMatchObject([{ lagMessages: 0, deadLetterCount: 0 }]);
   }));
 
-it('evicts a worker that hangs, whose message goes to another at once', () =>
+it('evicts a worker that hangs, whose message goes to another immediately', () =>
   run(async ({ client, connect, cluster }) => {
     const topic = await client.topic('hooks');
     await topic.publish('x', { key: 'a' });
@@ -116,7 +116,7 @@ it('evicts a worker that hangs, whose message goes to another at once', () =>
     await expect(client.admin.evict('hooks', 'sender', id)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
   }));
 
-it('why says that a worker is lost, while the worker still holds its message', () =>
+it('why reports that a worker is lost, while the worker still holds its message', () =>
   run(
     async ({ client, connect, cluster }) => {
       const topic = await client.topic('hooks');
@@ -160,7 +160,7 @@ it.each([-HOUR_MS, HOUR_MS])("aeron-topics measures ages by the cluster's clock,
   ),
 );
 
-it("an age counts the time in which the log was idle, and does not follow the leader's wrong clock", () =>
+it("an age counts the time in which the log was idle, and does not follow the leader's skewed clock", () =>
   run(
     async ({ client, cluster }) => {
       const topic = await client.topic('hooks');
@@ -175,7 +175,7 @@ it("an age counts the time in which the log was idle, and does not follow the le
     { nodes: 3 },
   ));
 
-it('a message that is skipped while it hangs does not come again @weekly', () =>
+it('a message that is skipped while it hangs is not redelivered @weekly', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('hooks');
     const seen: number[] = [];

@@ -14,7 +14,7 @@ const ALONE = { nodes: 1 };
 const DAY_MS = 86_400_000;
 const Trip = v.object({ km: v.number() });
 
-it('stores no stripped field, fixes a default once, keeps a date, and refuses what a reader would change', () =>
+it('stores no stripped field, fixes a default once, keeps a date, and rejects what a reader would change', () =>
   run(async ({ client }) => {
     let idCount = 0;
     const schema = v.object({ at: v.date(), id: v.optional(v.number(), () => ++idCount) });
@@ -47,7 +47,7 @@ it('no stripped field of a command reaches a member, and a random default is the
   });
 });
 
-it('a topic refuses the other encoding, also after a restart, and no other message fails with it', () =>
+it('a topic rejects the other encoding, also after a restart, and no other message fails with it', () =>
   run(async ({ client, cluster }) => {
     const [raw, trips] = [await client.topic('trips'), await client.topic('trips', { schema: Trip })];
     await cluster.snapshot();

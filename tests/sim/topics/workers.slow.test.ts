@@ -38,7 +38,7 @@ function computerOf({ cluster }: TopicsFixture, client: TopicClient): (durationM
   };
 }
 
-it('each call of a handler and of onError begins in the async context in which work was called', () =>
+it('each call of a handler and of onError starts in the async context in which work was called', () =>
   run(async (stage) => {
     const storage = new AsyncLocalStorage<string>();
     const topic = await stage.client.topic('t');
@@ -309,7 +309,7 @@ describe('a bad message harms only its key', () => {
     }, ONE),
   );
 
-  it('if 12,000 wait for their retries, and the limit says when it is reached @weekly', () =>
+  it('if 12,000 wait for their retries, and the limit reports when it is reached @weekly', () =>
     run(
       async ({ client, cluster, reports }) => {
         const topic = await client.topic('t');
@@ -342,7 +342,7 @@ describe('a bad message harms only its key', () => {
 });
 
 describe('a job', () => {
-  it('waits for its delay or its time through a failover, and holds up neither its key nor readers', () =>
+  it('waits for its delay or its time through a failover, and blocks neither its key nor readers', () =>
     run(async (stage) => {
       const { client, cluster } = stage;
       const topic = await client.topic('t');
@@ -372,7 +372,7 @@ describe('a job', () => {
       await cluster.snapshot();
     }));
 
-  it('comes again when its handler or an explicit option says, whatever a later worker leaves out @weekly', () =>
+  it('is redelivered at the time that its handler or an explicit option sets, whatever a later worker omits @weekly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       const seconds: Record<string, number[]> = { backoff: [], chosen: [], date: [] };
@@ -390,7 +390,7 @@ describe('a job', () => {
       expect(seconds).toEqual({ backoff: [0], chosen: [0, 3], date: [0, 5] });
     }, ONE));
 
-  it('is refused with options that contradict each other @weekly', () =>
+  it('is rejected with options that contradict each other @weekly', () =>
     run(async ({ client, connect }) => {
       const [topic, foreign] = [await client.topic('t'), await (await connect()).topic('t')];
       const calls = [
@@ -439,7 +439,7 @@ describe('a stage', () => {
       expect([await texts(output.read({ end: 'now' })), runCount > 100]).toEqual([expected.map(String), true]);
     }, ONE));
 
-  it('stores all publishes of a handler or none, and a refusal costs the other messages nothing', () =>
+  it('stores all publishes of a handler or none, and a rejection costs the other messages nothing', () =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const [input, first, second] = await Promise.all([

@@ -58,7 +58,7 @@ function run(service: typeof shop, script: (stage: Stage) => Promise<void>, step
   });
 }
 
-it('runs a batch that outlasts the timeout of a call in its order, and answers light calls meanwhile @weekly', () =>
+it('runs a batch that outlasts the timeout of a call in its order, and responds to light calls meanwhile @weekly', () =>
   run(
     shop,
     async ({ cluster, light, heavy }) => {
@@ -71,7 +71,7 @@ it('runs a batch that outlasts the timeout of a call in its order, and answers l
     8,
   ));
 
-it('answers light calls beside heavy queries @weekly', () =>
+it('responds to light calls beside heavy queries @weekly', () =>
   run(shop, async ({ cluster, light, heavy }) => {
     await new Batch(500, () => heavy.size()).ended;
     new Batch(10_000, () => heavy.total());
@@ -138,7 +138,7 @@ it.each(floods)('keeps the %s of a key without permissions out of the log', (_, 
   }),
 );
 
-it('refuses forbidden commands before the log, and admits them as soon as they are allowed', () =>
+it('rejects forbidden commands before the log, and admits them as soon as they are allowed', () =>
   run(closed, async ({ cluster, light, heavy }) => {
     const startPosition = commitPositionOf(cluster);
     const errors = await Promise.all(Array.from({ length: 2000 }, () => heavy.ping().catch((error) => error)));

@@ -31,7 +31,7 @@ function secured(): { authenticator: Authenticator } {
   };
 }
 
-it('queries pass the log, also after a failover, and an upgrade begins', () =>
+it('queries pass the log, also after a failover, and an upgrade starts', () =>
   simulateService(
     { service: bankV2, upgradeFrom: bankV1, module: secured, ...as('member') },
     async ({ cluster, connect, deploy }) => {
@@ -51,7 +51,7 @@ it('queries pass the log, also after a failover, and an upgrade begins', () =>
     },
   ));
 
-it('nobody else can ask a query in the name of a session', () =>
+it('no other client can ask a query in the name of a session', () =>
   simulateService({ service: bankV1, module: secured, nodes: 1, ...as('ann') }, async ({ cluster, connect }) => {
     const { cluster: victim } = await connect();
     const responses: unknown[] = [];

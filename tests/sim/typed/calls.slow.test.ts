@@ -27,7 +27,7 @@ async function untilApplied(cluster: SimulatedCluster, count: number): Promise<v
 }
 
 describe('a command', () => {
-  it('of a batch whose answers are larger than their memory is answered, because the batch acknowledges them as it goes', () => {
+  it('of a batch whose responses are larger than their memory gets a response, because the batch acknowledges them as it goes', () => {
     const service = defineService({ version: 1, limits: { responseMemoryBytes: 1024 ** 2 } }).command(
       'echo',
       v.string(),
@@ -85,7 +85,7 @@ describe('a command', () => {
     });
   });
 
-  it('runs once if its answer is lost with the leader, and with the whole cluster', async () => {
+  it('runs once if its response is lost with the leader, and with the whole cluster', async () => {
     await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
       const client = await connect();
       const firstSessionId = client.cluster.session?.clusterSessionId;
@@ -111,7 +111,7 @@ describe('a command', () => {
     });
   });
 
-  it('shares an entry of the log with those that are called with it, and keeps its order, answer and timeout', async () => {
+  it('shares an entry of the log with those that are called with it, and keeps its order, response and timeout', async () => {
     const service = defineService({ version: 1, state: { rows: table<number>() } })
       .command('next', v.number(), ({ state }, length) => {
         state.rows.set('n', (state.rows.get('n') ?? 0) + 1);
@@ -219,7 +219,7 @@ describe('a query', () => {
     });
   });
 
-  it('is not answered from the old state by a deposed leader that still believes it leads', async () => {
+  it('is not served from the old state by a deposed leader that still believes it leads', async () => {
     await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
       const deposed = cluster.leader as SimulatedNode;
       deposed.properties['aeron.cluster.leader.heartbeat.timeout'] = '9s';
@@ -250,7 +250,7 @@ describe('a query', () => {
   });
 });
 
-it('a client says what it has got from a cluster that runs another kind of service', async () => {
+it('a client reports what it has got from a cluster that runs another kind of service', async () => {
   const echo = (): ClusteredService => ({
     onSessionMessage: (session) => session?.send(Uint8Array.of(0xca, 0, 0xfe)),
     onTakeSnapshot: () => [],
@@ -294,7 +294,7 @@ describe('events', () => {
     });
   });
 
-  it('reach several waiting loops across a failover, and a name goes on after the last finished one', async () => {
+  it('reach several waiting loops across a failover, and a name continues after the last finished one', async () => {
     await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
       const client = await connect();
       await client.transfer(pay(0));
@@ -322,7 +322,7 @@ describe('events', () => {
     });
   });
 
-  it.each([undefined, 'new'])('begin at the oldest while each command drops one: consumer=%s', (name) =>
+  it.each([undefined, 'new'])('start at the oldest while each command drops one: consumer=%s', (name) =>
     simulateService({ service: bankWith({ eventDiskBytes: 3000 }), nodes: 1 }, async ({ connect }) => {
       const client = await connect();
       await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));

@@ -30,7 +30,7 @@ const service = defineService({
   .command('add', v.string(), ({ state }, key) => void state.rows.set(key, 1))
   .query('size', v.void(), ({ state }) => state.rows.size);
 
-it('refuses commands without logging them, also beside an allowed one, and deletes on the last bytes', () =>
+it('rejects commands without logging them, also beside an allowed one, and deletes on the last bytes', () =>
   simulateService(
     { service, stepMs: 4, properties: { 'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH) } },
     async ({ cluster, connect }) => {
@@ -127,7 +127,7 @@ it('with two low followers, timers that emit and dead letters wait on all member
     await client.close();
   }));
 
-it('purges the log of the calls that go on, and frees the events when their limit is lowered', () =>
+it('purges the log of the calls that continue, and frees the events when their limit is lowered', () =>
   simulateService({ ...RETAINING, nodes: 1 }, async ({ cluster, connect }) => {
     const client = await connect();
     const node = cluster.nodes[0] as SimulatedNode;

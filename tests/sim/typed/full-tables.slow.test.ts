@@ -79,7 +79,7 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
     await expect(client.put(['c0', 'much longer'])).rejects.toMatchObject(full);
   }));
 
-it('the default fits the heap, and each member says if its heap is too small for a limit @weekly', () =>
+it('the default fits the heap, and each member reports if its heap is too small for a limit @weekly', () =>
   simulateService({ ...options, service: defineService({ version: 1 }) }, async ({ cluster, connect }) => {
     const client = await connect();
     expect((await client.status()).memoryLimits).toMatchObject({

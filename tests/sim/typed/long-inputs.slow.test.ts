@@ -37,7 +37,7 @@ const OPTIONS = {
   properties: { 'aeron.term.buffer.length': '1m' },
 };
 
-it('refuses a slow long input before the log, in each form, and keeps the order of the others', () =>
+it('rejects a slow long input before the log, in each form, and keeps the order of the others', () =>
   simulateService(OPTIONS, async ({ cluster, connect }) => {
     const [honest, raw] = [await connect(), await cluster.connect()];
     const responses = new Map<unknown, unknown[]>();

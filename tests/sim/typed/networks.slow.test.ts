@@ -92,7 +92,7 @@ it.each(networks)('a session outlasts a failover, silence and new mappings: netw
   }),
 );
 
-it.each([false, true])('a new leader answers on a path as soon as where it calls: keys=%s @weekly', (hasKeys) =>
+it.each([false, true])('a new leader responds on a path as soon as where it calls: keys=%s @weekly', (hasKeys) =>
   // Each hop between threads takes a step, so long steps would add up to the time of a timer.
   run('open', { hasKeys, stepMs: 2 }, async ({ cluster, reach, connect }) => {
     const clients = [await connect(reach(cluster.nodes)), await connect({})];
@@ -105,7 +105,7 @@ it.each([false, true])('a new leader answers on a path as soon as where it calls
 
 const keyModes = variants([false, true], (hasKeys) => !hasKeys);
 
-it.each(keyModes)('a forged source address gets few of the answers, and the client all: keys=%s', (hasKeys) =>
+it.each(keyModes)('a forged source address gets few of the responses, and the client all: keys=%s', (hasKeys) =>
   run('open', { hasKeys, nodes: 1 }, async ({ cluster, reach, connect }) => {
     const client = await connect(reach(cluster.nodes));
     const pages = cluster.advance(500).then(() => Promise.all(Array.from({ length: 20 }, () => client.page())));

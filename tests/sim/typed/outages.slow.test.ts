@@ -52,7 +52,7 @@ it('an outage lasts as long as a call has waited, although the client notices it
     expect(Math.abs(cluster.nowMs - startMs - outageMs)).toBeLessThan(1000);
   }));
 
-it('a client refuses a message that the log cannot take, and keeps its session', () =>
+it('a client rejects a message that the log cannot take, and keeps its session', () =>
   simulateService({ service, nodes: 1 }, async ({ connect }) => {
     const client = await connect({ ingressChannel: 'aeron:udp?term-length=4m' });
     const { session } = client.cluster;

@@ -15,7 +15,7 @@ const service = defineService({ version: 1, state: { rows: table<true, number>()
   },
 );
 
-it('runs commands in the order of their calls, while their client registers anew', () =>
+it('runs commands in the order of their calls, while their client registers again', () =>
   simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
     const stage = new BackupFixture(cluster as never);
     const client = await connect({ errorHandler: () => undefined });

@@ -148,7 +148,7 @@ describe('events for a consumer that is offline', () => {
       expect(await take(client.events.consume('odd', { only: ['odd'] }), 1000)).toEqual(odd);
     }));
 
-  it('can refuse commands at their limit, after a warning @weekly', () =>
+  it('can reject commands at their limit, after a warning @weekly', () =>
     simulateService({ service: serviceWith('reject', 20_000), nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
       await Promise.all([take(client.events.consume('journal'), 1), cluster.advance(200).then(() => client.count(0))]);

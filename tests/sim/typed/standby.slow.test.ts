@@ -77,7 +77,7 @@ async function take<Event>(events: AsyncIterable<Event>, count: number): Promise
 
 const dataOf = (events: readonly { readonly data: number }[]): number[] => events.map(({ data }) => data);
 
-it('answers without an entry in the log, reports a growing age without a leader, and refuses to write', () =>
+it('responds without an entry in the log, reports a growing age without a leader, and refuses to write', () =>
   run({}, async ({ cluster, client, reader, standby, voters, connectStandby }) => {
     await client.add();
     await cluster.advance(2000);
@@ -146,7 +146,7 @@ it('accepts no idle leader without a quorum as proof of its age', () =>
     }
   }));
 
-it('has the checkpoints of the leader, waits for one that is ahead, and refuses one of another incarnation', () =>
+it('has the checkpoints of the leader, waits for one that is ahead, and rejects one of another incarnation', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const waiting = take(reader.events.read(), 2);
     await client.add();
@@ -181,7 +181,7 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
     expect(dataOf(await next)).toEqual([5]);
   }));
 
-it('goes on after a restart with no older state, and notifies its readers of its promotion', () =>
+it('continues after a restart with no older state, and notifies its readers of its promotion', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const events = take(reader.events.read(), 3);
     await client.add();
@@ -337,7 +337,7 @@ describe('security', () => {
     });
   });
 
-  it('lets nobody else use a session', () =>
+  it('lets no other client use a session', () =>
     run({ nodes: 1 }, async ({ cluster, reader: { cluster: victim } }) => {
       const responses: unknown[] = [];
       victim.on('message', (message) => responses.push(message));

@@ -19,7 +19,7 @@ async function rejectionOf(cluster: SimulatedCluster, node: SimulatedNode): Prom
 }
 
 describe('an upgrade', () => {
-  it('begins when all members run it, and old entries keep their rules', async () => {
+  it('starts when all members run it, and old entries keep their rules', async () => {
     await simulateService(upgrade, async ({ cluster, connect, deploy }) => {
       const [a, b, c] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
       const client = await connect();
@@ -54,7 +54,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('leaves a member with a damaged snapshot to copy one, because it could not load an older one', async () => {
+  it('leaves a member with a corrupt snapshot to copy one, because it could not load an older one', async () => {
     await simulateService({ ...upgrade, stepMs: 4 }, async ({ cluster, connect, deploy }) => {
       await (await connect()).transfer(pay(1));
       cluster.nodes.forEach((node) => void deploy(node, bankV2));
@@ -69,7 +69,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('is refused by a member that has dropped the rules of entries in its log', async () => {
+  it('is rejected by a member that has dropped the rules of entries in its log', async () => {
     await simulateService({ ...upgrade, nodes: 1 }, async ({ cluster, connect, deploy }) => {
       const node = cluster.leader as SimulatedNode;
       await (await connect()).transfer(pay(1));
@@ -80,7 +80,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('whose migration throws changes nothing, and a repaired one begins', async () => {
+  it('whose migration throws changes nothing, and a repaired one starts', async () => {
     const broken = bankV1.upgrade({
       version: 2,
       migrate({ state }) {
@@ -175,7 +175,7 @@ describe('an upgrade', () => {
     );
   });
 
-  it("can't be begun by a client, which would stop all members at each start", async () => {
+  it("can't be started by a client, which would stop all members at each start", async () => {
     await simulateService(upgrade, async ({ cluster, connect }) => {
       const client = await connect();
       for (const voterIds of [[0], [0, 1, 2]]) {
@@ -298,7 +298,7 @@ describe('changed code under an unchanged version', () => {
     );
   });
 
-  it('is refused for a helper as soon as it would change past results', async () => {
+  it('is rejected for a helper as soon as it would change past results', async () => {
     await simulateService(
       { service: bankV1, nodes: 1, allowsNodeFailures: true, checksDeterminism: false },
       async ({ cluster, connect, deploy }) => {

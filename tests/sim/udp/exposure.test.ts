@@ -25,7 +25,7 @@ it.each([
   ['private', ['10.1.2.3', '172.31.0.1', '192.168.1.1', '100.64.0.1', 'fd00::1', 'fe80::1%eth0'], false, true],
   ['multicast', ['224.0.1.1', 'ff02::1'], false, true],
   ['public', ['0.0.0.0', '::', '172.32.0.1', '203.0.113.7', '2001:db8::1'], true, true],
-])('judges %s addresses', (_, addresses, warns, canBeRejected) => {
+])('evaluates %s addresses', (_, addresses, warns, canBeRejected) => {
   for (const address of addresses) {
     const notices: string[] = [];
     const guard = (securityRequired: boolean) =>
@@ -49,7 +49,7 @@ it('warns once, and not of a publisher, a socket that fails, or a channel with s
   expect(notices).toEqual([expect.stringMatching(/^.* without keys.*channel=aeron:udp\?endpoint=0.0.0.0:4001/)]);
 });
 
-it('refuses each kind of socket that listens, if security is required', async () => {
+it('rejects each kind of socket that listens, if security is required', async () => {
   const { world, node } = await start({ securityRequired: true });
   expect(() => world.addSubscription(node, 'aeron:udp?endpoint=10.0.0.1:4000')).toThrow(REJECTION);
   expect(() => world.addSubscription(node, 'aeron:udp?control=10.0.0.2:4000')).toThrow(REJECTION);
@@ -64,7 +64,7 @@ it('refuses each kind of socket that listens, if security is required', async ()
   expect(gossip.node.errors).toEqual([expect.stringContaining(REJECTION)]);
 });
 
-it('with keys, refuses only security=off', async () => {
+it('with keys, rejects only security=off', async () => {
   const { world, node, notices } = await start({ ...KEY_OPTIONS, securityRequired: true });
   world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4000');
   expect(() => world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4001|security=off')).toThrow(REJECTION);

@@ -210,7 +210,7 @@ describe('flow control', () => {
 });
 
 describe('the end of a stream', () => {
-  it('is delivered at once if the stream is revoked', async () => {
+  it('is delivered immediately if the stream is revoked', async () => {
     const [world, a, b] = await start(30, 'a', 'b');
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addExclusivePublication(a, CHANNEL);

@@ -81,7 +81,7 @@ it.each([
   },
 );
 
-it('a driver refuses what it cannot secure, and never shares a socket between kinds of security', async () => {
+it('a driver rejects what it cannot secure, and never shares a socket between kinds of security', async () => {
   const { world, a, b } = await scene(KEY_OPTIONS, {});
   const group = 'aeron:udp?endpoint=239.1.1.1:40000';
   expect(() => world.addPublication(a, group)).toThrow(/does not support multicast/);

@@ -33,7 +33,7 @@ describe('awaitDurable', () => {
     expect(world.errors).toEqual([]);
   });
 
-  it('outlasts the time for which the archive holds an answer', async () => {
+  it('outlasts the time for which the archive holds a response', async () => {
     const { world, client, publication, position, recordingId } = await recordedStream();
     const durable = client.awaitDurable(recordingId, position + 1);
     await world.pass(1500);
@@ -41,7 +41,7 @@ describe('awaitDurable', () => {
     expect(await world.within(SYNCED_MS, durable)).toBe(next);
   });
 
-  it('fails at its deadline, and at once when the recording stops before the position', async () => {
+  it('fails at its deadline, and immediately when the recording stops before the position', async () => {
     const { world, client, position, recordingId } = await recordedStream();
     const late = client.awaitDurable(recordingId, position + 1, { timeoutMs: 130 });
     await expect(world.within(133, late)).rejects.toThrow('not durable in time');
@@ -54,7 +54,7 @@ describe('awaitDurable', () => {
 });
 
 describe('an archive client', () => {
-  it('sleeps while nothing is awaited, and gets a signal at once', async () => {
+  it('sleeps while nothing is awaited, and gets a signal immediately', async () => {
     const { world, client, recordingId } = await recordedStream();
     const other = await world.within(50, ArchiveClient.connect(world.process('a')));
     await world.pass(10);

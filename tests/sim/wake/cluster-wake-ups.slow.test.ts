@@ -70,7 +70,7 @@ async function dormantCluster(hosts: readonly string[], syncLevel: number, prope
 }
 
 describe('without the fall-back timer, a dormant cluster', () => {
-  it('answers at once', async () => {
+  it('responds immediately', async () => {
     const { world, request } = await dormantCluster(['a'], 0);
     for (let i = 0; i < 40; i++) {
       await world.afterPause(AT_ONCE_MS, () => request(2000));
@@ -79,7 +79,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(world.errors).toEqual([]);
   });
 
-  it('of three members answers as soon as they have synced', async () => {
+  it('of three members responds as soon as they have synced', async () => {
     const { world, request } = await dormantCluster(['a', 'b', 'c'], 1);
     for (let i = 0; i < 20; i++) {
       await world.afterPause(SYNCED_MS, () => request(2000));

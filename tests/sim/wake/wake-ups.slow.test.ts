@@ -37,7 +37,7 @@ const OFFERS: readonly ((publication: ExclusivePublication, length: number) => n
 ];
 
 describe.each([IPC, UDP])('without the fall-back timer, %s', (channel) => {
-  it.each([1, 2])('delivers each message at once, after any pause and by any call: seed %i', async (seed) => {
+  it.each([1, 2])('delivers each message immediately, after any pause and by any call: seed %i', async (seed) => {
     const { world, publication, subscription } = await stream(channel, seed);
     const below = (limit: number): number => (world.world.random.nextInt32() >>> 0) % limit;
     let onMessage = (): void => undefined;
@@ -56,7 +56,7 @@ describe.each([IPC, UDP])('without the fall-back timer, %s', (channel) => {
     expect(world.errors).toEqual([]);
   });
 
-  it('sleeps while back-pressured, and goes on when the subscriber reads', async () => {
+  it('sleeps while back-pressured, and continues when the subscriber reads', async () => {
     const { world, publisher, publication, subscription } = await stream(channel);
     // With this many streams the driver skips idle ones.
     await world.within(50, Promise.all(Array.from({ length: 70 }, (_, i) => publisher.addPublication(IPC, 100 + i))));
@@ -71,7 +71,7 @@ describe.each([IPC, UDP])('without the fall-back timer, %s', (channel) => {
     await world.within(AT_ONCE_MS, closed);
   });
 
-  it('answers requests at once', async () => {
+  it('responds to requests immediately', async () => {
     const { world, publisher, subscriber } = await stream(channel);
     const response = channel === UDP && { responseChannel: 'aeron:udp?control=b:20001' };
     const channels = { requestChannel: channel, requestStreamId: 2, responseStreamId: 3, ...response };

@@ -24,7 +24,7 @@ describe('the settings of event logging', () => {
     [['aeronmd', '-v'], false],
     [['/a/server.js', 'driver.properties'], false],
     [[], false],
-  ])('are complete at once unless aeronmd reads properties files first: %j', (args, expected) => {
+  ])('are complete immediately unless aeronmd reads properties files first: %j', (args, expected) => {
     expect(readsProperties(['node', ...args])).toBe(expected);
   });
 });

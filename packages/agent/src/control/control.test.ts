@@ -161,7 +161,7 @@ describe('control of event logging', () => {
   });
 });
 
-it('refuses the file of a newer release by name, whatever its length', () => {
+it('rejects the file of a newer release by name, whatever its length', () => {
   const { tool } = newScene();
   tool.files.createDirectories('/newer');
   tool.files.write(controlFilePath('/newer'), Buffer.from('AEVC\x02\0\0\0'));

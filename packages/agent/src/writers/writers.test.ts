@@ -94,7 +94,7 @@ describe('a log file', () => {
     expect(read('events.log')).toBe('started 1\na\nb\n');
   });
 
-  it('throws at once when it cannot be created', () => {
+  it('throws immediately when it cannot be created', () => {
     const { open, files } = newFiles();
     files.deleteTree('/logs');
     expect(() => open(10)).toThrow('ENOENT');

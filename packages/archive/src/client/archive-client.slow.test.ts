@@ -182,7 +182,7 @@ describe('an ArchiveClient', () => {
     expect(archive.session).toBe(session);
   });
 
-  it('says that there is no archive, and what to check', async () => {
+  it('reports that there is no archive, and what to check', async () => {
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
     await expect(stage.settle(ArchiveClient.connect(options))).rejects.toMatchObject({
       code: 'TIMEOUT',
@@ -190,7 +190,7 @@ describe('an ArchiveClient', () => {
     });
   });
 
-  it('says that the archive does not answer, and what to check', async () => {
+  it('reports that the archive does not respond, and what to check', async () => {
     const silent = stage.connect();
     await stage.settle(silent.addSubscription('aeron:ipc', 11));
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };

@@ -80,7 +80,7 @@ describe('the probes of an archive', () => {
     return { stage, reader };
   }
 
-  it('fail while its thread stands still', async () => {
+  it('fail while its thread stalls', async () => {
     const { stage, reader } = await open();
     const invoke = jest.spyOn(stage.archive.invoker, 'invoke').mockReturnValue(0);
     await stage.until(() => !reader.read().isReady, 6000, 50);

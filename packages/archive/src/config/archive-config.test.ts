@@ -85,7 +85,7 @@ describe('settings of the archive', () => {
       { replayerIdleStrategy: 'sleep-ns', replayerIdleStrategyInitArgs: 'x' },
       'malformed',
     ],
-  ])('are refused with the name of the setting: %s %p', (name, options, problem) => {
+  ])('are rejected with the name of the setting: %s %p', (name, options, problem) => {
     expect(() => resolve(options)).toThrow(expect.objectContaining({ code: 'CONFIGURATION' }));
     expect(() => resolve(options)).toThrow(name);
     expect(() => resolve(options)).toThrow(problem);

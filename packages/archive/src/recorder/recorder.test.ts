@@ -85,7 +85,7 @@ it('a recording whose image is gone ends only when it has all frames of the log'
 });
 
 describe('background syncs', () => {
-  it('wait briefly for the end of a message, but not for ever', () => {
+  it('wait briefly for the end of a message, but not forever', () => {
     const stage = startStage({ fileSyncLevel: 1 });
     const stream = newStream(stage);
     const counter = stage.record(stream, RECORDING);
@@ -114,7 +114,7 @@ describe('background syncs', () => {
     expect(positions).toEqual([2 * TEST_TERM_LENGTH, 4 * TEST_TERM_LENGTH, stream.position]);
   });
 
-  it('go on after a recording has stopped, until all of it is durable', () => {
+  it('continue after a recording has stopped, until all of it is durable', () => {
     const stage = startStage({ fileSyncIntervalNs: 60_000 * NS_PER_MS });
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
@@ -157,7 +157,7 @@ describe('a segment that is purged before it was synced', () => {
 });
 
 describe('a disk that fills up', () => {
-  it('does not count as free again because a new segment begins', () => {
+  it('does not count as free again because a new segment starts', () => {
     const stage = startStage({ lowStorageSpaceThreshold: 0 });
     const stream = newStream(stage);
     stage.record(stream, { ...RECORDING, segmentFileLength: 8 * MIB });

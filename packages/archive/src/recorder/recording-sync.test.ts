@@ -67,7 +67,7 @@ it.each([
 it.each([
   ['data', 0],
   ['a confirmation', 1],
-])('a sync of %s that began before a truncation acknowledges nothing after it', (_, durationMs) => {
+])('a sync of %s that started before a truncation acknowledges nothing after it', (_, durationMs) => {
   const { sync, work } = start(0);
   work(durationMs);
   sync.update({ ...RECORDING, revision: 1 }, 128);

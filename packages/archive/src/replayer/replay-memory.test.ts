@@ -7,7 +7,7 @@ import { AERON_DIRECTORY, ArchiveFixture } from '../testing/archive-fixture.ts';
 const MESSAGE_COUNT = 100;
 const STREAM_ID = 1001;
 
-it('a replay writes no block beyond the memory that its driver has booked', async () => {
+it('a replay writes no block beyond the memory that its driver has reserved', async () => {
   const stage = await ArchiveFixture.open({ segmentFileLength: '4m' });
   const aeron = stage.connect();
   const archive = await stage.settle(ArchiveClient.connect({ aeron }));

@@ -69,7 +69,7 @@ function countMessages(recordingId: number): Promise<number> {
 }
 
 describe('a disk that turns read-only', () => {
-  it('stops recordings and refuses changes, still replays, and records again once it is writable', async () => {
+  it('stops recordings and rejects changes, still replays, and records again once it is writable', async () => {
     await open();
     const { publication, recordingId, position } = await record(2);
     const onError = jest.fn();
@@ -103,7 +103,7 @@ describe('a disk that turns read-only', () => {
     expect(await countMessages(recordingId)).toBe(PER_SEGMENT);
   });
 
-  it('never carries out a deletion later that it has refused', async () => {
+  it('never carries out a deletion later that it has rejected', async () => {
     await open();
     const [kept, other] = [await recordAndStop(2), await recordAndStop(1)];
     stage.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;

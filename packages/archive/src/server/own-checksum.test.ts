@@ -58,7 +58,7 @@ describe('a custom checksum', () => {
     [{ checksum: (() => 'text') as never }, 'must be a function that returns an integer'],
     [{ checksum, threadingMode: 'DEDICATED', callingThread: 'cooperative' }, 'specify its module'],
     [{ recordChecksum: 'CRC-33' }, 'aeron.archive.record.checksum=CRC-33'],
-  ] as const)('is refused at the start if it could not work: %j', async (options, problem) => {
+  ] as const)('is rejected at the start if it could not work: %j', async (options, problem) => {
     await expect(ArchiveFixture.open(options)).rejects.toThrow(problem);
   });
 });

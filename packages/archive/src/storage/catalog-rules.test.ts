@@ -21,13 +21,13 @@ it('an extension does not make unsynced data durable, and records the current bo
   expect(nextMark(MARK, 256, endingAt(NULL_POSITION), 8)).toEqual({ ...MARK, boot: 8 });
 });
 
-it('a truncation clears corruption only if it removes the damaged frame', () => {
+it('a truncation clears corruption only if it removes the corrupt frame', () => {
   const corruption = corruptionAt(64, 'corrupt');
   const remaining = [64, 96, NULL_POSITION].map((stopPosition) => remainingCorruption(corruption, { stopPosition }));
   expect(remaining).toEqual([undefined, corruption, corruption]);
 });
 
-it('a purge clears corruption only if it removes the damaged frame, and the end is intact', () => {
+it('a purge clears corruption only if it removes the corrupt frame, and the end is intact', () => {
   expect(remainingCorruption(corruptionAt(64, 'intact'), { startPosition: 64 })).toEqual(corruptionAt(64, 'intact'));
   expect(remainingCorruption(corruptionAt(64, 'intact'), { startPosition: 96 })).toBeUndefined();
   for (const end of ['corrupt', 'unknown'] as const) {
@@ -39,7 +39,7 @@ it.each([
   ['intact', 'corrupt'],
   ['intact', 'unknown'],
   ['corrupt', 'unknown'],
-] as const)('damage with the ends %s and %s has the earlier position and the worse end', (better, worse) => {
+] as const)('corruption with the ends %s and %s has the earlier position and the worse end', (better, worse) => {
   const [early, late] = [corruptionAt(32, better), corruptionAt(64, worse)];
   expect([mergeCorruption(early, late), mergeCorruption(late, early)]).toEqual([
     corruptionAt(32, worse),

@@ -78,7 +78,7 @@ describe('a catalog', () => {
     expect(again.add(RECORDING).recordingId).toBe(2);
   });
 
-  it('refuses impossible values, and changes nothing then', () => {
+  it('rejects impossible values, and changes nothing then', () => {
     const catalog = open();
     expect(() => catalog.add({ ...RECORDING, termBufferLength: 1000 })).toThrow('termBufferLength=1000');
     const recording = catalog.add(RECORDING);
@@ -160,7 +160,7 @@ describe('a catalog', () => {
     expect(catalog.add(RECORDING).recordingId).toBe(1200);
   });
 
-  it('is compacted also where an open file can not be replaced, as on Windows', () => {
+  it('is compacted also where an open file cannot be replaced, as on Windows', () => {
     const catalog = open();
     for (let id = 0; id < 1200; id++) {
       catalog.add(RECORDING);
@@ -195,7 +195,7 @@ describe('a catalog', () => {
   });
 });
 
-describe('damage to a catalog', () => {
+describe('corruption of a catalog', () => {
   it('of any bytes of one entry costs at most that entry, and is repaired', () => {
     const model = open();
     for (let count = 0; count < 5; count++) {

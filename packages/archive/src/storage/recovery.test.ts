@@ -186,7 +186,7 @@ describe('after a crash of the archive', () => {
     expect(recover()).toMatchObject([{ recordingId: 0, loss: undefined }]);
   });
 
-  it('a recording that can not be read is left out until it can', () => {
+  it('a recording that cannot be read is left out until it can', () => {
     recordAndDie(1000);
     const other = catalog.add(RECORDING);
     world.host('archive').disk.faults.failNext({ operation: 'read', pathIncludes: '0-0.rec', count: 2 }, 'EIO');
@@ -276,7 +276,7 @@ describe('the tables of a repair', () => {
     ['ACTIVE', {}, 2048],
     ['TAIL_LOST', { ...stopped, mayHaveMissingBlocks: true }, 2048],
     ['STOPPED', { ...stopped, intactPosition: 4096, tail: range(4096), isTailTorn: false }, 4096],
-  ])('end a protected recording by the row %s, without damage', (row, info, stopPosition) => {
+  ])('end a protected recording by the row %s, without corruption', (row, info, stopPosition) => {
     expect(planProtectedRepair({ ...PROTECTED, ...info })).toEqual({ row, stopPosition, corruptionRows: [] });
   });
 
@@ -292,12 +292,12 @@ describe('the tables of a repair', () => {
     ['COMMIT_FILE_LOST', { commitFileGeneration: 2 }, 2048, 'unknown', 2048],
     ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: false } }, 0, 'intact', 2048],
     ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: true } }, 0, 'corrupt', 2048],
-  ])('record damage by the row %s: case %#', (row, info, position, end, stopPosition) => {
+  ])('record corruption by the row %s: case %#', (row, info, position, end, stopPosition) => {
     const plan = planProtectedRepair({ ...PROTECTED, ...info });
     expect(plan).toMatchObject({ corruptionRows: [row], corruption: { position, end }, stopPosition });
   });
 
-  it('join the damage of several rows to the first position and the worst end', () => {
+  it('join the corruption of several rows to the first position and the worst end', () => {
     expect(planProtectedRepair({ ...PROTECTED, ...flawed, syncMarker: 'corrupt' })).toMatchObject({
       corruptionRows: ['ACKED_DATA_CORRUPT', 'COMMIT_FILE_LOST'],
       corruption: { position: 512, end: 'unknown', reason: 'fault' },

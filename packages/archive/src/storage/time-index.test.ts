@@ -55,7 +55,7 @@ describe('the time index of a recording', () => {
     expect(platform.files.length(PATH)).toBe(32 + 16);
   });
 
-  it('goes on with an extended recording, without what was truncated', () => {
+  it('continues with an extended recording, without what was truncated', () => {
     recordPosition(100, [
       [1000, 200],
       [2000, 300],

@@ -94,7 +94,7 @@ it('converts the catalog of version 2, and every recording stays as it was', asy
   expect(output).toHaveLength(3); // nothing left to do
 });
 
-it('an archive refuses an old directory, names migrate, and starts after it', async () => {
+it('an archive rejects an old directory, names migrate, and starts after it', async () => {
   writeDirectory(2, []);
   const stage = new ArchiveFixture(world);
   const start = () => stage.startArchive({ archiveDirectoryName: DIRECTORY });
@@ -137,7 +137,7 @@ it('renames the segment files of version 1, also if the disk fails at any call',
   }
 });
 
-it('refuses a directory that another tool has begun to convert', async () => {
+it('rejects a directory that another tool has started to convert', async () => {
   writeDirectory(2, []);
   platform.files.write(`${DIRECTORY}/migration-131072-to-196608.dat`, new Uint8Array());
   await expect(run()).rejects.toThrow('another tool started this migration');
@@ -154,7 +154,7 @@ it('prints the steps in a dry run, and changes nothing', async () => {
   expect(contents()).toEqual(before);
 });
 
-it('refuses a journal that names other files than segments', async () => {
+it('rejects a journal that names other files than segments', async () => {
   writeDirectory(2, []);
   const journal = `${DIRECTORY}/migration-${composeVersion(2, 0, 0)}-to-${composeVersion(3, 0, 0)}.dat`;
   platform.files.write(journal, encodeVersionedJson(FORMATS.migration, [['archive.catalog', '../stolen']]));

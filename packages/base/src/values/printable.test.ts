@@ -12,7 +12,7 @@ const texts = fc.string({
   size: 'max',
 });
 
-it('escapes what could control a terminal or begin a line, and nothing else', () => {
+it('escapes what could control a terminal or start a line, and nothing else', () => {
   expect(printable('a\u001b[2J\n\u009b\u202eZürich')).toBe('a\\u001b[2J\\u000a\\u009b\\u202eZürich');
   expect(printableLines('a\u001b[2J\r\n\tat b\rc')).toBe('a\\u001b[2J\n\tat b\\u000dc');
   fc.assert(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ResponseProgress } from './response-progress.ts';
 
-it('counts only the answers to earlier requests as progress', () => {
+it('counts only the responses to earlier requests as progress', () => {
   const progress = new ResponseProgress();
   progress.recordResponse(1e9, 1);
   progress.recordResponse(2e9, 5);
@@ -11,7 +11,7 @@ it('counts only the answers to earlier requests as progress', () => {
   expect([2, 4, 10].map((sequence) => progress.lastBefore(sequence))).toEqual([1e9, 4e9, 4e9]);
 });
 
-it('does not let a stream of later answers keep a lost request alive', () => {
+it('does not let a stream of later responses keep a lost request alive', () => {
   const progress = new ResponseProgress();
   progress.recordResponse(0, 0);
   for (let sequence = 2; sequence < 1000; sequence++) {

@@ -20,7 +20,7 @@ it.each([
   expect(new Strategy()).toEqual(createIdleStrategy(`org.agrona.concurrent.${Strategy.name}`));
 });
 
-it('a sleeping strategy takes its period, and refuses one that is not positive', () => {
+it('a sleeping strategy takes its period, and rejects one that is not positive', () => {
   expect(new SleepingMillisIdleStrategy(5).idle(0)).toBe(5e6);
   expect(() => new SleepingIdleStrategy(-1)).toThrow('sleepPeriodNs=-1');
 });

@@ -43,7 +43,7 @@ describe('a TermReader', () => {
     ]);
   });
 
-  it.each([31, TERM_LENGTH + 1])('refuses a frame of %d bytes', (length) => {
+  it.each([31, TERM_LENGTH + 1])('rejects a frame of %d bytes', (length) => {
     expect(() => reader.read(termOf([0, FrameType.DATA, length]), 0, jest.fn(), 1)).toThrow(`frameLength=${length}`);
   });
 });

@@ -57,7 +57,7 @@ describe('readable', () => {
     expect(fixture.loop.pendingCount).toBe(0);
   });
 
-  it('leaves messages in the log while it has no room', async () => {
+  it('leaves messages in the log while it has no space', async () => {
     const fixture = new SubscriptionFixture();
     const { image, log } = fixture.addImage();
     publish(log, 100);

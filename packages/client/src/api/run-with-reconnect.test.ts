@@ -123,7 +123,7 @@ describe('Aeron.run', () => {
     });
   });
 
-  it('rejects at once when waiting can not help', async () => {
+  it('rejects immediately when waiting cannot help', async () => {
     const run = new Run();
     const options = run.options({ keepAliveIntervalNs: '60s' });
     await expect(run.settle(Aeron.run(options, () => undefined))).rejects.toMatchObject({ code: 'CONFIGURATION' });

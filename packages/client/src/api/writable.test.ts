@@ -96,7 +96,7 @@ describe('writable', () => {
     expect(error).toMatchObject({ code: 'CLOSED' });
   });
 
-  it('fails when its signal fires, even while a write is pending', async () => {
+  it('fails when its signal aborts, even while a write is pending', async () => {
     const publication = new Window(0);
     const abort = new AbortController();
     const stream = writable(publication, { signal: abort.signal });

@@ -436,7 +436,7 @@ describe('liveness', () => {
 });
 
 describe('closing the client', () => {
-  it('closes all resources and tells the driver, at once', async () => {
+  it('closes all resources and notifies the driver immediately', async () => {
     const { harness, publication, subscription } = await openWithImage();
     const counter = await harness.settle(harness.aeron.addCounter(1001, 'mine'));
     const unavailable: number[] = [];
@@ -537,7 +537,7 @@ describe('closing the client', () => {
 });
 
 describe('logs', () => {
-  it('are pre-touched if the settings say so, without changing them', async () => {
+  it('are pre-touched if the settings enable it, without changing them', async () => {
     const { publication, stream } = await openWithImage({ preTouchMappedMemory: true });
     expect(publication.offer('x')).toBe(64);
     expect(stream.log.terms[1]?.getInt32(0)).toBe(0);

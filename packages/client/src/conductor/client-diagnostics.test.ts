@@ -85,7 +85,7 @@ describe('diagnostics channels of a client', () => {
     expect(heard[6]?.message).toMatchObject({ counterId: counter.id, registrationId: counter.registrationId });
   });
 
-  it('report refusals and errors', async () => {
+  it('report rejections and errors', async () => {
     const { heard, harness, end } = openHeard();
     harness.driver.rejectedCommands.set('ADD_PUBLICATION', 1);
     const rejected = harness.aeron.addPublication('aeron:udp?endpoint=nowhere', 1);

@@ -31,7 +31,7 @@ async function connect(
 }
 
 describe('connecting', () => {
-  it('connects to a running driver at once', async () => {
+  it('connects to a running driver immediately', async () => {
     const driver = FakeDriver.started();
     const aeron = await connect(driver.world);
     expect(aeron).toMatchObject({ isClosed: false, aeronDirectory: FAKE_DIRECTORY, filePageSize: 4096 });
@@ -112,7 +112,7 @@ describe('connecting', () => {
     expect(world.nowNs - startNs).toBeLessThan(1300e6);
   });
 
-  it('fails at once for an incompatible version', async () => {
+  it('fails immediately for an incompatible version', async () => {
     const { world, platform } = FakeDriver.started();
     const mapped = platform.mapper.map(PATH, { access: 'read-write' });
     new DataView(mapped.memory, mapped.memoryOffset).setInt32(CNC_VERSION_OFFSET, 0x010000, true);

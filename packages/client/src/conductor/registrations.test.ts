@@ -22,7 +22,7 @@ describe('adding publications', () => {
     expect(publication.offer(AtomicBuffer.allocate(8))).toBe(64);
   });
 
-  it('waits for several answers concurrently, in any order', async () => {
+  it('waits for several responses concurrently, in any order', async () => {
     const harness = ClientHarness.open();
     harness.driver.ignoredCommands.add('ADD_PUBLICATION');
     const [first, second] = [harness.aeron.addPublication(CHANNEL, 1), harness.aeron.addPublication(CHANNEL, 2)];
@@ -80,7 +80,7 @@ describe('adding publications', () => {
     expect(harness.aeron.hasActiveCommands()).toBe(false);
   });
 
-  it('rejects with the refusal when the resource is still unavailable at the timeout', async () => {
+  it("rejects with the driver's error when the resource is still unavailable at the timeout", async () => {
     const harness = ClientHarness.open();
     const before = harness.driver.world.nowNs;
     harness.driver.rejectedCommands.set('ADD_PUBLICATION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
@@ -92,7 +92,7 @@ describe('adding publications', () => {
     expect(harness.driver.world.nowNs - before).toBeLessThan(600e6);
   });
 
-  it('stops retrying when the signal fires or the client closes', async () => {
+  it('stops retrying when the signal aborts or the client closes', async () => {
     const harness = ClientHarness.open();
     const controller = new AbortController();
     harness.driver.rejectedCommands.set('ADD_PUBLICATION', ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE);
@@ -196,7 +196,7 @@ describe('adding publications', () => {
     expect(harness.aeron.isClosed).toBe(false);
   });
 
-  it("rejects at once when the driver's command buffer is full", async () => {
+  it("rejects immediately when the driver's command buffer is full", async () => {
     const harness = ClientHarness.open();
     harness.isDriverAlive = false;
     const channel = `aeron:ipc?alias=${'x'.repeat(4000)}`;
@@ -227,7 +227,7 @@ describe('adding without waiting', () => {
     expect(harness.aeron.hasActiveCommands()).toBe(false);
   });
 
-  it('throws the refusal once', () => {
+  it("throws the driver's error once", () => {
     const harness = ClientHarness.open();
     harness.driver.rejectedCommands.set('ADD_PUBLICATION', ErrorCode.GENERIC_ERROR);
     const id = harness.aeron.asyncAddPublication(CHANNEL, 1);
@@ -289,7 +289,7 @@ describe('closing', () => {
     expect(harness.aeron.getPublication(shared.registrationId)).toBeNull();
   });
 
-  it('reports a refused removal to the error handler', async () => {
+  it('reports a failed removal to the error handler', async () => {
     const harness = ClientHarness.open();
     const publication = await harness.settle(harness.aeron.addPublication(CHANNEL, 1));
     harness.driver.rejectedCommands.set('REMOVE_PUBLICATION', ErrorCode.UNKNOWN_PUBLICATION);

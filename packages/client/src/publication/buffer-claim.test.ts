@@ -59,7 +59,7 @@ describe.each(['concurrent', 'exclusive'] as const)('a claim of a %s publication
     expect(fixture.read().map(({ text }) => text)).toEqual(['before', 'after']);
   });
 
-  it.each([AtomicBuffer.allocate(64), new Uint8Array(64)])('putBytes refuses a length beyond it', (source) => {
+  it.each([AtomicBuffer.allocate(64), new Uint8Array(64)])('putBytes rejects a length beyond it', (source) => {
     const { claim } = claimed();
     for (const length of [CLAIMED + 1, -1, 0.5, Number.NaN, undefined, '1']) {
       expect(() => claim.putBytes(source, 0, length as number)).toThrow(RangeError);

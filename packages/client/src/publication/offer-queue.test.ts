@@ -6,7 +6,7 @@ import { DirectBufferVector } from './direct-buffer-vector.ts';
 const TERM_LENGTH = 65536;
 
 describe('an awaited offer', () => {
-  it('is published at once if flow control allows it', async () => {
+  it('is published immediately if flow control allows it', async () => {
     const fixture = new PublicationFixture();
     await expect(fixture.concurrent().offerAsync('now')).resolves.toBe(64);
     expect(fixture.loop.pendingCount).toBe(0);

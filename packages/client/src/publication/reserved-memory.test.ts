@@ -64,7 +64,7 @@ it('the table has each method that writes', () => {
   expect(writing).toEqual(new Set(Object.keys(WRITERS)));
 });
 
-it.each(Object.entries(WRITERS))('%s writes nothing beyond the booked memory', (name, write) => {
+it.each(Object.entries(WRITERS))('%s writes nothing beyond the reserved memory', (name, write) => {
   for (const isExclusive of name in Publication.prototype || name === 'tryClaim' ? [true, false] : [true]) {
     for (const length of [96, 16_000]) {
       const { publication, end } = reservedFixture(isExclusive);

@@ -70,7 +70,7 @@ describe('SimpleAuthenticator', () => {
     expect(() => new SimpleAuthenticator([principal])).toThrow('encodedCredentials must be a Uint8Array');
   });
 
-  it('accepts again when the answer could not be sent, and only the session that presented credentials', () => {
+  it('accepts again when the response could not be sent, and only the session that presented credentials', () => {
     const simple = authenticator();
     const decisions: string[] = [];
     simple.onConnectRequest(1, bytes('ann:secret'));

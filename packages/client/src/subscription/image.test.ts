@@ -355,7 +355,7 @@ describe('Image.controlledPoll', () => {
     expect(image.position).toBe(64);
   });
 
-  it('publishes the position at once on COMMIT', () => {
+  it('publishes the position immediately on COMMIT', () => {
     const { image, fixture } = threeFrames();
     const published: number[] = [];
     const actions = [COMMIT, CONTINUE, COMMIT];

@@ -285,7 +285,7 @@ describe('Subscription.messages', () => {
     expect(fixture.loop.pendingCount).toBe(0);
   });
 
-  it('rejects the next call when the signal has fired in between, or before the start', async () => {
+  it('rejects the next call when the signal has aborted in between, or before the start', async () => {
     const fixture = new SubscriptionFixture();
     const { log } = fixture.addImage();
     log.append();

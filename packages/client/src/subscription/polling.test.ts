@@ -84,7 +84,7 @@ describe('Subscription.startPolling', () => {
     expect(fixture.loop.pendingCount).toBe(0);
   });
 
-  it('stops when its signal fires, even before the start', async () => {
+  it('stops when its signal aborts, even before the start', async () => {
     const fixture = new SubscriptionFixture();
     const abort = new AbortController();
     const polling = fixture.subscription.startPolling(() => undefined, { signal: abort.signal });

@@ -200,7 +200,7 @@ describe('Subscription channel', () => {
 });
 
 describe('Subscription.waitForImage', () => {
-  it('resolves at once with an existing image', async () => {
+  it('resolves immediately with an existing image', async () => {
     const fixture = withSessions(2, 0);
     const { subscription } = fixture;
     expect(await subscription.waitForImage({ sessionId: 2 })).toBe(subscription.imageAtIndex(1));
@@ -224,7 +224,7 @@ describe('Subscription.waitForImage', () => {
     expect(fixture.loop.pendingCount).toBe(0);
   });
 
-  it('rejects at once with the reason of its signal', async () => {
+  it('rejects immediately with the reason of its signal', async () => {
     const fixture = new SubscriptionFixture();
     const abort = new AbortController();
     const waiting = fixture.subscription.waitForConnection({ signal: abort.signal });

@@ -73,7 +73,7 @@ describe('a ClusterClient', () => {
     },
   );
 
-  it('answers a challenge', async () => {
+  it('responds to a challenge', async () => {
     const client = connecting({
       credentialsSupplier: {
         encodedCredentials: () => Buffer.from('user'),
@@ -167,7 +167,7 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
-  it('accepts the late answer of a member, after it has asked another one', async () => {
+  it('accepts the late response of a member, after it has asked another one', async () => {
     const client = connecting();
     const { correlationId } = await first().awaitConnectRequest();
     await second().awaitConnectRequest();
@@ -222,7 +222,7 @@ describe('a ClusterClient', () => {
     return (await stage.settle(Promise.all(requests))).map((message) => message.text());
   };
 
-  it('gives each answer to the oldest request that accepts it, and checks no later request', async () => {
+  it('gives each response to the oldest request that accepts it, and checks no later request', async () => {
     const client = await connected();
     let callCount = 0;
     const requests = [1, 2, 3].map(() => client.request('next', () => ++callCount > 0));
@@ -230,7 +230,7 @@ describe('a ClusterClient', () => {
     expect(callCount).toBe(3);
   });
 
-  it('matches answers by key in any order, and refuses a key that is pending', async () => {
+  it('matches responses by key in any order, and rejects a key that is pending', async () => {
     const client = await connected({ correlationIdOf: (message) => message.text()[0] });
     const requests = ['a', 'b', 'c'].map((key) => client.request(key, key));
     await expect(client.request('again', 'b')).rejects.toThrow('pending: key=b');
@@ -242,7 +242,7 @@ describe('a ClusterClient', () => {
     [5, BigInt],
     [5n, Number],
     [2n ** 53n + 1n, BigInt],
-  ])('matches the key %p by its value, whether the answer has a number or a bigint', async (key, read) => {
+  ])('matches the key %p by its value, whether the response has a number or a bigint', async (key, read) => {
     const client = await connected({ correlationIdOf: (message) => read(message.text()) });
     expect(await responsesTo([client.request('', key)], [`${2 ** 53}`, `${key}`])).toEqual([`${key}`]);
   });
@@ -262,7 +262,7 @@ describe('a ClusterClient', () => {
     expect(ends).toEqual(['4 TIMEOUT', '2 aborted', '3 aborted', '1 TIMEOUT', '0 CLOSED']);
   });
 
-  it('finds an answer behind messages that a loop has not read', async () => {
+  it('finds a response behind messages that a loop has not read', async () => {
     const client = await connected();
     client.messages();
     const request = client.request('', (message) => message.text() === 'answer');

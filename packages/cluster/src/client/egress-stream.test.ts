@@ -8,7 +8,7 @@ it.each([
   [false, ['member:node0', 'member:node0']],
   [true, ['member:node0', 'replica:backup', 'replica:backup', 'member:node0']],
 ])(
-  'accepts the answers of a replica only if it reads at a standby: readFromStandby=%s',
+  'accepts the responses of a replica only if it reads at a standby: readFromStandby=%s',
   (readFromStandby, expected) => {
     const { buffer } = newSessionHeader().set({ leadershipTermId: 0, clusterSessionId: 7, timestamp: 0 });
     const [member, replica] = [{ identity: 'member:node0' }, { identity: 'replica:backup' }];
@@ -34,7 +34,7 @@ it.each([
   ['onNewLeader', 7],
   ['onAdminResponse', 7],
   ['onForeignMessage', 7],
-])('refuses a listener whose callback is no function: %s=%s', (name, value) => {
+])('rejects a listener whose callback is no function: %s=%s', (name, value) => {
   expect(() => checkEgressListener({ onMessage: () => undefined, [name]: value })).toThrow(
     expect.objectContaining({ code: 'INVALID_ARGUMENT', message: expect.stringContaining(`${name}=${value}`) }),
   );

@@ -77,7 +77,7 @@ describe('what a log needs before its member can follow a leader', () => {
     [1200, 3],
     [1100, 2],
     [800, 0],
-  ])('no term that begins after a truncation at %i, although a Java leader names it', (position, leadershipTermId) => {
+  ])('no term that starts after a truncation at %i, although a Java leader names it', (position, leadershipTermId) => {
     expect(compareWithLeader(terms, 1500, leaderOf(4, 3, term(4, position)))).toMatchObject({
       position,
       leadershipTermId,

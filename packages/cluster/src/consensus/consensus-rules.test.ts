@@ -15,7 +15,7 @@ import {
   vote,
 } from '../testing/member-harness.ts';
 
-describe('a follower that has heard of a leadership transfer', () => {
+describe('a follower that has learned of a leadership transfer', () => {
   const logPosition = LOG_POSITION + 96;
   const ofLeader = canvass({ logLeadershipTermId: 3, leadershipTermId: 3, logPosition });
   const follower = () =>

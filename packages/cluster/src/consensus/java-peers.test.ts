@@ -40,7 +40,7 @@ describe('with Java members, the member', () => {
     expect(member.step(leaderOf(termId)).sentTo(1)).toMatchObject(responses);
   });
 
-  it('answers about the last term of their own log, also if it does not have that term', () => {
+  it('responds about the last term of their own log, also if it does not have that term', () => {
     const member = new MemberHarness().winElection(JAVA_PROTOCOL_VERSION);
     member.sentTo(1);
     const log = { logLeadershipTermId: 1, logPosition: 640 };
@@ -97,7 +97,7 @@ describe('a Java member', () => {
     },
   );
 
-  it('does not revoke its vote by refusing a duplicate request', () => {
+  it('does not revoke its vote by rejecting a duplicate request', () => {
     const member = new MemberHarness({ configuration: configurationOf(5) })
       .campaign()
       .step(vote({}))
@@ -111,7 +111,7 @@ describe('a Java member', () => {
     [7, 3],
     [7, 5],
   ])(
-    'that leads term 7 has term 4 skipped only for its own answer, not for that of leader %i about term %i',
+    'that leads term 7 has term 4 skipped only for its own response, not for that of leader %i about term %i',
     (termId, logLeadershipTermId) => {
       const member = new MemberHarness().step({
         ...leaderOf(4),
@@ -133,7 +133,7 @@ describe('a Java member', () => {
     expect(member.effectsOf('storeTerm')).toMatchObject([{ leadershipTermId: 4 }]);
   });
 
-  it('is asked about the last of its empty terms, also after a late answer about an earlier one', () => {
+  it('is asked about the last of its empty terms, also after a late response about an earlier one', () => {
     const member = new MemberHarness().step({ ...commitPosition(0, 7), isFromJava: true });
     for (const termId of [3, 4, 3]) {
       member.step({ ...leaderOf(termId), leadershipTermId: 7, nextLogPosition: LOG_POSITION });
@@ -141,7 +141,7 @@ describe('a Java member', () => {
     expect(member.sentTo(1)).toMatchObject([3, 4, 4].map((logLeadershipTermId) => ({ logLeadershipTermId })));
   });
 
-  it('is asked anew after a truncation, because its empty terms followed the old end of the log', () => {
+  it('is asked again after a truncation, because its empty terms followed the old end of the log', () => {
     const leader = { ...leaderOf(4), leadershipTermId: 7, nextLogPosition: LOG_POSITION, isFromJava: true };
     const member = new MemberHarness({ commitPosition: 0 })
       .step(leader)
@@ -149,7 +149,7 @@ describe('a Java member', () => {
     expect(member.step({ ...leaderOf(7, 320), logLeadershipTermId: 4 }).effectsOf('storeTerm')).toEqual([]);
   });
 
-  it('is told of no empty term', () => {
+  it('is notified of no empty term', () => {
     const terms = [0, 320, 320].map((termBaseLogPosition, leadershipTermId) => ({
       leadershipTermId,
       termBaseLogPosition,

@@ -31,7 +31,7 @@ it.each<Case>([
     ({ log }) => log.close({ type: 'conflictingSuffix', position: 608, leadershipTermId: 2 }),
   ],
   ['is not in the member list', (member) => member.storeConfiguration(configurationOf(0))],
-])('a member refuses a wrong change of its state: %s', (message, misbehave) => {
+])('a member rejects a wrong change of its state: %s', (message, misbehave) => {
   expect(() => misbehave(canvassing())).toThrow(message);
 });
 

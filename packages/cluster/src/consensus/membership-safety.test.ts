@@ -65,7 +65,7 @@ describe.each(['learner', 'standby'] as const)('a %s', (role) => {
     expect(member.effectsOf('leadershipTransferFailed')).toHaveLength(1);
   });
 
-  it('does not hold up a single voter', () => {
+  it('does not block a single voter', () => {
     expect(new MemberHarness({ configuration: configurationOf(1, role) }).rules.role).toBe('LEADER');
   });
 });
@@ -86,7 +86,7 @@ describe('a change of the members', () => {
     ['during another change', () => new MemberHarness().lead().step(CHANGE), 3],
     ['if it was planned in an earlier term', () => new MemberHarness().lead(), 2],
     ['if it was planned in a later term', () => new MemberHarness().lead(), 4],
-  ])('is refused %s', (_, create, leadershipTermId) => {
+  ])('is rejected %s', (_, create, leadershipTermId) => {
     expect(
       create()
         .step({ ...CHANGE, leadershipTermId })
@@ -234,7 +234,7 @@ describe('a member that has lost its disk', () => {
     expect(member.tick().rules.electionState).toBe('CANVASS');
   });
 
-  it('does not count its own vote once it has heard of a newer log', () => {
+  it('does not count its own vote once it has learned of a newer log', () => {
     expect(new MemberHarness(REJOINING).campaign().step(LONGER_LOG).step(vote({})).rules.role).toBe('CANDIDATE');
   });
 

@@ -66,7 +66,7 @@ describe('recovery', () => {
     });
   });
 
-  it('leaves out what begins after the end of the log', () => {
+  it('omits what starts after the end of the log', () => {
     const entries = [term(0, 0, 500), term(1, 500, 1000), term(2, 1000), snapshot(5, -1, 400), snapshot(6, -1, 950)];
     const { recovered, snapshots } = planRecovery(entries, LOG, 0, 2);
     expect(snapshots?.logPosition).toBe(400);
@@ -133,7 +133,7 @@ describe('recovery', () => {
   });
 });
 
-describe('the verdict on a disk', () => {
+describe('the assessment of a disk', () => {
   const stored = { leadershipTermId: 1, termBaseLogPosition: 500 };
   const later = { leadershipTermId: 2, termBaseLogPosition: 700 };
   const whole: DiskInfo = {
@@ -222,7 +222,7 @@ describe('the verdict on a disk', () => {
     expect(() => assessDisk({ ...whole, ...info })).toThrow(expect.objectContaining({ name: 'AssertionError' }));
   });
 
-  it.each([{}, unread])('says why snapshots are unusable', (info) => {
+  it.each([{}, unread])('reports why snapshots are unusable', (info) => {
     const { repairCause } = assessDisk({ ...whole, ...info, unusable: [{ logPosition: 400, reason }] });
     expect(repairCause?.reason).toContain(reason);
   });

@@ -126,7 +126,7 @@ describe('a member that may have lost votes and entries', () => {
     expect(plans).toMatchObject([{ candidateTermId: 7 }, { candidateTermId: 8 }]);
   });
 
-  it('treats the cluster as new only if all members answer, and nothing shows an earlier log', () => {
+  it('treats the cluster as new only if all members respond, and nothing shows an earlier log', () => {
     expect(planRejoin(FIVE, heard([NEW, NEW, NEW]))).toBeUndefined();
     expect(planRejoin(SETTINGS, heard([NEW, NEW]))).toEqual({
       isRejoining: false,
@@ -148,7 +148,7 @@ describe('a member that may have lost votes and entries', () => {
     expect([LOST, { ...CORRUPT, logEnd: end(4, 932) }, CORRUPT].map(plan)).toEqual([undefined, undefined, 600]);
   });
 
-  it('relies on a leader beside Java members, which never answer', () => {
+  it('relies on a leader beside Java members, which never respond', () => {
     const plan = (leadershipTermId: number) =>
       planRejoin(SETTINGS, heard([], { hasJavaMember: true, leadershipTermId }), LOST);
     expect([plan(-1), plan(4)?.candidateTermId]).toEqual([undefined, 4]);

@@ -9,7 +9,7 @@ it.each<[number | 'all', number, number[], number]>([
   [0, 0, [20, 30, 40, 50], 20],
   ['all', 0, [40, 50], 0],
   ['all', 8, [10, 40, 50], 8],
-])('if others need %s and the log begins at %d, it keeps %j', (needed, start, keptPositions, logStartPosition) => {
+])('if others need %s and the log starts at %d, it keeps %j', (needed, start, keptPositions, logStartPosition) => {
   expect(planRetention([10, 20, 30, 40, 50], 2, needed, start)).toEqual({ keptPositions, logStartPosition });
 });
 

@@ -20,7 +20,7 @@ it('needs a quorum for a heartbeat that was sent after the read arrived', () => 
   expect([barrier.isConfirmed(read), barrier.isConfirmed(later)]).toEqual([true, false]);
 });
 
-it('ignores strangers, and rounds that were not sent', () => {
+it('ignores unknown peers, and rounds that were not sent', () => {
   const barrier = new ReadBarrier([1, 2]);
   barrier.onAcknowledged(1, 1);
   barrier.onAcknowledged(7, barrier.beginRound());
@@ -35,7 +35,7 @@ it('keeps a confirmation when an older acknowledgement arrives late', () => {
   expect(barrier.isConfirmed(later)).toBe(true);
 });
 
-it('confirms at once for a single member', () => {
+it('confirms immediately for a single member', () => {
   const barrier = new ReadBarrier([]);
   expect(barrier.isConfirmed(barrier.beginRound())).toBe(true);
 });
@@ -119,11 +119,14 @@ describe('the rules for reads', () => {
     ['FOLLOWER', 1, 4, 0],
     ['FOLLOWER', 1, 6, 0],
     ['CANDIDATE', 1, 5, 0],
-  ])('let a %s of member 1 answer member %i in term %i with %i messages', (role, memberId, leadershipTermId, count) => {
-    const { rules, sent } = member(role);
-    rules.onMessage({ type: 'ReadHeartbeat', leadershipTermId, round: 3, memberId });
-    expect(sent).toEqual(Array(count).fill({ type: 'ReadHeartbeatAck', leadershipTermId, round: 3, memberId: 0 }));
-  });
+  ])(
+    'let a %s of member 1 respond to member %i in term %i with %i messages',
+    (role, memberId, leadershipTermId, count) => {
+      const { rules, sent } = member(role);
+      rules.onMessage({ type: 'ReadHeartbeat', leadershipTermId, round: 3, memberId });
+      expect(sent).toEqual(Array(count).fill({ type: 'ReadHeartbeatAck', leadershipTermId, round: 3, memberId: 0 }));
+    },
+  );
 
   it('bound the bytes that wait', () => {
     const { rules, add, ack, poll } = member('LEADER');

@@ -98,7 +98,7 @@ describe('election safety', () => {
     expect(member.step(vote({ candidateTermId: 4, followerMemberId: 2 })).rules.role).toBe('CANDIDATE');
   });
 
-  it('a winner leads the term of its ballot, even if it has heard of a later one', () => {
+  it('a winner leads the term of its ballot, even if it has learned of a later one', () => {
     const member = new MemberHarness()
       .campaign()
       .step(vote({ candidateTermId: 7 }))
@@ -116,7 +116,7 @@ describe('election safety', () => {
     ['a new leader', leaderOf],
     ['a commit', (termId) => commitPosition(END, termId)],
     ['a log', (logLeadershipTermId) => canvass({ logLeadershipTermId })],
-  ])('a leader steps down when it hears of %s of a later term', (_, messageOf) => {
+  ])('a leader steps down when it learns of %s of a later term', (_, messageOf) => {
     const member = new MemberHarness().lead();
     expect([2, 3, 4].map((termId) => member.step(messageOf(termId)).rules.isAppending)).toEqual([true, true, false]);
   });
@@ -249,7 +249,7 @@ describe('commit', () => {
     expect([commitAfter(2), commitAfter(3)]).toEqual([END, END + 32]);
   });
 
-  it('a winner does not count a log of a later term that it has heard of in its ballot', () => {
+  it('a winner does not count a log of a later term that it has learned of in its ballot', () => {
     const member = new MemberHarness()
       .campaign()
       .step(vote({ followerMemberId: 2, logLeadershipTermId: 4, vote: false }));
@@ -350,7 +350,7 @@ describe('leader completeness', () => {
     expect(member.step(leaderOf(2)).rules.leaderMemberId).toBe(-1);
   });
 
-  it('a leader before the term of the binding vote truncates nothing, and is told of that term', () => {
+  it('a leader before the term of the binding vote truncates nothing, and is notified of that term', () => {
     const member = new MemberHarness({ ...UNCOMMITTED, candidateTermId: 4 }).step(leaderOf(3, 640));
     expect(member.effectsOf('closeLog')).toEqual([]);
     expect(member.sentTo(1)).toEqual([vote({ candidateTermId: 4, followerMemberId: 0, vote: false })]);
@@ -458,7 +458,7 @@ describe('state machine safety', () => {
 
 describe('a loss of synced data', () => {
   it.each([{ commitPosition: 640 }, { commitPosition: 0, quorumPosition: 640 }])(
-    'a member keeps what it knows to be committed, and refuses each leader with one alarm: %j',
+    'a member keeps what it knows to be committed, and rejects each leader with one alarm: %j',
     (recovered) => {
       const member = new MemberHarness(recovered);
       const alarmCounts = [4, 4, 5, 3].map(

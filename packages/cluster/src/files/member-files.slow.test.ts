@@ -265,7 +265,7 @@ describe('any two changes and a vote', () => {
   }
 
   it.each(names)(
-    'that begin with the kind "%s" keep their guarantees, whichever write the power failure tears',
+    'that start with the kind "%s" keep their guarantees, whichever write the power failure tears',
     (first) => {
       for (const kinds of names.map((second) => [first, second, 'vote'])) {
         for (let pauses = 0; pauses < 3; pauses++) {
@@ -295,7 +295,7 @@ describe('a change in the background', () => {
     return { ...stage, task };
   }
 
-  it.each([0, 1, 2])('is atomic after a power cut during the sync of file %i', (fileIndex) => {
+  it.each([0, 1, 2])('is atomic after a power failure during the sync of file %i', (fileIndex) => {
     for (let seed = 0; seed < 8; seed++) {
       const { world, member, open } = begin(seed, fileIndex);
       member.recordCommit(2048);
@@ -405,7 +405,7 @@ it('accepts what Java tools and members change', () => {
   expect(errors).toEqual([]);
 });
 
-it('refuses the directory of another member, and changes nothing', () => {
+it('rejects the directory of another member, and changes nothing', () => {
   const { open, read } = start();
   const before = NAMES.map((name) => Buffer.from(read(name)).toString('base64'));
   expect(() => open(true, 2)).toThrow('belongs to another member: foundMemberId=0 memberId=2');
@@ -432,7 +432,7 @@ it('keeps the commit position without a sync, and only until a change replaces i
   expect(open().record.commitPosition).toBe(0);
 });
 
-it('begins with the term of an old mark file, and never lowers it', () => {
+it('starts with the term of an old mark file, and never lowers it', () => {
   const { files, world } = start();
   files.createDirectories('/old');
   const member = new MemberFiles(world.platform('member'), '/old', {

@@ -72,7 +72,7 @@ describe('the recording log', () => {
     expect(terms(openLog(files).log)).toEqual([[0, 0, -1]]);
   });
 
-  it('ends a term where the next one begins, and fills in terms without a leader', () => {
+  it('ends a term where the next one starts, and fills in terms without a leader', () => {
     const { files, log } = openLog();
     log.storeTerm(term(0, 0));
     log.storeTerm(term(3, 640));
@@ -94,7 +94,7 @@ describe('the recording log', () => {
     expect(terms(log)).toEqual([[0, 0, -1]]);
   });
 
-  it('refuses terms that contradict what it has', () => {
+  it('rejects terms that contradict what it has', () => {
     const { log } = openLog();
     log.storeTerm(term(2, 640));
     expect(() => log.storeTerm(term(1, 640))).toThrow('terms must be added in order');
@@ -160,7 +160,7 @@ describe('the recording log', () => {
     expect(openLog(files).log.entries.map((e) => e.type)).toEqual(['TERM', 'SNAPSHOT']);
   });
 
-  it('says what is wrong with a damaged file', () => {
+  it('reports what is wrong with a corrupt file', () => {
     const files = newFiles();
     files.write(`${DIRECTORY}/recording.log`, new Uint8Array(64).fill(7));
     expect(() => openLog(files).log).toThrow('corrupt recording log entry: path=/cluster/');

@@ -83,7 +83,7 @@ it.each([
   },
 );
 
-it('explains keys: a member that trusts this node, one that does not, and what the own driver has refused', async () => {
+it('explains keys: a member that trusts this node, one that does not, and what the local driver has rejected', async () => {
   const world = new SimulatedWorld(1);
   const platform = world.platform('a');
   const key = (name: string) => testKey(platform.cryptography, name);

@@ -12,7 +12,7 @@ describe('the parts of a node', () => {
 
   beforeEach(() => closed.splice(0));
 
-  it('are closed in reverse order if one can not start', async () => {
+  it('are closed in reverse order if one cannot start', async () => {
     const starts = [async () => part('driver'), async () => part('archive'), () => Promise.reject(new Error('no log'))];
     await expect(startParts(starts)).rejects.toThrow('no log');
     expect(closed).toEqual(['archive', 'driver']);

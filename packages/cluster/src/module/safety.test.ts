@@ -118,7 +118,7 @@ describe('the effects of the rules', () => {
     expect(stored).toEqual([3]);
   });
 
-  it('terminate the member without an answer if its vote is not stored', () => {
+  it('terminate the member without a response if its vote is not stored', () => {
     const send = jest.fn();
     const { submit, world } = start(send);
     world.host('member').disk.faults.failNext({ operation: 'sync' }, 'EIO');
@@ -270,7 +270,7 @@ describe('the read index', () => {
     expect(sent).toMatchObject([{ purpose: 'validation' }]);
   });
 
-  it('is not given by a winner that has not begun its term', () => {
+  it('is not given by a winner that has not started its term', () => {
     const { queries } = queriesOf(new MemberHarness().winElection());
     queries.onMessage({ type: 'ReadPositionRequest', ...ROUND });
     expect(queries.rules.isIdle).toBe(true);
@@ -331,7 +331,7 @@ describe('the recovery probe', () => {
     expect(sent).toMatchObject([{ ...log, isRejoining, hasLostData: isRejoining }]);
   });
 
-  it('counts no answer from before a change of the members, and none of another incarnation', () => {
+  it('counts no response from before a change of the members, and none of another incarnation', () => {
     const sent: object[] = [];
     const { memberFiles, membership, probe } = start((message) => sent.push(message));
     const report = (query: object | undefined, memberId: number, incarnationId = 9) =>

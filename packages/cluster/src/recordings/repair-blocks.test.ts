@@ -84,7 +84,7 @@ function repair(file: ListedFile, local: Buffer, copies: readonly Buffer[], need
   return { left, bytes: Buffer.from(files.read('/files/a.dat')) };
 }
 
-it('any damaged byte costs exactly its block, also if the payload imitates a block', () => {
+it('any corrupt byte costs exactly its block, also if the payload imitates a block', () => {
   const imitation = (length: number) => build(['evil'], 'a', { length, checksum: 5 }).bytes;
   const { bytes, ranges } = build(['', imitation(32), 'text', imitation(88)]);
   for (const { from, to } of ranges) {
@@ -94,13 +94,13 @@ it('any damaged byte costs exactly its block, also if the payload imitates a blo
   }
 });
 
-it('intact blocks in the wrong position or the wrong file are damage', () => {
+it('intact blocks in the wrong position or the wrong file are corruption', () => {
   const { bytes } = build(['same', 'same', 'same']);
   bytes.copy(bytes, 20, 0, 20);
   expect([holesOf(bytes), holesOf(build(['same'], 'b').bytes)]).toEqual(['20-40', '0-20']);
 });
 
-it('exactly the blocks stay damaged that no copy has intact', () => {
+it('exactly the blocks stay corrupt that no copy has intact', () => {
   const lengths = fc.array(fc.constantFrom(0, 1, 9, 30, 30, 700, 5000, 524_260, 600_000), {
     minLength: 1,
     maxLength: 8,
@@ -124,7 +124,7 @@ it('exactly the blocks stay damaged that no copy has intact', () => {
   fc.assert(property, { numRuns: 60, seed: SEED });
 });
 
-describe.each(['TWO', 'a longer second block'])('another incarnation, which goes on with "%s"', (second) => {
+describe.each(['TWO', 'a longer second block'])('another incarnation, which continues with "%s"', (second) => {
   const ours = build(['one', 'two', 'three', 'four', 'five']);
   const other = build(['one', second, 'three', 'four', 'five']);
 
@@ -166,7 +166,7 @@ it('a fetch delivers zeros for what is abandoned or missing, and names only the 
   ]);
 });
 
-it('a list keeps any number of abandoned ranges, and another version is refused', () => {
+it('a list keeps any number of abandoned ranges, and another version is rejected', () => {
   const abandoned = Array.from({ length: 900 }, (_, index) => ({ from: 100 * index, to: 100 * index + 50 }));
   const listed = [{ name: '1-2', length: 90_000, checksum: 7, abandoned }, build(['x']).file];
   const parsed: ListedFile[] = [];

@@ -29,7 +29,7 @@ function dependenciesOf(more: Partial<EgressDependencies>): EgressDependencies {
   } as unknown as EgressDependencies;
 }
 
-it('many callers that do not read stay within the limit for all, and one with few answers keeps its session', () => {
+it('many callers that do not read stay within the limit for all, and one with few responses keeps its session', () => {
   const closedIds: number[] = [];
   const maxTotalLength = 8 * 1024 ** 2;
   const dependencies = dependenciesOf({ maxTotalLength, postClose: (id) => void closedIds.push(id) });
@@ -49,7 +49,7 @@ it('many callers that do not read stay within the limit for all, and one with fe
   expect([closedIds.includes(0), closedIds.length + dependencies.busy.size]).toEqual([false, sessions.length]);
 });
 
-it.each([1, 100])('counts at least the memory that a waiting answer of %d bytes takes', (length) => {
+it.each([1, 100])('counts at least the memory that a waiting response of %d bytes takes', (length) => {
   const waitingByOwner = new Map<string, number>();
   const info = {
     clusterSessionId: 1,

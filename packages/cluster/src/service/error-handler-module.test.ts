@@ -20,7 +20,7 @@ describe('a delegating error handler', () => {
     expect(messages).toEqual(['serious']);
   });
 
-  it('is refused at the start if it is no function', async () => {
+  it('is rejected at the start if it is no function', async () => {
     await expect(planWith('no-handler', () => undefined)).rejects.toThrow('delegating.error.handler=no-handler');
   });
 });

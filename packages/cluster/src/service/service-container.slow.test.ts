@@ -106,7 +106,7 @@ describe('a service container', () => {
     await module.until(() => service.list.length === 2);
   });
 
-  it('gives the service and its answer all digits of a timestamp in nanoseconds', async () => {
+  it('gives the service and its response all digits of a timestamp in nanoseconds', async () => {
     const timestamp = 1_800_000_000_123_456_789n;
     const service = new ListService();
     const module = await joined(service);
@@ -126,7 +126,7 @@ describe('a service container', () => {
     expect(found).toEqual([timestamp, timestamp]);
   });
 
-  it('acknowledges each request to join a log, also one that was replaced at once', async () => {
+  it('acknowledges each request to join a log, also one that was replaced immediately', async () => {
     const module = await joined(new ListService());
     module.join({ logSessionId: 99 }); // this log does not exist
     module.join();
@@ -225,7 +225,7 @@ describe('a service container', () => {
     await stage.throughout(10, () => expect(doBackgroundWork).not.toHaveBeenCalled());
   });
 
-  it('offers the same bytes, and refuses the same messages, with and without back pressure', async () => {
+  it('offers the same bytes, and rejects the same messages, with and without back pressure', async () => {
     const service = new ListService();
     const module = await joined(service);
     service.onText = () => {
@@ -282,7 +282,7 @@ describe('a service container', () => {
     expect(received).toEqual(texts.map((text) => `${text}\0`));
   });
 
-  it('waits for the next request if the log has gone on before the service has joined it', async () => {
+  it('waits for the next request if the log has continued before the service has joined it', async () => {
     const service = new ListService();
     const module = await joined(service);
     const { logPosition } = module;
@@ -342,7 +342,7 @@ describe('a service container', () => {
     ['returned=[object Promise]', { onTakeSnapshot: () => Promise.resolve([]) }],
     ['returned=[object Map]', { onTakeSnapshot: () => new Map([['key', 'value']]) }],
     ['a string or bytes: message=42', { onTakeSnapshot: () => [42] }],
-  ])('goes on without a snapshot, and says: %s', async (text, callbacks) => {
+  ])('continues without a snapshot, and reports: %s', async (text, callbacks) => {
     const service = Object.assign(new ListService(), callbacks);
     const module = await joined(service);
     module.requestSnapshot();
@@ -384,7 +384,7 @@ describe('a service container', () => {
       },
     ],
     ['onStart must be synchronous', async function* () {} as never],
-  ])('does not start with a state that is empty by mistake, and says: %s', async (text, onStart) => {
+  ])('does not start with a state that is empty by mistake, and reports: %s', async (text, onStart) => {
     const service = Object.assign(new ListService(), { onTakeSnapshot: () => 'state' });
     const module = await joined(service);
     module.commit(module.requestSnapshot());
@@ -406,7 +406,7 @@ describe('a service container', () => {
     expect(reported[0]).toMatchObject({ code: 'TERMINATED', cause: { code: 'CLUSTER_APP_VERSION' } });
   });
 
-  it('goes on whatever the service throws, counts all of it, and logs some', async () => {
+  it('continues whatever the service throws, counts all of it, and logs some', async () => {
     const service = new ListService();
     service.onText = (text) => {
       throw text === '0' ? new Error('out of stock') : Object.create(null);
@@ -453,7 +453,7 @@ describe('a service container', () => {
     expect(errors.map((text) => /account: (\w+)/.exec(text)?.[1])).toEqual([...Array(20).fill('noise'), 'real']);
   });
 
-  it("keeps room in the mark file's error log for other callers, however long one goes on failing", async () => {
+  it("keeps space in the mark file's error log for other callers, however long one keeps failing", async () => {
     const service = new ListService();
     service.onText = (text) => {
       throw new Error(`no such account: ${text} ${'€'.repeat(4000)}`);
@@ -508,7 +508,7 @@ describe('a service container', () => {
     expect(service).toMatchObject({ list: ['one'], events: ['role LEADER', 'terminate'] });
   });
 
-  it('passes over a consensus module that has terminated, while the media driver still has its counters', async () => {
+  it('skips a consensus module that has terminated, while the media driver still has its counters', async () => {
     const old = await ScriptedModule.open(stage);
     const oldContainer = await launch(new ListService());
     await old.awaitAck(0);

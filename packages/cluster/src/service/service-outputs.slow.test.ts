@@ -137,7 +137,7 @@ function transfer({ buffer }: Uint8Array): void {
   structuredClone(buffer, { transfer: [buffer as ArrayBuffer] });
 }
 
-it.each(outputsWith('MessageBytes'))('%s.%s refuses what is not within a message', async (owner, method) => {
+it.each(outputsWith('MessageBytes'))('%s.%s rejects what is not within a message', async (owner, method) => {
   const scene = await started();
   const send = (Reflect.get(scene[owner], method) as Output).bind(scene[owner]);
   const bytes = new Uint8Array(8);

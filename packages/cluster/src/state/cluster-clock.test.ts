@@ -33,7 +33,7 @@ it('a follower whose monotonic clock is fast is not ahead of its leader after an
 });
 
 describe('the agreed time of three members', () => {
-  it('is unknown while only the own clock is known, and when the last reading of a peer is old', () => {
+  it('is unknown while only the local clock is known, and when the last reading of a peer is old', () => {
     const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, WALL_MS, 0);
     expect(clocks.agreedMs(0, false)).toBeUndefined();
@@ -52,7 +52,7 @@ describe('the agreed time of three members', () => {
     expect(clocks.agreedMs(0, false, WALL_MS - 9000)).toBe(5);
   });
 
-  it('is the own clock without its recent steps, if the others are Java members', () => {
+  it('is the local clock without its recent steps, if the others are Java members', () => {
     const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, WALL_MS, 0);
     clocks.onReading(0, 2 * WALL_MS, 10);

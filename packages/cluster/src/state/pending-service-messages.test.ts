@@ -62,7 +62,7 @@ describe('pending service messages', () => {
     expect(messages.missingCount).toBe(2);
   });
 
-  it('go on from a snapshot, and refuse one with a gap', () => {
+  it('continue from a snapshot, and reject one with a gap', () => {
     const messages = new PendingServiceMessages(0);
     for (const value of ['a', 'b', 'c']) {
       messages.enqueue(text(value));

@@ -53,7 +53,7 @@ describe('client sessions', () => {
     expect(sessions.former(2)).toBeDefined();
   });
 
-  it('leave room for a client that replaces its own session', () => {
+  it('leave space for a client that replaces its own session', () => {
     const sessions = new SessionTable(LIMITS);
     sessions.onOpened({ ...session(1, 96), correlationId: newSessionSecret({ randomInt32: () => 7 }) }, 0);
     expect(sessions.hasCapacity(0)).toBe(true);
@@ -66,7 +66,7 @@ describe('client sessions', () => {
     expect(replacedSession('name=trader', sessions)).toBeUndefined();
   });
 
-  it('can not be replaced by naming a correlation id that is easy to guess', () => {
+  it('cannot be replaced by naming a correlation id that is easy to guess', () => {
     const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     expect(replacedSession(withReplacedSession('', session(1, 96)), sessions)).toBeUndefined();
@@ -107,7 +107,7 @@ describe('client sessions', () => {
   });
 });
 
-it('keeps the sessions of a snapshot through an election, also in a log that begins anew', () => {
+it('keeps the sessions of a snapshot through an election, also in a log that starts afresh', () => {
   const sessions = new SessionTable({ maxConcurrentSessions: 1, sessionTimeoutMs: 1000 });
   const session = {
     clusterSessionId: 1,

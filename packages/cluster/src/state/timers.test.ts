@@ -44,7 +44,7 @@ describe('timers in a heap', () => {
     expect(problems).toEqual([]);
   });
 
-  it('keep a timer whose handler refuses it, and deliver a limited number per poll', () => {
+  it('keep a timer whose handler rejects it, and deliver a limited number per poll', () => {
     const service = new TimerHeap();
     for (let id = 0; id < 2 * TIMER_POLL_LIMIT; id++) {
       service.schedule({ correlationId: BigInt(id), deadline: 5n });

@@ -91,7 +91,7 @@ describe('messages of older schema versions', () => {
     expect(request).toMatchObject({ responseChannel: 'aeron:udp', clientInfo: '', clientInfoLength: 0 });
   });
 
-  it('is refused if its block is shorter than that of its version', () => {
+  it('is rejected if its block is shorter than that of its version', () => {
     const request = new ReplayRequestFlyweight().wrapAndApplyHeader(AtomicBuffer.allocate(256), 0);
     request.replayStreamId = STREAM_ID;
     request.replayChannel = 'aeron:ipc';

@@ -15,7 +15,7 @@ describe('semantic version', () => {
     );
   });
 
-  it('refuses parts that do not fit in a byte, and nothing at all', () => {
+  it('rejects parts that do not fit in a byte, and nothing at all', () => {
     for (const [major, minor, patch] of [
       [256, 0, 0],
       [0, -1, 1],

@@ -62,7 +62,7 @@ describe('a message of a newer schema version', () => {
     expect(response.encodedLength).toBe(buffer.capacity);
   });
 
-  it('is refused with a byte missing', () => {
+  it('is rejected with a byte missing', () => {
     const buffer = newerMessageError();
     const response = new BackupResponseFlyweight().wrap(buffer, 0);
     expect(response.validate(buffer.capacity - 1)).toMatch(/^too short for clusterMembers/);

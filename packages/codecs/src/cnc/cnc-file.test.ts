@@ -83,7 +83,7 @@ describe('the CnC file', () => {
     ['a negative version', -1, 'CNC_VERSION', 'CNC_VERSION'],
     ['an older minor version', 0x00000100, 'CNC_VERSION', 'nothing was thrown'],
     ['a newer minor version', 0x00000300, 'nothing was thrown', 'nothing was thrown'],
-  ])('with %s is refused where it must be', (_name, version, forClient, forTool) => {
+  ])('with %s is rejected where it must be', (_name, version, forClient, forTool) => {
     const { platform, created } = newFile();
     created.publishVersion();
     const raw = platform.mapper.map(PATH, { access: 'read-write' });

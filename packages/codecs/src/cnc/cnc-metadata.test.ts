@@ -88,7 +88,7 @@ describe('CnC metadata', () => {
     { filePageSize: 2048 },
     { filePageSize: 2 ** 31 - 2 ** 12 },
     { clientLivenessTimeoutNs: 0 },
-  ])('refuses impossible values: %j', (wrong) => {
+  ])('rejects impossible values: %j', (wrong) => {
     const [name, value] = Object.entries(wrong)[0] ?? [];
     const buffer = written({ ...METADATA, ...wrong });
     expect(() => readCncMetadata(buffer)).toThrow(`${name}=${value}`);

@@ -99,7 +99,7 @@ describe('a driver', () => {
     expect(isActive).toBe(true);
   });
 
-  it('that is starting is awaited until the signal fires', async () => {
+  it('that is starting is awaited until the signal aborts', async () => {
     const { world, platform } = newDirectory();
     const abort = new AbortController();
     const found = isDriverActive(platform, DIRECTORY, TIMEOUT_MS, { signal: abort.signal }).catch(

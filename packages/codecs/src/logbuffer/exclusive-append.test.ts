@@ -120,7 +120,7 @@ describe('appending a block', () => {
     ['streamId=6 (expected=1001)', 16, 6],
     ['termId=8 (expected=7)', 20, 8],
     ['frameType=0 (expected=1)', 4, 0],
-  ])('refuses a block that does not start with the frame that belongs there: %s', (problem, offset, value) => {
+  ])('rejects a block that does not start with the frame that belongs there: %s', (problem, offset, value) => {
     const { block, length } = recorded();
     block.putInt32(offset, value);
     const log = open();

@@ -118,7 +118,7 @@ describe('opening a log', () => {
     ['type=3', (m) => m.putUint8(LOG_METADATA_TYPE_OFFSET, 3)],
     ['activeTermCount=-1', (m) => m.putInt32(LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET, -1)],
     ['termId=8 expected=7', (m) => m.putInt32(LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET + 4, 8)],
-  ])('refuses what does not fit and names it: %s', (expected, corruption) => {
+  ])('rejects what does not fit and names it: %s', (expected, corruption) => {
     const { mapper, log } = created();
     corruption(log.metadata);
     const open = () => LogBuffers.map(mapper, PATH);

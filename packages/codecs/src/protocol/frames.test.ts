@@ -164,7 +164,7 @@ describe('a setup', () => {
     { mtuLength: 0 },
     { mtuLength: 1400 },
     { mtuLength: 65536 },
-  ])('is refused with %j', (changed) => {
+  ])('is rejected with %j', (changed) => {
     expect(isValid(changed)).toBe(false);
   });
 });

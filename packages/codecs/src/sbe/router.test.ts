@@ -55,7 +55,7 @@ describe('SbeRouter', () => {
     expect(() => router.route(buffer, OFFSET, length, 5)).toThrow(TypeError);
   });
 
-  it('refuses a handler for a message that the schema lacks', () => {
+  it('rejects a handler for a message that the schema lacks', () => {
     // @ts-expect-error The name is misspelt.
     expect(() => new SbeRouter(ARCHIVE_SCHEMA, { Pnig: () => 1 })).toThrow('name=Pnig');
   });
@@ -76,7 +76,7 @@ describe('SbeRouter', () => {
     ['another schema', SCHEMA_ID_OFFSET, 111, 'expected schemaId=101, actual=111'],
     ['a newer version', SCHEMA_ID_OFFSET + 2, ARCHIVE_SCHEMA.version + 1, 'its new fields would be lost'],
     ['an incomplete message', OFFSET, 200, 'too short'],
-  ])('routeStrictly refuses %s', (_name, at, value, text) => {
+  ])('routeStrictly rejects %s', (_name, at, value, text) => {
     const session: Session = { requests: [] };
     const { buffer, length } = startRecording();
     expect(router.routeStrictly(buffer.subarray(OFFSET, length), session)).toBe(1);
@@ -87,7 +87,7 @@ describe('SbeRouter', () => {
     expect(session.requests).toHaveLength(1);
   });
 
-  it('refuses messages of another schema, and messages that are too short', () => {
+  it('rejects messages of another schema, and messages that are too short', () => {
     const session: Session = { requests: [] };
     const { buffer, length } = startRecording();
     const code = 'INVALID_MESSAGE';

@@ -6,7 +6,7 @@ function setUp(bounds: PeerQuotaBounds) {
   return { counter, quotas: new PeerQuotas('SESSIONS', counter, bounds) };
 }
 
-it('refuses one identity at its limit, and all at the total, until something is released', () => {
+it('rejects one identity at its limit, and all at the total, until something is released', () => {
   const { quotas, counter } = setUp({ perPeer: 2, allPeers: 3 });
   expect(quotas.tryAcquire('client:a', 2)).toBeUndefined();
   expect(String(quotas.tryAcquire('client:a'))).toContain('reached for one peer: limit=2 identity=client:a');

@@ -118,7 +118,7 @@ describe('channelUri', () => {
       { initialTermId: 5, termId: 5, termOffset: 131072, termLength: 65536 },
       'term-offset=131072 must not exceed term-length=65536',
     ],
-  ])('refuses %p', (options, problem) => {
+  ])('rejects %p', (options, problem) => {
     const write = () => channelUri({ media: 'udp', ...options } as ChannelUriOptions);
     expect(write).toThrow(problem);
     expect(write).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
@@ -126,7 +126,7 @@ describe('channelUri', () => {
 });
 
 describe('values of a channel URI', () => {
-  it('are refused with name, value and URI', () => {
+  it('are rejected with name, value and URI', () => {
     const uri = ChannelUri.parse('aeron:udp?endpoint=a:1|mtu=1500');
     expect(() => parseParams(uri)).toThrow(
       'invalid mtu=1500, must be a multiple of 32: channel=aeron:udp?endpoint=a:1|mtu=1500',

@@ -70,13 +70,13 @@ describe('ChannelUri.parse', () => {
     ['aeron:udp?a=b|=x', 'parameter without a key at index 14'],
     ['aeron:udp?a|b=c', "'|' ends a parameter without a value at index 11, key=a"],
     ['aeron:udp?a=b||c=d', "'|' ends a parameter without a value at index 14, key="],
-  ])('refuses %p and says why', (text, problem) => {
+  ])('rejects %p and reports why', (text, problem) => {
     const message = problemOf(() => ChannelUri.parse(text));
     expect(message).toContain(problem);
     expect(message).toContain(`channel=${text}`);
   });
 
-  it('refuses strings that are too long, and other types', () => {
+  it('rejects strings that are too long, and other types', () => {
     const uri = `aeron:udp?alias=${'x'.repeat(MAX_URI_LENGTH - 16)}`;
     expect(ChannelUri.parse(uri).get('alias')).toHaveLength(MAX_URI_LENGTH - 16);
     expect(problemOf(() => ChannelUri.parse(`${uri}x`))).toContain('length=4096');
@@ -128,7 +128,7 @@ describe('ChannelUri.parse', () => {
 });
 
 describe('ChannelUri', () => {
-  it('is mutable, and refuses values with separators', () => {
+  it('is mutable, and rejects values with separators', () => {
     const uri = ChannelUri.parse('aeron:udp?endpoint=a:1');
     expect(uri.put('endpoint', 'b:2')).toBe('a:1');
     expect(uri.put('mtu', '1408')).toBeUndefined();

@@ -2,7 +2,7 @@
 import { AgentOutbox, ThreadLocalQueue } from './agent-queue.ts';
 import { IDLE_POLLING, Schedule } from './schedule.ts';
 
-it('an outbox makes its job poll until the waiting commands have found room', () => {
+it('an outbox makes its job poll until the waiting commands have found space', () => {
   const queue = new ThreadLocalQueue<number>(2);
   const outbox = new AgentOutbox(queue);
   const schedule = new Schedule({ clock: { nanoTime: () => 0 } });

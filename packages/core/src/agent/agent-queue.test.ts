@@ -60,7 +60,7 @@ describe.each(queues())('agent queue %s', (_name, proxy, inbox) => {
   });
 });
 
-it('reports a full ring while it still has room for the longest ordinary command', () => {
+it('reports a full ring while it still has space for the longest ordinary command', () => {
   const proxy = new RingQueueProxy<{ readonly uris: readonly string[] }>(createQueueMemory());
   let isAccepted = true;
   while (isAccepted && !proxy.isFull) {

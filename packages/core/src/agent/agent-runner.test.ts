@@ -126,7 +126,7 @@ describe('AgentRunner', () => {
     expect(loop.scheduled).toEqual([]);
   });
 
-  it('closes at once while the agent idles', async () => {
+  it('closes immediately while the agent idles', async () => {
     const { loop, runner, calls } = runOn(() => 0, spin);
     const closed = runner.close();
     expect(calls).toEqual(['start', 'close']);

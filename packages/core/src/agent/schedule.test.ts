@@ -233,7 +233,7 @@ describe('a schedule', () => {
     expect([pass(SECOND - 1), pass(1), pass(), schedule.missedWakeUpCount]).toEqual(['', 'ab', '', 1]);
   });
 
-  it('goes on with the later stages after a job has thrown', () => {
+  it('continues with the later stages after a job has thrown', () => {
     const { add, pass } = scene();
     add('a', () => {
       throw new Error('broken');

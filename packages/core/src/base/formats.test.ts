@@ -30,7 +30,7 @@ it.each(Object.values(FORMATS))(
   },
 );
 
-it('finds an unknown format behind a damaged format header', () => {
+it('finds an unknown format behind a corrupt format header', () => {
   const content = encodeFormatHeaders(FORMATS.memberRecord, { magic: 'aeron-future', version: 1 }).fill(0, 0, 5);
   expect(() => skipFormatHeaders(encodeFormatHeaders(FORMATS.memberRecord), content, '/file')).toThrow(
     'format=aeron-future',

@@ -44,7 +44,7 @@ describe('openOnce', () => {
     expect(await scene().evaluate().get()).not.toBe(await scene().evaluate().get());
   });
 
-  it('closes what a failed attempt has opened, and tries again at the next get', async () => {
+  it('closes what a failed attempt has opened, and retries at the next get', async () => {
     const failures = [new Error('no server')];
     const { log, evaluate } = scene(() => (failures.length > 0 ? Promise.reject(failures.pop()) : undefined));
     await expect(evaluate().get()).rejects.toThrow('no server');
@@ -80,7 +80,7 @@ describe('openOnce', () => {
     expect(closed).toHaveBeenCalledTimes(1);
   });
 
-  it('refuses wrong arguments', async () => {
+  it('rejects wrong arguments', async () => {
     expect(() => openOnce('', () => 1)).toThrow('non-empty string: name=""');
     const forgotten = openOnce('forgotten await', (use) => use(Promise.resolve() as never));
     await expect(forgotten.get()).rejects.toThrow('got=[object Promise]; await the promise first');

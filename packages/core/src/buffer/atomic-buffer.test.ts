@@ -51,7 +51,7 @@ describe('AtomicBuffer', () => {
   );
 
   it.each(names.map((name, index) => [name, index] as const))(
-    'refuses %s outside, and changes nothing',
+    'rejects %s outside, and changes nothing',
     (_name, index) => {
       const memory = new ArrayBuffer(64);
       const buffer = new AtomicBuffer(memory, 16, 32);

@@ -23,7 +23,7 @@ function loadWith(order: string | undefined): typeof MemoryOrder {
 }
 
 describe('ordered access', () => {
-  it('uses plain loads and stores only where the processor keeps their order', () => {
+  it('uses plain loads and stores only where the CPU keeps their order', () => {
     expect(loadWith(undefined).IS_STRONGLY_ORDERED).toBe(process.arch === 'x64');
     expect(loadWith('atomics').IS_STRONGLY_ORDERED).toBe(false);
   });

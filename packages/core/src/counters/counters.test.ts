@@ -152,7 +152,7 @@ describe('CountersManager', () => {
     }
   });
 
-  it('reuses an id at once if its key could not be written', () => {
+  it('reuses an id immediately if its key could not be written', () => {
     const { manager, reader } = newCounters();
     manager.allocate('a');
     expect(() =>

@@ -48,7 +48,7 @@ it.each([
   expect(records).toMatchObject([{ code: 'LOG_DROPPED', fields: { count: 3 } }, { message: 'kept' }]);
 });
 
-it('refuses a logger without the methods', () => {
+it('rejects a logger without the methods', () => {
   expect(() => new ComponentLogger('test', console.log as never)).toThrow('must have the methods info, warn, error');
 });
 

@@ -123,7 +123,7 @@ describe('a mark file on a simulated host', () => {
     expect(buffer.getInt32(LAYOUT.version)).toBe(VERSION);
   });
 
-  it('can not be claimed while its owner starts or runs', async () => {
+  it('cannot be claimed while its owner starts or runs', async () => {
     const markFile = await claim(world.platform('host'));
     const error = { code: 'ACTIVE_MARK_FILE', message: expect.stringContaining(markFile.path) };
     await expect(start()).rejects.toMatchObject(error);
@@ -132,7 +132,7 @@ describe('a mark file on a simulated host', () => {
   });
 
   it.each(['while it ran', 'while it started'])(
-    'can be claimed at once after its owner was killed %s',
+    'can be claimed immediately after its owner was killed %s',
     async (when) => {
       const platform = world.platform('host');
       const markFile = await claim(platform);
@@ -193,10 +193,13 @@ describe('a mark file on a simulated host', () => {
       expect((await timed(start())).seconds).toBeCloseTo(10, 0);
     });
 
-    it.each([-1n ^ (1n << 60n), 2n ** 60n + 1n])('can be claimed if damage has made its timestamp %s', async (time) => {
-      await otherOwner(time, DEAD_PID);
-      expect((await timed(start())).seconds).toBeLessThan(11);
-    });
+    it.each([-1n ^ (1n << 60n), 2n ** 60n + 1n])(
+      'can be claimed if corruption has made its timestamp %s',
+      async (time) => {
+        await otherOwner(time, DEAD_PID);
+        expect((await timed(start())).seconds).toBeLessThan(11);
+      },
+    );
 
     it('can be claimed if its start was interrupted, but not if it is still starting', async () => {
       await otherOwner(INT64_MAX, DEAD_PID);
@@ -276,7 +279,7 @@ describe('a mark file on a simulated host', () => {
     expect(savedErrors(platform, DIRECTORY)).toContain('from an old release');
   });
 
-  it('stays as it is if this release can not use it', async () => {
+  it('stays as it is if this release cannot use it', async () => {
     const { markFile } = await start();
     markFile.close();
     const platform = world.platform('host');

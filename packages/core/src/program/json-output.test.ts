@@ -11,7 +11,7 @@ function linesOf(isJson: boolean): string[] {
   return lines;
 }
 
-it('prints the human-readable output, and leaves out what only scripts need', () => {
+it('prints the human-readable output, and omits what only scripts need', () => {
   expect(linesOf(false)).toEqual(['pid 7', expect.stringMatching(/^done: /)]);
 });
 

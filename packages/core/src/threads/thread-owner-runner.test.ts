@@ -309,7 +309,7 @@ describe('ThreadOwnerRunner of an agent that waits for the event loop', () => {
     expect(fixture.turns).toHaveLength(1);
   });
 
-  it('closes at once while it idles', async () => {
+  it('closes immediately while it idles', async () => {
     const fixture = newFixture(PARK_NS, () => 0, always);
     fixture.runner.start();
     fixture.turn();

@@ -66,7 +66,7 @@ describe('threads that a server has its owner start', () => {
     expect(two.isTerminated).toBe(true);
   });
 
-  it('report an error and an exit if the thread can not be started', async () => {
+  it('report an error and an exit if the thread cannot be started', async () => {
     const { relayed } = start(new Error('no threads left'));
     const events = eventsOf(relayed.spawn('one', 'm', DATA));
     await turn();

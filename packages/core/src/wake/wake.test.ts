@@ -135,7 +135,7 @@ describe('spinning', () => {
     }).length;
   }
 
-  it('goes on while it pays off, and becomes rare otherwise', () => {
+  it('continues while it pays off, and becomes rare otherwise', () => {
     expect(spinCount(10_000, 1000)).toBe(640);
     expect(spinCount(20e6, 1000)).toBeLessThan(20);
   });
@@ -146,7 +146,7 @@ describe('spinning', () => {
     expect(spinCount(400_000, 20_000)).toBeLessThan(20);
   });
 
-  it('stops when another thread needs the core again and again, or for long', () => {
+  it('stops when another thread needs the core repeatedly, or for long', () => {
     expect(spinCount(10_000, 3e6)).toBe(3);
     expect(spinCount(10_000, 20e6)).toBe(1);
   });

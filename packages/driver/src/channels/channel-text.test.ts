@@ -33,7 +33,7 @@ describe('the text of an endpoint', () => {
   });
 
   it.each(['', 'a', '1.2.3', '[x]', '[f0:xx]:5', ':', 'a:', 'a:b', 'a:1:2', 'a:65536', '[::1]:', '[::1%^]:5', 'a:-1'])(
-    'is refused when it is %j',
+    'is rejected when it is %j',
     (text) => {
       expect(() => parseHostAndPort(text)).toThrow(text);
     },
@@ -123,7 +123,7 @@ describe('the text of an interface', () => {
   });
 
   it.each(['', 'a:', 'a/', 'a/x', 'a:70000', 'a/24:5', '[::1', '::1', '{}', '{lo', '{lo}x', '{lo}:', '{lo}:70000'])(
-    'is refused when it is %j',
+    'is rejected when it is %j',
     (text) => {
       expect(() => parseInterfaceSpec(text)).toThrow(`interface=${text}`);
     },

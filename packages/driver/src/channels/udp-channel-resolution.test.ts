@@ -200,7 +200,7 @@ describe('a UDP channel', () => {
     expect(interfaceOf('|interface=127.0.0.0/8')).toEqual(['lo', '127.0.0.1']);
   });
 
-  it('is refused if it requires transport security', () => {
+  it('is rejected if it requires transport security', () => {
     const { resolve } = newWorld();
     expect(() => resolve('aeron:udp?endpoint=127.0.0.1:5|ats=true')).toThrow(/ats=true/);
     expect(() => resolve('aeron:udp?endpoint=127.0.0.1:5|ats=maybe')).toThrow(/ats=maybe/);
@@ -261,7 +261,7 @@ describe('a UDP channel', () => {
     expect(remoteControl.address).toBe('224.0.1.2');
   });
 
-  it('is refused if a name has no address', () => {
+  it('is rejected if a name has no address', () => {
     const { world, resolve } = newWorld();
     world.names.fail('flaky', 'EAI_AGAIN');
     expect(rejectionOf(() => resolve('aeron:udp?endpoint=flaky:7')).message).toContain(
@@ -272,7 +272,7 @@ describe('a UDP channel', () => {
     );
   });
 
-  it('is refused if the resolution takes too long', () => {
+  it('is rejected if the resolution takes too long', () => {
     const { world, dependencies } = newWorld();
     world.names.latencyNs = 1e15;
     const resolution = new UdpChannelResolution('aeron:udp?endpoint=localhost:7', false, dependencies);
@@ -289,7 +289,7 @@ describe('a UDP channel', () => {
     expect(resolution.step()).toBe(resolution.step());
   });
 
-  it('is resolved or refused for any URI', () => {
+  it('is resolved or rejected for any URI', () => {
     const { resolve } = newWorld();
     const host = fc.constantFrom(
       'localhost',

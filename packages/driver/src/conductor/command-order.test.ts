@@ -118,7 +118,7 @@ function randomRun(seed: number, slowMs: number) {
 }
 
 describe('the order of commands with a slow name server', () => {
-  it('gives random commands the answers and effects that they have with a quick one', () => {
+  it('gives random commands the responses and effects that they have with a quick one', () => {
     const seeds = Array.from({ length: 80 }, (_, index) => index + 1);
     for (const seed of variants(seeds, (each) => each <= 15)) {
       expect(randomRun(seed, SLOW_MS)).toEqual(randomRun(seed, 0));

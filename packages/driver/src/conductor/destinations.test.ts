@@ -71,7 +71,7 @@ describe('destinations of a publication', () => {
     ['aeron:udp', 1, /endpoint/],
     ['aeron:ipc', 1, /ipc/],
     ['nonsense', 1, /nonsense/],
-  ])('are refused: %s', (channel, errorCode, message) => {
+  ])('are rejected: %s', (channel, errorCode, message) => {
     const scene = new NetworkFixture();
     const { registrationId } = scene.publication(MDC);
     const response = rejection(scene.destination('ADD_DESTINATION', registrationId, channel));

@@ -76,7 +76,7 @@ describe('a new client', () => {
     expect(names(driver.events())).toContain('ON_PUBLICATION_READY');
   });
 
-  it('is not added if its first command is refused', () => {
+  it('is not added if its first command is rejected', () => {
     const driver = new ConductorHarness();
     expect(names(addPublication(driver, 'aeron:ipc?mtu=33'))).toEqual(['ON_ERROR']);
     expect(countersOf(driver, 11)).toEqual([]);
@@ -159,7 +159,7 @@ describe('adding a publication', () => {
     );
   });
 
-  it('refuses a session id while it is in use on the stream', () => {
+  it('rejects a session id while it is in use on the stream', () => {
     const driver = new ConductorHarness();
     const { registrationId } = ready(addExclusive(driver, 'aeron:ipc?session-id=7'), 'ON_EXCLUSIVE_PUBLICATION_READY');
     expect(rejection(addExclusive(driver, 'aeron:ipc?session-id=7'))).toEqual({
@@ -174,7 +174,7 @@ describe('adding a publication', () => {
     expect(names(addExclusive(driver, 'aeron:ipc?session-id=7'))).toContain('ON_EXCLUSIVE_PUBLICATION_READY');
   });
 
-  it('refuses parameters that differ from the shared publication', () => {
+  it('rejects parameters that differ from the shared publication', () => {
     const driver = new ConductorHarness();
     addPublication(driver, 'aeron:ipc?mtu=4096');
     const { errorCode, message } = rejection(addPublication(driver, 'aeron:ipc?mtu=1408'));
@@ -186,7 +186,7 @@ describe('adding a publication', () => {
     expect(names(addPublication(driver))).toEqual(['ON_PUBLICATION_READY']);
   });
 
-  it('copies the session of a session tag, and refuses duplicate tags', () => {
+  it('copies the session of a session tag, and rejects duplicate tags', () => {
     const driver = new ConductorHarness();
     const tagged = ready(addExclusive(driver, 'aeron:ipc?tags=1,9|mtu=4096'), 'ON_EXCLUSIVE_PUBLICATION_READY');
     const events = addExclusive(driver, 'aeron:ipc?session-id=tag:9', { streamId: STREAM + 1 });
@@ -200,7 +200,7 @@ describe('adding a publication', () => {
     ['a medium that starts with ipc', 'aeron:ipcx?mtu=64'],
     ['not an Aeron URI', 'tcp://x'],
     ['an empty channel', ''],
-  ])('refuses %s as an invalid channel', (_name, channel) => {
+  ])('rejects %s as an invalid channel', (_name, channel) => {
     const driver = new ConductorHarness();
     const { errorCode } = rejection(addPublication(driver, channel));
     expect(errorCode).toBe(ErrorCode.INVALID_CHANNEL);
@@ -286,7 +286,7 @@ describe('removing a publication', () => {
     expect(next.sessionId).not.toBe(old.sessionId);
   });
 
-  it('refuses an unknown id', () => {
+  it('rejects an unknown id', () => {
     const driver = new ConductorHarness();
     expect(rejection(driver.run('REMOVE_PUBLICATION', { clientId: CLIENT, registrationId: 99 }))).toEqual({
       errorCode: ErrorCode.UNKNOWN_PUBLICATION,
@@ -392,7 +392,7 @@ describe('subscribing', () => {
     });
   });
 
-  it('refuses a malformed URI and names the parameter', () => {
+  it('rejects a malformed URI and names the parameter', () => {
     const driver = new ConductorHarness();
     const { errorCode, message } = rejection(addSubscription(driver, 'aeron:ipc?session-id=x'));
     expect(errorCode).toBe(ErrorCode.INVALID_CHANNEL);
@@ -424,19 +424,19 @@ describe('destinations', () => {
     ['REMOVE_DESTINATION', ErrorCode.UNKNOWN_PUBLICATION],
     ['ADD_RCV_DESTINATION', ErrorCode.UNKNOWN_SUBSCRIPTION],
     ['REMOVE_RCV_DESTINATION', ErrorCode.UNKNOWN_SUBSCRIPTION],
-  ] as const)('%s of a UDP channel is refused where nothing takes them', (name, errorCode) => {
+  ] as const)('%s of a UDP channel is rejected where nothing takes them', (name, errorCode) => {
     const driver = new ConductorHarness();
     const fields = { clientId: CLIENT, resourceRegistrationId: 5, channel: 'aeron:udp?endpoint=localhost:1' };
     expect(rejection(driver.run(name, fields)).errorCode).toBe(errorCode);
   });
 
-  it('are also refused by id', () => {
+  it('are also rejected by id', () => {
     const driver = new ConductorHarness();
     const fields = { clientId: CLIENT, resourceRegistrationId: 5, destinationRegistrationId: 6 };
     expect(rejection(driver.run('REMOVE_DESTINATION_BY_ID', fields)).errorCode).toBe(ErrorCode.UNKNOWN_PUBLICATION);
   });
 
-  it('are refused if the subscription has no destinations', () => {
+  it('are rejected if the subscription has no destinations', () => {
     const driver = new ConductorHarness();
     const { correlationId } = onlyEvent(addSubscription(driver), 'ON_SUBSCRIPTION_READY');
     const fields = { clientId: CLIENT, resourceRegistrationId: correlationId, channel: IPC };
@@ -493,7 +493,7 @@ describe('counters of clients', () => {
     expect(driver.counters.getCounterState(counterId as number)).toBe(-1);
   });
 
-  it('are refused if unknown, or if the key is too long', () => {
+  it('are rejected if unknown, or if the key is too long', () => {
     const driver = new ConductorHarness();
     expect(rejection(driver.run('REMOVE_COUNTER', { clientId: CLIENT, registrationId: 9 })).errorCode).toBe(
       ErrorCode.UNKNOWN_COUNTER,
@@ -521,7 +521,7 @@ describe('counters of clients', () => {
     expect(driver.counters.getCounterRegistrationIdBigInt(two ?? -1)).toBe(2n ** 62n + 1n);
   });
 
-  it('(static) are refused if a normal counter has the same type and registration id', () => {
+  it('(static) are rejected if a normal counter has the same type and registration id', () => {
     const driver = new ConductorHarness();
     add(driver, { correlationId: 77 });
     expect(rejection(addStatic(driver))).toEqual({
@@ -530,7 +530,7 @@ describe('counters of clients', () => {
     });
   });
 
-  it('are refused if all are in use', () => {
+  it('are rejected if all are in use', () => {
     const driver = new ConductorHarness({ counterCount: 48 });
     add(driver);
     expect(rejection(add(driver))).toEqual({
@@ -587,7 +587,7 @@ describe('rejecting an image', () => {
     expect(images).toHaveLength(2);
   });
 
-  it('refuses an unknown id', () => {
+  it('rejects an unknown id', () => {
     const driver = new ConductorHarness();
     const fields = { clientId: CLIENT, imageCorrelationId: 9, position: 0, reason: '' };
     expect(rejection(driver.run('REJECT_IMAGE', fields))).toEqual({
@@ -596,7 +596,7 @@ describe('rejecting an image', () => {
     });
   });
 
-  it('refuses a reason that is too long for an error frame', () => {
+  it('rejects a reason that is too long for an error frame', () => {
     const driver = new ConductorHarness();
     const { registrationId: imageCorrelationId } = ready(addPublication(driver));
     const fields = { clientId: CLIENT, imageCorrelationId, position: 0 };
@@ -753,7 +753,7 @@ describe('terminating the driver', () => {
 });
 
 describe('invalid commands', () => {
-  it('of an unknown type are refused', () => {
+  it('of an unknown type are rejected', () => {
     const driver = new ConductorHarness();
     driver.sendRaw(0x7777, [CLIENT, 42]);
     driver.settle();
@@ -765,7 +765,7 @@ describe('invalid commands', () => {
     expect(driver.errors).toHaveLength(1);
   });
 
-  it('that are too short are refused, with their correlation id if they contain one', () => {
+  it('that are too short are rejected, with their correlation id if they contain one', () => {
     const driver = new ConductorHarness();
     driver.sendTruncated('ADD_PUBLICATION', { clientId: CLIENT, correlationId: 42, channel: IPC }, 18);
     driver.sendTruncated('ADD_PUBLICATION', { clientId: CLIENT, correlationId: 43, channel: IPC }, 8);
@@ -776,7 +776,7 @@ describe('invalid commands', () => {
     ]);
   });
 
-  it('with a string beyond their end are refused', () => {
+  it('with a string beyond their end are rejected', () => {
     const driver = new ConductorHarness();
     driver.sendTruncated('ADD_SUBSCRIPTION', { clientId: CLIENT, streamId: 1, channel: 'aeron:ipc' }, 36);
     driver.settle();

@@ -141,7 +141,7 @@ describe('an image', () => {
     expect(scene.labelsOf(10).map((label) => label.split(':')[0])).toEqual(['rcv-cc-cubic-rtt', 'rcv-cc-cubic-wnd']);
   });
 
-  it('is refused for invalid or unwanted streams', () => {
+  it('is rejected for invalid or unwanted streams', () => {
     const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const rejections = [
@@ -166,7 +166,7 @@ describe('an image', () => {
     expect(scene.labelsOf(3)).toEqual([]);
   });
 
-  it('is refused if its last subscriber was removed while the log was created', () => {
+  it('is rejected if its last subscriber was removed while the log was created', () => {
     const scene = new NetworkFixture();
     const { endpointId, registrationId } = scene.subscription();
     const [request] = [{ clientId: CLIENT, registrationId }];
@@ -195,7 +195,7 @@ describe('an image', () => {
     expect(scene.driver.platform.files.list(`${scene.driver.directory}/images`)).toEqual([]);
   });
 
-  it('is refused if all counters are in use, and leaves nothing behind', () => {
+  it('is rejected if all counters are in use, and leaves nothing behind', () => {
     const scene = new NetworkFixture({}, 46 + 3 + 3);
     const { endpointId } = scene.subscription();
     expect(scene.setup(endpointId)).toEqual([]);
@@ -534,7 +534,7 @@ describe('slow subscribers', () => {
     expect(scene.errors).toEqual([]);
   });
 
-  it('do not hold up the sender if all are untethered, and resume later from where the stream is then', () => {
+  it('do not block the sender if all are untethered, and resume later from where the stream is then', () => {
     const scene = new NetworkFixture();
     const { endpointId } = scene.subscription(CHANNEL);
     const image = scene.activeImage(endpointId);

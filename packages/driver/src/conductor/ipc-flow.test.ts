@@ -138,7 +138,7 @@ describe('IpcFlow', () => {
     expect(flow.maxWritablePosition()).toBe(TERM_LENGTH);
   });
 
-  it('back pressures the publishers while pages ahead of them are given back', () => {
+  it('back pressures the publishers while pages ahead of them are released', () => {
     const { flow, publisherLimit, subscribe } = ipcFlowFixture();
     subscribe();
     flow.update();
@@ -158,7 +158,7 @@ describe('IpcFlow', () => {
     expect(flow.maxWritablePosition()).toBe(2 * TERM_LENGTH);
   });
 
-  it('gives back no pages ahead of a publisher that has moved meanwhile', () => {
+  it('releases no pages ahead of a publisher that has moved meanwhile', () => {
     const { log, flow } = ipcFlowFixture();
     let discardCount = 0;
     const discardAhead = () => flow.discardAhead({ discard: () => ++discardCount > 0, path: '/log' }, 4096, 8192);
@@ -167,7 +167,7 @@ describe('IpcFlow', () => {
     expect([discardAhead(), discardCount]).toEqual([true, 1]);
   });
 
-  it('reports a message that was written into pages while they were given back', () => {
+  it('reports a message that was written into pages while they were released', () => {
     const { log, flow } = ipcFlowFixture();
     const discard = (): boolean => {
       log.publishToPosition(5120);
@@ -186,7 +186,7 @@ describe('IpcFlow', () => {
     expect([flow.joinPosition(), publisherLimit.get()]).toEqual([8192, 8192 + WINDOW]);
   });
 
-  it('keeps the limit one frame below the end of the booking, and follows that end at once in both directions', () => {
+  it('keeps the limit one frame below the end of the reservation, and follows that end immediately in both directions', () => {
     const reservation = Object.assign(wholeLogReservation(), { extend: () => undefined });
     const { log, flow, publisherLimit, subscribe } = ipcFlowFixture(undefined, reservation);
     const only = subscribe();

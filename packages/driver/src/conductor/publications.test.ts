@@ -184,7 +184,7 @@ describe('adding a network publication', () => {
     ['aeron:udp?endpoint=nowhere:40123', 1, /nowhere/],
   ];
 
-  it.each(CONFLICTS)('refuses %s', (channel, errorCode, message) => {
+  it.each(CONFLICTS)('rejects %s', (channel, errorCode, message) => {
     const scene = new NetworkFixture();
     scene.publication(`${ENDPOINT}|session-id=4`);
     const before = scene.labels();
@@ -196,7 +196,7 @@ describe('adding a network publication', () => {
     expect(scene.errors).toHaveLength(1);
   });
 
-  it('refuses a session id while it is in use or lingers', () => {
+  it('rejects a session id while it is in use or lingers', () => {
     const scene = new NetworkFixture();
     const channel = `${ENDPOINT}|session-id=4|linger=1s`;
     const first = scene.exclusivePublication(channel);
@@ -248,7 +248,7 @@ describe('adding a network publication', () => {
     expect(scene.agents.of('close-send-endpoint')).toHaveLength(1);
   });
 
-  it('finds an endpoint by its tag, and refuses a tag with a different channel', () => {
+  it('finds an endpoint by its tag, and rejects a tag with a different channel', () => {
     const scene = new NetworkFixture();
     const first = scene.publication(`${ENDPOINT}|tags=1`);
     const second = scene.exclusivePublication('aeron:udp?tags=1');

@@ -117,7 +117,7 @@ describe('the sender of responses', () => {
     expect(new Set(ids).size).toBe(2);
   });
 
-  it('is refused if the image did not request a response', () => {
+  it('is rejected if the image did not request a response', () => {
     const scene = new NetworkFixture();
     const { endpointId } = scene.subscription();
     const { spec } = scene.activeImage(endpointId);

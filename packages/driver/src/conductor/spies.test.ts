@@ -165,7 +165,7 @@ describe('a spy', () => {
     expect(publication.state.hasSpies).toBe(true);
   });
 
-  it('is refused for an invalid channel', () => {
+  it('is rejected for an invalid channel', () => {
     const scene = new NetworkFixture();
     expect(rejection(scene.addSubscription('aeron-spy:aeron:udp')).errorCode).toBe(1);
     expect(rejection(scene.addSubscription('aeron-spy:aeron:udp?endpoint=nowhere:1')).errorCode).toBe(1);

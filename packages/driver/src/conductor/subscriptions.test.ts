@@ -69,7 +69,7 @@ describe('subscribing to the network', () => {
     ['nonsense', 1, /nonsense/],
   ];
 
-  it.each(CONFLICTS)('refuses %s', (channel, errorCode, message) => {
+  it.each(CONFLICTS)('rejects %s', (channel, errorCode, message) => {
     const scene = new NetworkFixture();
     scene.subscription();
     const before = scene.labels();
@@ -201,7 +201,7 @@ describe('a multi-destination subscription', () => {
     [`${DESTINATION}|response-correlation-id=1`, 1, /response-correlation-id/],
     ['aeron:udp?control=127.0.0.1:40200|control-mode=response', 1, /control-mode=response/],
     ['aeron:udp?endpoint=nowhere:40123', 1, /nowhere/],
-  ])('refuses the destination %s', (channel, errorCode, message) => {
+  ])('rejects the destination %s', (channel, errorCode, message) => {
     const scene = new NetworkFixture();
     const { registrationId } = scene.subscription(MDS);
     const response = rejection(scene.destination('ADD_RCV_DESTINATION', registrationId, channel));

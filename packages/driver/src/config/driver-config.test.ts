@@ -224,12 +224,12 @@ describe('the settings of the driver', () => {
     }
   });
 
-  it('refuse a NAK retry delay above 64 bits', () => {
+  it('reject a NAK retry delay above 64 bits', () => {
     const options = { nakUnicastDelayNs: 2 ** 33, nakUnicastRetryDelayRatio: 2 ** 31 - 1 };
     expect(() => resolve(options)).toThrow('must be less than 2^63 ns');
   });
 
-  it('refuse a CnC file above 2 GiB', () => {
+  it('reject a CnC file above 2 GiB', () => {
     const options = { conductorBufferLength: 1024 ** 3 + 768, toClientsBufferLength: 1024 ** 3 + 128 };
     expect(() => resolve(options)).toThrow('CnC file length: 2142212k must be at most');
   });

@@ -108,7 +108,7 @@ describe('loss configured by settings', () => {
       { incomingInterceptors: ['multi-gap-loss'], multiGapLossArgs: 'term-id=0|gap-radix=8|gap-length=9|total-gaps=1' },
       'gapLength must be less than gapRadix',
     ],
-  ])('refuse %j', (options, problem) => {
+  ])('reject %j', (options, problem) => {
     expect(lossProblem(configOf(options))).toContain(problem);
   });
 });

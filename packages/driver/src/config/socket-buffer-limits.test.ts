@@ -42,7 +42,7 @@ describe('the socket buffers of a driver', () => {
     expect((await probe({}, REPORTED, 'darwin')).limits).toEqual(REPORTED);
   });
 
-  it('must have room for a datagram and a window', async () => {
+  it('must have space for a datagram and a window', async () => {
     expect(await problemOf({ mtuLength: 4096 })).toBe('');
     expect(await problemOf({ mtuLength: 4128 })).toContain('aeron.mtu.length=4128 must not exceed SO_SNDBUF=4k');
     expect(await problemOf({ mtuLength: 4128, socketSendBufferLength: 4128 })).toBe('');

@@ -78,7 +78,7 @@ describe('a driver in INVOKER mode', () => {
     await driver.close();
   });
 
-  it('says what to install if a setting selects events and no agent is loaded', async () => {
+  it('reports what to install if a setting selects events and no agent is loaded', async () => {
     const notices: string[] = [];
     const environment = { AERON_EVENT_LOG: 'admin' };
     const driver = await launch(newWorld().platform, {
@@ -118,7 +118,7 @@ describe('a driver in INVOKER mode', () => {
     await driver.close();
   });
 
-  it('changes no directory if its settings are refused', async () => {
+  it('changes no directory if its settings are rejected', async () => {
     const { platform } = newWorld();
     const failure = await failureOf(launch(platform, { suppliersModule: '/no/such/module.cjs' }));
     expect(failure).toMatch(/^CONFIGURATION .*\/no\/such\/module.cjs/);
@@ -149,7 +149,7 @@ describe('a driver in INVOKER mode', () => {
     expect(platform.files.list('/dev/shm')).toEqual([]);
   });
 
-  it('stops waiting for another driver that is starting when the signal fires', async () => {
+  it('stops waiting for another driver that is starting when the signal aborts', async () => {
     const { world, platform } = newWorld();
     const file = cncFilePath('/dev/shm/aeron-sim');
     platform.files.createDirectories('/dev/shm/aeron-sim');
@@ -181,7 +181,7 @@ describe('a driver in INVOKER mode', () => {
     expect(platform.files.kind(driver.aeronDirectoryName)).toBe('none');
   });
 
-  it('is refused while another driver is active, and can start after that has closed', async () => {
+  it('is rejected while another driver is active, and can start after that has closed', async () => {
     const { world, platform } = newWorld();
     const first = await launch(platform);
     expect(await failureOf(launch(world.platform('host')))).toMatch(/^ACTIVE_DRIVER/);
@@ -344,7 +344,7 @@ describe('a driver in INVOKER mode', () => {
     [{ threadingMode: 'DEDICATED', callingThread: 'cooperative' }, /platform cannot be passed to the threads/],
     [{ threadingMode: 'SHARED' }, /platform cannot be passed to the threads/],
     [{ nonsense: 1 }, /unknown option: nonsense=1/],
-  ])('refuses %j', async (options, message) => {
+  ])('rejects %j', async (options, message) => {
     const { platform } = newWorld();
     expect(await failureOf(launch(platform, options as MediaDriverOptions))).toMatch(message);
   });

@@ -126,7 +126,7 @@ describe('drivers that exchange names', () => {
 });
 
 describe('the intervals', () => {
-  it('are one second for the own name, and two seconds for all names', () => {
+  it('are one second for the local name, and two seconds for all names', () => {
     const gossip = newGossip();
     gossip.start('ann');
     gossip.start('bob', ['ann']);
@@ -219,7 +219,7 @@ describe('bootstrap neighbors', () => {
     expect(gossip.runUntil(() => bob.known('ann') === gossip.addressOf('new-home'), 25 * S)).toBe(true);
   });
 
-  it('get the own name as soon as they are resolved', () => {
+  it('get the local name as soon as they are resolved', () => {
     const gossip = newGossip();
     gossip.world.names.latencyNs = 3 * S;
     const ann = gossip.start('ann');
@@ -241,7 +241,7 @@ describe('the socket of a name resolver', () => {
     second.resolver.close();
   });
 
-  it.each(['nobody-knows:8050', '10.99.99.99:8050', '{eth0}:8050'])('can not be opened at %s', (resolverInterface) => {
+  it.each(['nobody-knows:8050', '10.99.99.99:8050', '{eth0}:8050'])('cannot be opened at %s', (resolverInterface) => {
     const gossip = newGossip();
     gossip.start('ann', [], { resolverInterface });
     expect(() => gossip.run(S)).toThrow(

@@ -47,7 +47,7 @@ describe('the default name resolver', () => {
     expect(settled(found)).toEqual(V6);
   });
 
-  it('resolves numeric addresses and the own machine immediately', () => {
+  it('resolves numeric addresses and the local machine immediately', () => {
     const { hosts } = newHosts();
     expect(hosts.resolve('10.1.1.1').poll()).toEqual(V4);
     expect(hosts.resolve('fd00::9').poll()).toEqual(V6);
@@ -76,7 +76,7 @@ describe('a name table', () => {
     ]);
   });
 
-  it.each(['a', 'a,b', 'a,b,c,d', 'a,,c', 'ok,b,c|,b,c'])('is refused when a row is %j', (text) => {
+  it.each(['a', 'a,b', 'a,b,c,d', 'a,,c', 'ok,b,c|,b,c'])('is rejected when a row is %j', (text) => {
     expect(() => parseCsvTable(text)).toThrow('must have the format name,host,hostOnReResolution: row=');
   });
 

@@ -194,7 +194,7 @@ it('turns any counters and any other files into a valid state', () => {
   fc.assert(property, { numRuns: 40, seed: 1 });
 });
 
-it('says why a leader is not ready, for as long as that lasts', () => {
+it('reports why a leader is not ready, for as long as that lasts', () => {
   const add = (name: ClusterCounterName, value: number, suffix = ''): number => {
     const { typeId, key, label } = clusterCounter(name, 0);
     const id = driver.add({ typeId, key: key.bytes, label: label + suffix });

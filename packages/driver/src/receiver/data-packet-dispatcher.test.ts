@@ -191,7 +191,7 @@ describe('a SETUP', () => {
     expect(harness.take('create-image')).toEqual([]);
   });
 
-  it('is accepted again after the conductor has refused an image', () => {
+  it('is accepted again after the conductor has rejected an image', () => {
     const harness = idle();
     harness.peer.setup();
     harness.run(1 * MS);
@@ -231,7 +231,7 @@ describe('a SETUP', () => {
     expect(counts).toEqual([MAX_CREATIONS_IN_PROGRESS, MAX_CREATIONS_IN_PROGRESS, 0]);
   });
 
-  it('that is refused again and again reaches the conductor less often than new streams do', () => {
+  it('that is rejected repeatedly reaches the conductor less often than new streams do', () => {
     const harness = idle();
     const repeat = (count: number): number => {
       for (let i = 0; i < count; i++) {
@@ -378,7 +378,7 @@ describe('an image without packets', () => {
     expect(harness.image.hwmPosition.get()).toBe(64);
   });
 
-  it('can return at once if the conductor closes it and ends the cool-down together', () => {
+  it('can return immediately if the conductor closes it and ends the cool-down together', () => {
     const harness = ReceiverHarness.connected();
     harness.take('create-image');
     harness.image.state.isClosing = true;
@@ -451,7 +451,7 @@ describe('removed interest', () => {
     ]);
   });
 
-  it('while an image is being created removes it at once', () => {
+  it('while an image is being created removes it immediately', () => {
     const harness = idle();
     harness.peer.setup();
     harness.run(1 * MS);
@@ -504,7 +504,7 @@ describe('a second image of a session', () => {
 });
 
 describe('an image that cannot be added', () => {
-  it('because its log is missing is reported, and its session can try again', () => {
+  it('because its log is missing is reported, and its session can retry', () => {
     const harness = ReceiverHarness.subscribed();
     harness.imageOptions = { logPath: '/logs/none.logbuffer' };
     harness.peer.setup();
@@ -519,7 +519,7 @@ describe('an image that cannot be added', () => {
     expect(harness.image.hwmPosition.get()).toBe(64);
   });
 
-  it('because its endpoint is closed is removed at once', () => {
+  it('because its endpoint is closed is removed immediately', () => {
     const harness = ReceiverHarness.subscribed();
     harness.imageOptions = { endpointId: 4711 };
     harness.peer.setup();

@@ -21,7 +21,7 @@ import {
 const EOS_FLAG = 0x40;
 
 describe('status messages', () => {
-  it('are sent at once, with the position of the SETUP and the initial window', () => {
+  it('are sent immediately, with the position of the SETUP and the initial window', () => {
     const harness = ReceiverHarness.subscribed();
     harness.peer.setup({ activeTermId: (INITIAL_TERM_ID + 1) | 0, termOffset: 4096 });
     harness.run(3 * MS);
@@ -302,7 +302,7 @@ describe('round-trip times', () => {
 });
 
 describe('response setup', () => {
-  it('is sent at once, then with each status message, until it is acknowledged', () => {
+  it('is sent immediately, then with each status message, until it is acknowledged', () => {
     const harness = ReceiverHarness.connected();
     harness.run(50 * MS);
     harness.command({ kind: 'response-session', correlationId: 1000, responseSessionId: -99 });
@@ -326,7 +326,7 @@ describe('response setup', () => {
   });
 });
 
-describe('feedback to an address that has not answered', () => {
+describe('feedback to an address that has not responded', () => {
   const sentLength = (harness: ReceiverHarness): number =>
     harness.peer.take().reduce((sum, { length }) => sum + length, 0);
 

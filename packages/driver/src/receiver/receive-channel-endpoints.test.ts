@@ -293,7 +293,7 @@ describe('an explicit control address', () => {
     expect(harness.peer.take()).toEqual([]);
   });
 
-  it('gets a SETUP request at once for a new subscription', () => {
+  it('gets a SETUP request immediately for a new subscription', () => {
     const harness = new ReceiverHarness();
     harness.open(explicitControlChannel());
     harness.run(2 * MS);
@@ -600,7 +600,7 @@ describe('a multi-destination subscription', () => {
     ]);
   });
 
-  it('refuses destinations when closed', () => {
+  it('rejects destinations when closed', () => {
     const harness = new ReceiverHarness();
     addDestination(harness, 1, destination(30001));
     expect(harness.take('endpoint-failed')).toEqual([expect.objectContaining({ destinationId: 1 })]);

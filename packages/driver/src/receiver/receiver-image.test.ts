@@ -150,7 +150,7 @@ describe('the pages of an image', () => {
     harness.run(1 * MS);
   }
 
-  it('are given back if no packet has reached them', () => {
+  it('are released if no packet has reached them', () => {
     const harness = ReceiverHarness.connected();
     termAt(harness.image.log, PAGE).putInt32(PAGE, 42);
     harness.peer.data(PAGE - 64, payloadOf(32, 1));
@@ -325,7 +325,7 @@ describe('heartbeats', () => {
     expect(isPublicationRevoked(log.metadata)).toBe(false);
   });
 
-  it('with the revoked flag end the stream at once', () => {
+  it('with the revoked flag end the stream immediately', () => {
     const harness = ReceiverHarness.connected();
     harness.peer.heartbeat(0, { flags: REVOKED });
     harness.peer.heartbeat(0, { flags: REVOKED });
@@ -394,7 +394,7 @@ describe('datagrams that arrive joined', () => {
   });
 });
 
-it('a packet that begins before the last status message is not written, even if it ends after it', () => {
+it('a packet that starts before the last status message is not written, even if it ends after it', () => {
   const harness = ReceiverHarness.connected();
   harness.image.state.scheduleStatusMessage({ value: 4096 }, WINDOW_LENGTH);
   harness.run(1 * MS);

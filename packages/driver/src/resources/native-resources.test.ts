@@ -197,7 +197,7 @@ describe('native resources', () => {
     expect(driver.files.list(directory)).toEqual([]);
   });
 
-  it('answer with STORAGE_SPACE if there is not enough disk space, and leave no file', () => {
+  it('respond with STORAGE_SPACE if there is not enough disk space, and leave no file', () => {
     const driver = fixture({ capacity: LOG_LENGTH - 1 });
     const request = driver.proxy.newLog(LOG, TERM_LENGTH, false);
     driver.agent.doWork();
@@ -213,7 +213,7 @@ describe('native resources', () => {
     expect(driver.errors.map((error) => error.message)).toEqual([expect.stringContaining('space is running low')]);
   });
 
-  it('answer with a generic error for other errors', () => {
+  it('respond with a generic error for other errors', () => {
     const driver = fixture();
     driver.disk.faults.failNext({ operation: 'truncate' }, 'EIO');
     const request = driver.proxy.newLog(LOG, TERM_LENGTH, true);
@@ -224,7 +224,7 @@ describe('native resources', () => {
     expect(driver.files.kind(LOG_PATH)).toBe('none');
   });
 
-  it('refuse a second log with the same id and keep the first', () => {
+  it('reject a second log with the same id and keep the first', () => {
     const driver = fixture();
     create(driver);
     const request = driver.proxy.newLog(LOG, TERM_LENGTH, true);

@@ -228,7 +228,7 @@ describe('socket buffers', () => {
   const unset = { socketSendBufferLength: 0, socketReceiveBufferLength: 0 };
   const osDefaults = { defaultSend: 2048, defaultReceive: 1024 };
 
-  it('must have room for a datagram', () => {
+  it('must have space for a datagram', () => {
     const check = (mtuLength: number, has: typeof lengths, limits = osDefaults) =>
       responseTo(() => checkMtuFitsSendBuffer(mtuLength, has, limits, { channel, existing }));
     expect(check(4096, lengths)).toBeUndefined();
@@ -243,7 +243,7 @@ describe('socket buffers', () => {
     expect(check(65504, unset, { defaultSend: 0, defaultReceive: 0 })).toBeUndefined();
   });
 
-  it('must have room for a receiver window', () => {
+  it('must have space for a receiver window', () => {
     const check = (windowLength: number, has: typeof lengths, limits = osDefaults) =>
       responseTo(() => checkWindowFitsReceiveBuffer(windowLength, has, limits, { channel, existing: undefined }));
     expect(check(8192, lengths)).toBeUndefined();
@@ -292,7 +292,7 @@ describe('a destination', () => {
       `aeron:udp?endpoint=a:1|${key}=1`,
       `must not contain the key: ${key}`,
     ]),
-  ])('of a publication is refused for %s', (text, problem) => {
+  ])('of a publication is rejected for %s', (text, problem) => {
     expect(responseTo(() => sendDestinationEndpoint(text))).toEqual({
       errorCode: INVALID_CHANNEL,
       message: expect.stringContaining(problem),

@@ -203,14 +203,14 @@ describe('publicationParams', () => {
     ['a term before the first', { ...position, 'term-id': '0' }, 'term-id=0 must not be before init-term-id=1'],
     ['a negative response id', { 'response-correlation-id': '-2' }, 'invalid response-correlation-id=-2'],
     ['a response id that is not a number', { 'response-correlation-id': 'p' }, 'invalid response-correlation-id=p'],
-  ])('refuses %s', (_name, parameters, message) => {
+  ])('rejects %s', (_name, parameters, message) => {
     const attempt = () => parse(parameters);
     expect(attempt).toThrow(expect.objectContaining({ code: 'INVALID_URI' }));
     expect(attempt).toThrow(message);
     expect(attempt).toThrow('channel=aeron:ipc');
   });
 
-  it('returns valid parameters or refuses the URI, for any string', () => {
+  it('returns valid parameters or rejects the URI, for any string', () => {
     const names = ['session-id', 'term-length', 'mtu', 'pub-wnd', 'linger', 'init-term-id', 'term-id', 'term-offset'];
     const text = fc.oneof(
       fc.integer().map(String),

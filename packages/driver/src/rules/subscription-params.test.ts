@@ -83,7 +83,7 @@ describe('subscriptionParams', () => {
     ],
     ['a malformed window', { 'rcv-wnd': '-1' }, 'invalid rcv-wnd=-1'],
     ['a malformed timeout', { 'untethered-resting-timeout': 's' }, 'invalid untethered-resting-timeout=s'],
-  ])('refuses %s', (_name, parameters, message) => {
+  ])('rejects %s', (_name, parameters, message) => {
     expect(() => parse(parameters)).toThrow(message);
   });
 });

@@ -40,7 +40,7 @@ it('reads both files', () => {
 it.each([
   ['securityKeyFile', 'aeron-private-key'],
   ['securityPeersFile', 'aeron-peers'],
-] as const)('refuses a newer %s by name', (name, magic) => {
+] as const)('rejects a newer %s by name', (name, magic) => {
   write(paths[name], `${magic}-2\n`, 0o600);
   expect(() => readKeys(files, paths)).toThrow(`format=${magic} version=2 supportedVersion=1 path=${paths[name]}`);
 });
@@ -49,7 +49,7 @@ itUnless(NOT_POSIX).each([
   ['securityKeyFile', 0o660, /mode=660: other users have access/],
   ['securityKeyFile', 0o604, /mode=604: other users have access/],
   ['securityPeersFile', 0o666, /mode=666: the file is world-writable, so any user can add keys/],
-] as const)('refuses %s with the mode %i', (name, mode, message) => {
+] as const)('rejects %s with the mode %i', (name, mode, message) => {
   fs.chmodSync(paths[name], mode);
   expect(() => readKeys(files, paths)).toThrow(message);
 });

@@ -55,7 +55,7 @@ it.each([true, false])('gives the published bytes: isPortable=%s', (isPortable) 
   expect(result?.keys).toEqual({ send: second.keys.receive, receive: second.keys.send });
 });
 
-it('refuses a change of any byte, and then still accepts the real response', () => {
+it('rejects a change of any byte, and then still accepts the real response', () => {
   const { first, second } = handshake();
   for (let i = 0; i < first.message.length; i++) {
     expect(readInitiation(cryptography, responderKey, PROLOGUE, flipped(first.message, i))).toBeUndefined();
@@ -67,7 +67,7 @@ it('refuses a change of any byte, and then still accepts the real response', () 
   expect(first.readResponse(second.message)).toBeDefined();
 });
 
-it('refuses points of low order', () => {
+it('rejects points of low order', () => {
   for (const point of [new Uint8Array(32), Uint8Array.from({ length: 32 }, (_, i) => Number(i === 0))]) {
     expect(initiate(cryptography, initiatorKey, point, PROLOGUE, new Uint8Array(0))).toBeUndefined();
   }

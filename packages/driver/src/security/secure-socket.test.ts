@@ -59,7 +59,7 @@ describe('a session', () => {
     expect(tap.seen.filter(({ content }) => /hello|secret/.test(Buffer.from(content).toString('latin1')))).toEqual([]);
   });
 
-  it('ends at once if its responder closes before the first data', () => {
+  it('ends immediately if its responder closes before the first data', () => {
     const { scene, a, b } = pair();
     a.send('hello', b.address);
     while (sentBy(scene, b.address).length === 0) {
@@ -142,14 +142,14 @@ describe('a session', () => {
     expect(b.received).toEqual(['again', 'again', 'again']);
   });
 
-  it('begins although the round trip takes eight seconds', () => {
+  it('starts although the round trip takes eight seconds', () => {
     const { scene, a, b } = pair();
     scene.world.network.setDefaultLink({ delayNs: 4000e6 });
     scene.elapse(13_000, () => a.send('x', b.address), 50);
     expect(b.received.length).toBeGreaterThan(0);
   });
 
-  it('begins with one key agreement if responses are lost', () => {
+  it('starts with one key agreement if responses are lost', () => {
     const { scene, tap, a, b } = pair();
     let lostCount = 0;
     tap.onDatagram = (datagram) => (kind(datagram) === Kind.RESPONSE && lostCount++ < 3 ? 'drop' : 'pass');
@@ -157,7 +157,7 @@ describe('a session', () => {
     expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
   });
 
-  it('begins right after a short loss of responses, also if its initiations were hastened', () => {
+  it('starts right after a short loss of responses, also if its initiations were hastened', () => {
     const { scene, tap, a, b } = pair();
     const invite = (): void => {
       a.socket.retryHandshakeNow(b.address);
@@ -170,7 +170,7 @@ describe('a session', () => {
     expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
   });
 
-  it('works if both ends begin simultaneously, on a bad network', () => {
+  it('works if both ends start simultaneously, on a bad network', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { scene, a, b } = pair(seed);
       scene.world.network.setDefaultLink({ lossRate: 0.3, duplicateRate: 0.3, reorderRate: 0.3, delayNs: 40e6 });
@@ -211,7 +211,7 @@ describe('a session', () => {
 });
 
 describe('bad datagrams', () => {
-  it('are counted, and get no answer', () => {
+  it('are counted, and get no response', () => {
     const { scene, tap, a, b } = connected();
     scene.elapse(300);
     const [initiation, data] = [Kind.INITIATION, Kind.DATA].map((wanted) =>
@@ -465,7 +465,7 @@ describe('keys', () => {
     ['client', 10_000],
     [undefined, 10_000],
   ] as const)(
-    'with the role %s get a warning after %d ms without an answer, and a notice of recovery',
+    'with the role %s get a warning after %d ms without a response, and a notice of recovery',
     (role, limitMs) => {
       const { scene, keys, a, b } = pair();
       const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 100);
@@ -556,7 +556,7 @@ describe('keys', () => {
     expect(new Set(a.received)).toEqual(new Set(['local']));
   });
 
-  it('are logged by name: once when they are accepted, and when they are refused after a revocation', () => {
+  it('are logged by name: once when they are accepted, and when they are rejected after a revocation', () => {
     const { scene, keys, a, b } = connected();
     const arrives = (): boolean => {
       scene.elapse(20);

@@ -161,7 +161,7 @@ describe('NAKs', () => {
     expect(peer.takeData()).toHaveLength(2);
   });
 
-  it('are answered after the configured delay', () => {
+  it('are served after the configured delay', () => {
     const { harness, peer, publication } = connected({}, { config: { retransmitUnicastDelayNs: 20 * MS } });
     sendDatagrams(harness, peer, publication, 4);
     peer.sendNak(0, MTU_LENGTH);
@@ -254,7 +254,7 @@ describe('NAKs', () => {
     expect(peer.takeData()).toMatchObject([{ position: firstInWindow }]);
   });
 
-  it('for padding are answered with its header', () => {
+  it('for padding are served with its header', () => {
     const { harness, peer, publication } = connected();
     sendDatagrams(harness, peer, publication, 50);
     peer.sendNak(46 * MTU_LENGTH, TERM_LENGTH - 46 * MTU_LENGTH);
@@ -291,7 +291,7 @@ it('reads a status message for each publication of an endpoint in one pass', () 
 });
 
 describe('NAKs for long ranges', () => {
-  it('are answered over several passes', () => {
+  it('are served over several passes', () => {
     const { harness, peer, publication } = connected({ isMulticastSemantics: true, maxResend: 256 });
     sendDatagrams(harness, peer, publication, 29);
     const count = 16;
@@ -522,7 +522,7 @@ describe('other datagrams', () => {
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-    'can be random or mutated: the stream goes on and nothing grows (seed %i)',
+    'can be random or mutated: the stream continues and nothing grows (seed %i)',
     (seed) => {
       const random = new SeededRandom(seed);
       const harness = new SenderHarness({ seed, conductorCapacity: 16 });

@@ -55,7 +55,7 @@ it('validates an address only by the number that was sent to that address', () =
   expect([maySendAfter(2, nonce), maySendAfter(2, path.nonce)]).toEqual([false, true]);
 });
 
-it('keeps a bounded number of paths for strangers, and all that are in use', () => {
+it('keeps a bounded number of paths for unknown peers, and all that are in use', () => {
   const { paths, socket } = open();
   const path = paths.take('', 0n, 'egress');
   const frame = probe(0n);

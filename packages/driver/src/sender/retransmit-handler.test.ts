@@ -29,7 +29,7 @@ function handler(options: Partial<RetransmitOptions> = {}) {
 }
 
 describe('retransmit handler', () => {
-  it('resends at once, then ignores NAKs within the range for the linger time', () => {
+  it('resends immediately, then ignores NAKs within the range for the linger time', () => {
     const { nak, tick, resends } = handler();
     nak(128, 256, 0);
     nak(256, 32, 10);

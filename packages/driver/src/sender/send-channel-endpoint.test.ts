@@ -434,7 +434,7 @@ describe('manual destinations', () => {
   it.each([
     ['of an endpoint without manual destinations', 'dynamic'],
     ['of an unknown endpoint', 'manual'],
-  ] as const)('%s are refused', (_name, mode) => {
+  ] as const)('%s are rejected', (_name, mode) => {
     const { harness } = several(mode);
     const endpointId = mode === 'manual' ? 12345 : ENDPOINT_ID;
     harness.command({

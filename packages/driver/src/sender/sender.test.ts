@@ -31,7 +31,7 @@ function connected(overrides: Partial<SenderPublicationSpec> = {}, options: Send
   return stream;
 }
 
-describe('what the conductor may give back', () => {
+describe('what the conductor may release', () => {
   const LENGTH = 4 * MTU_LENGTH;
 
   function sent(isMulticastSemantics: boolean) {
@@ -67,7 +67,7 @@ describe('what the conductor may give back', () => {
     expect(harness.system('RETRANSMITS_SENT')).toBe(1);
   });
 
-  it('ends at the position of a SETUP that a receiver may still answer', () => {
+  it('ends at the position of a SETUP that a receiver may still respond to', () => {
     const { harness, publication, report } = sent(false);
     report(1n, LENGTH, EOS_FLAG);
     report(2n, 0, SETUP_FLAG);
@@ -89,7 +89,7 @@ describe('what the conductor may give back', () => {
 });
 
 describe('a new stream', () => {
-  it('sends a SETUP at once and every 100 ms until the first status message', () => {
+  it('sends a SETUP immediately and every 100 ms until the first status message', () => {
     const { harness, peer } = unicast();
     harness.run(1 * MS);
     const [first] = peer.takeSetups();
@@ -364,7 +364,7 @@ describe('receivers', () => {
     expect(publication.state.hasReceivers).toBe(false);
   });
 
-  it('leave at once when they report the end of the stream; the limit stays', () => {
+  it('leave immediately when they report the end of the stream; the limit stays', () => {
     const { harness, peer, publication } = connected();
     peer.sendStatusMessage({ receiverId: 2n });
     peer.sendStatusMessage({ flags: EOS_FLAG });

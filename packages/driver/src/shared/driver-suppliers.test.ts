@@ -24,7 +24,7 @@ describe('suppliers from a module', () => {
     expect(validateTermination?.('', new Uint8Array())).toBe(true);
   });
 
-  it('are refused if the module does not export them or is missing', async () => {
+  it('are rejected if the module does not export them or is missing', async () => {
     const empty = moduleOf('empty', 'exports.other = 1;');
     await expect(loadSuppliers({ suppliersModule: empty })).rejects.toThrow('does not export a suppliers object');
     await expect(loadSuppliers({ suppliersModule: join(directory, 'none.cjs') })).rejects.toThrow(

@@ -63,7 +63,7 @@ describe('preparing the directory', () => {
     expect(platform.files.kind(DIRECTORY)).toBe('directory');
   });
 
-  it('is refused while a driver is active', async () => {
+  it('is rejected while a driver is active', async () => {
     const { world, platform } = newWorld();
     await startDriver(platform);
     world.step(HEARTBEAT_LIMIT_MS * 1e6);
@@ -117,7 +117,7 @@ describe('preparing the directory', () => {
     expect(await prepareAndWait(world)).toEqual({ outcome: 'nothing was thrown', waitedS: 11 });
   });
 
-  it('is refused while the process of a starting driver is alive', async () => {
+  it('is rejected while the process of a starting driver is alive', async () => {
     const { world, platform } = newWorld();
     platform.files.createDirectories(DIRECTORY);
     createCncFile(platform, configOf(platform));
@@ -230,7 +230,7 @@ describe('preparing the directory', () => {
     expect(await failureOf(prepare(platform))).toMatch(/^CNC_VERSION .*file=9.0.0 path=/);
   });
 
-  it('is refused if there is a file with this name', async () => {
+  it('is rejected if there is a file with this name', async () => {
     const { platform } = newWorld();
     platform.files.write('/tmp/file', new Uint8Array(1));
     expect(await failureOf(prepare(platform, { aeronDirectoryName: '/tmp/file' }))).toBe(

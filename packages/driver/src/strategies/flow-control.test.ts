@@ -176,7 +176,7 @@ describe('the fc parameter', () => {
     'tagged,g:9223372036854775808',
     'max,rrwm:0',
     'min,g:/-1',
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(() => parseFlowControl(text)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
   });
 });

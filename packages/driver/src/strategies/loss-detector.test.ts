@@ -67,7 +67,7 @@ describe('loss detector', () => {
     expect(gaps).toEqual([`${INITIAL_TERM_ID}:${TERM_LENGTH - 64}+64`, `${-0x80000000}:0+128`]);
   });
 
-  it('without a delay, reports a gap at once and in each pass', () => {
+  it('without a delay, reports a gap immediately and in each pass', () => {
     const { lossDetector, gaps } = detector(NO_DELAY as StaticDelayGenerator);
     lossDetector.scan(termWith(), state(0, 64), { ns: 5 });
     lossDetector.scan(termWith(), state(0, 64), { ns: 5 });

@@ -25,7 +25,7 @@ describe('estimated repair time', () => {
     expect(repairTime.estimateNs).toBe(100 * US);
   });
 
-  it('rises at once after a long repair', () => {
+  it('rises immediately after a long repair', () => {
     const repairTime = new RepairTime(100 * US);
     repairTime.onRepair(90 * MS);
     expect(repairTime.estimateNs).toBe(100 * MS);

@@ -119,7 +119,7 @@ describe('window loss detector', () => {
     expect(fixture.rebuildPosition).toBe(FRAME);
   });
 
-  it('requests a gap at once when it becomes the first', () => {
+  it('requests a gap immediately when it becomes the first', () => {
     const fixture = new Fixture();
     fixture.receive(0, 2, 4);
     fixture.pass(0);
@@ -175,7 +175,7 @@ describe('window loss detector', () => {
     expect(fixture.pass(1_000_000 + DELAY_NS + RETRY_NS)).toEqual([`@${from}+1`]);
   });
 
-  it('requests skipped data at once, and the rest of a retransmission when it is due', () => {
+  it('requests skipped data immediately, and the rest of a retransmission when it is due', () => {
     const fixture = new Fixture();
     fixture.measure(0);
     const [from, askedNs] = [fixture.hwmPosition / FRAME, 1_000_000 + DELAY_NS];
@@ -192,7 +192,7 @@ describe('window loss detector', () => {
     expect(fixture.rebuildPosition).toBe(fixture.hwmPosition);
   });
 
-  it('repeats a NAK at once when data of a later NAK has arrived', () => {
+  it('repeats a NAK immediately when data of a later NAK has arrived', () => {
     const fixture = new Fixture();
     fixture.measure(0);
     const askedNs = 1_000_000 + DELAY_NS;
@@ -277,7 +277,7 @@ describe('window loss detector', () => {
     expect(fixture.rebuildPosition).toBe(FRAME);
   });
 
-  it('does not divide a gap where the booking ended, because that can be inside a frame', () => {
+  it('does not divide a gap where the reservation ended, because that can be inside a frame', () => {
     const fixture = new Fixture();
     fixture.receive(0);
     fixture.hwmPosition = 6 * FRAME;
@@ -313,7 +313,7 @@ describe('window loss detector', () => {
     expect(fixture.pass(1000 + DELAY_NS + REORDERING_NS)).toEqual([`!${-0x80000000}@0+1`, `!${-0x80000000}@2+1`]);
   });
 
-  it('retries refused NAKs later, in stream order', () => {
+  it('retries rejected NAKs later, in stream order', () => {
     const fixture = new Fixture();
     fixture.receive(0, 2, 4, 6);
     fixture.pass(0);

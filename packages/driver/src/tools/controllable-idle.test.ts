@@ -64,7 +64,7 @@ describe('an idle status', () => {
     expect(parseIdleStatus(text)).toBe(status);
   });
 
-  it.each(['', 'spin', '1.5', '2147483648', '0x1'])('can not be %j', (text) => {
+  it.each(['', 'spin', '1.5', '2147483648', '0x1'])('cannot be %j', (text) => {
     expect(() => parseIdleStatus(text)).toThrow(`status=${text}`);
   });
 });

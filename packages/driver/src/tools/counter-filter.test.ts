@@ -76,7 +76,7 @@ describe('arguments', () => {
     ['delay=', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay='],
     ['delay=0', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0'],
     ['delay=0.25', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0.25'],
-  ])('%s is refused', (argument, message) => {
+  ])('%s is rejected', (argument, message) => {
     expect(() => parseStatArguments([argument])).toThrow(
       expect.objectContaining({ code: 'INVALID_ARGUMENT', message }),
     );

@@ -72,7 +72,7 @@ describe('error-stat of another file', () => {
     expect(text).toContain('Error: of a mark file');
   });
 
-  it.each([4, FILE_LENGTH, 1e9])('refuses the invalid offset %d', async (fileOffset) => {
+  it.each([4, FILE_LENGTH, 1e9])('rejects the invalid offset %d', async (fileOffset) => {
     const harness = harnessWithFile();
     await expect(harness.textOf(errorStat(harness.call(), { file: MARK_FILE, fileOffset }))).rejects.toMatchObject({
       code: 'INVALID_ARGUMENT',

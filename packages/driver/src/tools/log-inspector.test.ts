@@ -166,7 +166,7 @@ describe('log-inspector', () => {
     ]);
   });
 
-  it('refuses a file that is not a log', async () => {
+  it('rejects a file that is not a log', async () => {
     const { harness } = harnessWithLog();
     harness.platform.files.write('/tmp/other', new Uint8Array(300_000));
     await expect(inspect(harness, { path: '/tmp/other' })).rejects.toMatchObject({ code: 'LOG_BUFFER_CORRUPT' });
@@ -174,7 +174,7 @@ describe('log-inspector', () => {
   });
 });
 
-describe('the frames of a damaged term', () => {
+describe('the frames of a corrupt term', () => {
   it('never exceed the term', () => {
     const term = AtomicBuffer.allocate(256);
     for (const frameLength of [33, 224, 257, 0x7fffffff]) {

@@ -100,7 +100,7 @@ describe('a frame of the screen', () => {
     expect(texts(lines(snapshot([], { heartbeatMs: -1 })))[1]).toMatch(/^== the driver was closed =+$/);
   });
 
-  it('shows the change of each counter per second if there is room', () => {
+  it('shows the change of each counter per second if there is space', () => {
     const before = snapshot([row(0, 1000n), row(1, 5n), row(2, 5n)], { timestampMs: NOW_MS - 500 });
     const now = snapshot([row(0, 2_000_000n), row(1, 2n), row(2, 5n), row(3, 1n)]);
     expect(texts(lines(now, { previous: before, columns: 120 })).slice(2, -1)).toEqual([

@@ -50,7 +50,7 @@ describe('advice for a failed tool', () => {
     );
   });
 
-  it('explains how to replace a damaged file', async () => {
+  it('explains how to replace a corrupt file', async () => {
     const harness = new ToolHarness();
     const { cnc } = harness.startDriver();
     const { files } = harness.platform;

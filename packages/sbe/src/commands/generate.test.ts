@@ -146,7 +146,7 @@ describe('a schema that is wrong', () => {
       MESSAGE_LINE,
       'has the unknown valueRef "E.B"',
     ],
-  ])('is refused for %s', (_what, types, message, line, problem) => {
+  ])('is rejected for %s', (_what, types, message, line, problem) => {
     const [first = '', advice = '', ...rest] = errorOf(schema(types, message)).split('\n');
     expect(first).toMatch(new RegExp(`^${PATH}:${line}: <`));
     expect(first).toContain(problem);
@@ -162,7 +162,7 @@ describe('a schema that is wrong', () => {
       schema('', '').replace('</message>', '</message><message name="Other" id="1"/>'),
       'has the same name or id as the message Test',
     ],
-  ])('is refused as a whole: %#', (text, problem) => {
+  ])('is rejected as a whole: %#', (text, problem) => {
     expect(errorOf(text)).toContain(problem);
   });
 });

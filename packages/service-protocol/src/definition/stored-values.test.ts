@@ -49,11 +49,11 @@ describe('the value of a message', () => {
     ['changes bytes again', after(v.instance(Uint8Array), (bytes) => bytes.map((each) => each + 1)), Uint8Array.of(1)],
     ['lengthens a list', after(v.array(v.number()), (list) => [...list, 0]), []],
     ['renames', after(v.object({ a: v.optional(v.number()) }), ({ a }) => ({ b: a })), { a: 1 }],
-  ])('is refused if its schema %s', (_, schema, given) => {
+  ])('is rejected if its schema %s', (_, schema, given) => {
     expect(() => storedValueOf(schema, given, MAX_LENGTH)).toThrow('the schema transforms the value');
   });
 
-  it('is refused if its schema makes an instance of a class', () => {
+  it('is rejected if its schema makes an instance of a class', () => {
     const schema = after(v.unknown(), (each) => new Box(each));
     expect(() => storedValueOf(schema, 1, MAX_LENGTH)).toThrow('type=Box');
   });

@@ -16,7 +16,7 @@ it('an allocation has its length, and wastes less than a quarter', () => {
   }
 });
 
-it('the pool keeps at most 4 MiB, and makes room when other lengths are asked for', () => {
+it('the pool keeps at most 4 MiB, and makes space when other lengths are asked for', () => {
   const reusedCountOf = (length: number, count: number): number => {
     const earlier = Array.from({ length: count }, () => allocateBytes(length));
     earlier.forEach(recycleBytes);

@@ -79,7 +79,7 @@ describe('the envelope', () => {
     expect(Buffer.from(encode(-12n)).toString('hex')).toBe('c703002d3132');
   });
 
-  it('refuses a short message that announces huge arrays, without allocating them', () => {
+  it('rejects a short message that announces huge arrays, without allocating them', () => {
     expect(decode(Buffer.from('dd01e00000'.repeat(10_000), 'hex'))).toBeUndefined();
   });
 
@@ -137,13 +137,13 @@ describe('the envelope', () => {
     [[9, null, null], { code: null, result: null }],
     [[9, 'E', 'text'], { code: 'E', message: 'text' }],
     [[9, 'E', 'text', 0], { code: 'E', message: 'text', data: 0 }],
-  ])('names the fields of the answer %j, and writes them back', (fields, outcome) => {
+  ])('names the fields of the response %j, and writes them back', (fields, outcome) => {
     expect(decodeResponse(fields)).toEqual({ id: 9, outcome });
     expect(responseFields(9, outcome)).toStrictEqual(fields);
   });
 });
 
-it('the writer makes the bytes that the encoder makes of the same answers', () => {
+it('the writer makes the bytes that the encoder makes of the same responses', () => {
   const ids = [null, 0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER];
   const writer = new PackedWriter();
   for (const count of [1, 15, 16, 300]) {

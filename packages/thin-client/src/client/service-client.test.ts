@@ -115,7 +115,7 @@ it.each([
   ...Object.keys(ARGUMENTS).map((name) => [name, 'the leader']),
   ['balance', 'a standby'],
   ['status', 'a standby'],
-])('%s at %s refuses options that it would ignore, and sends nothing', async (name, cursor) => {
+])('%s at %s rejects options that it would ignore, and sends nothing', async (name, cursor) => {
   const { call, sent } = await connect(cursor === 'a standby');
   await expect(call(name, { idempotencykey: 'k' })).rejects.toMatchObject(rejection('option=idempotencykey'));
   await expect(call(name, 'order-17')).rejects.toMatchObject(rejection('options="order-17"'));
@@ -128,7 +128,7 @@ it.each([
   ['balance', { idempotencyKey: 'k' }, 'option=idempotencyKey'],
   ['balance', { maxAgeMs: 5 }, 'option=maxAgeMs'],
   ['admin.acceptLoss', { force: 'false' }, 'force=false'],
-])('%s refuses %j', async (name, options, text) => {
+])('%s rejects %j', async (name, options, text) => {
   const { call, sent } = await connect();
   await expect(call(name, options)).rejects.toMatchObject(rejection(text));
   expect(sent).toEqual([]);

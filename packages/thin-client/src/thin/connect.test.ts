@@ -17,4 +17,4 @@ it.each([
   [{ url, token: Promise.resolve('t') }, 'type=object'],
   [{ url, onConnectionChange: true }, 'option=onConnectionChange type=boolean'],
   [{ url, connectTimeoutMs: 'soon' }, 'connectTimeoutMs=soon'],
-])('connect refuses %j', (options, problem) => expect(connect(options as never)).rejects.toThrow(problem));
+])('connect rejects %j', (options, problem) => expect(connect(options as never)).rejects.toThrow(problem));

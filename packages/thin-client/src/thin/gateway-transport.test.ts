@@ -173,7 +173,7 @@ it('the timeout of a connect names what has happened at each gateway', async () 
   expect(await failure).toMatch(/=2000; ws:..a is down; ws:..b is down; no response from the gateway at ws:..c$/);
 });
 
-it('a gateway is abandoned only if it answers no ping, and then within 5 s each time', async () => {
+it('a gateway is abandoned only if it responds to no ping, and then within 5 s each time', async () => {
   await fixture.connect();
   await fixture.pass(60_000);
   expect(fixture.attemptsMs).toHaveLength(1);
@@ -198,7 +198,7 @@ it('a frame that arrives slowly counts as activity, and each third attempt to co
   expect(pausesMs.map((pauseMs) => pauseMs > 5000)).toEqual([false, false, true, false]);
 });
 
-it('a blocked event loop ends neither the connection nor a call whose answer has arrived', async () => {
+it('a blocked event loop ends neither the connection nor a call whose response has arrived', async () => {
   const { command } = await fixture.connect();
   fixture.replies.ping = [];
   const results = Promise.all([command('answered'), command('lost', { timeoutMs: 9000 })]);
@@ -325,7 +325,7 @@ describe('a token', () => {
     expect(await code).toBe('UNAUTHENTICATED');
   });
 
-  it('that is refused at first makes connecting fail at once', async () => {
+  it('that is rejected at first makes connecting fail immediately', async () => {
     fixture.replies.open = [EXPIRED];
     await expect(fixture.connect('t')).rejects.toMatchObject({ code: 'UNAUTHENTICATED', outcome: 'not-applied' });
   });

@@ -54,7 +54,7 @@ function lateService(rejectionOf: (commandCount: number) => string | undefined) 
 }
 
 it.each([undefined, 'NOT_STARTED', 'CLIENT_EXPIRED'])(
-  'long messages arrive intact while their memory is reused, also after the refusal %s',
+  'long messages arrive intact while their memory is reused, also after the rejection %s',
   async (code) => {
     const { stored, producer } = lateService((commandCount) => (commandCount % 7 === 0 ? code : undefined));
     const value = new Uint8Array(6000);

@@ -76,7 +76,7 @@ describe('a permission', () => {
     ]);
   });
 
-  it('is refused if it is declared with the wrong method', () => {
+  it('is rejected if it is declared with the wrong method', () => {
     expect(() => service.allow('put', (_, input) => input === undefined)).toThrow('Use allowInput');
     expect(() => service.allowInput('done' as never, () => true)).toThrow('a command or a query: name=done');
   });
@@ -110,7 +110,7 @@ describe('a long string', () => {
   const Slow = v.pipe(v.string(), v.regex(/^(a+)+$/));
   const quick = defineService({ version: 1 }).command('put', v.string(), () => 1);
 
-  it('has a time limit on each path to a schema that is outside the log', () => {
+  it('has a timeout on each path to a schema that is outside the log', () => {
     const slow = defineService({ version: 1 })
       .command('put', Slow, () => 1)
       .query('get', Slow, () => 1);
@@ -129,7 +129,7 @@ describe('a long string', () => {
     expect(ann.lateResponses).toEqual([]);
   });
 
-  it('must also be quick for a version that may begin before it is in the log', () => {
+  it('must also be quick for a version that may start before it is in the log', () => {
     const service = new TestService(quick);
     service.replaceCode(quick.upgrade({ version: 2 }).command('put', Slow, () => 2));
     const ann = service.connect('ann');
@@ -137,7 +137,7 @@ describe('a long string', () => {
     expect([hostile, text, `!${text}`].map(passes)).toEqual([false, true, true]);
   });
 
-  it('never runs without a time limit in a version that has not begun, whose permission is unknown', () => {
+  it('never runs without a timeout in a version that has not started, whose permission is unknown', () => {
     const check = jest.fn(() => true);
     const service = new TestService(quick);
     const guarded = quick.upgrade({ version: 2 }).command('put', v.custom(check), () => 2);
@@ -237,7 +237,7 @@ it.each([
   ['deep arrays', Buffer.alloc(20_000, 0x91).fill(0, 19_999)],
   ['integer names, for which V8 reserves arrays', Buffer.from(encode(Array(2000).fill({ 1000: 0 })))],
   ['the names 2500, 1030 and 0 in this order', Buffer.from(`dc07d0${'83cd09c400cd0406000000'.repeat(2000)}`, 'hex')],
-])('an input of %s is not decoded, but its call can be answered', (_, input) => {
+])('an input of %s is not decoded, but its call can get a response', (_, input) => {
   const bytes = Buffer.concat([encode([2, 7, 'get', 0]).subarray(0, -1), input]);
   expect(decodeMessage({ bytes } as unknown as AtomicBuffer, 0, bytes.length)).toEqual([2, 7, 'get', UNDECODED_INPUT]);
 });

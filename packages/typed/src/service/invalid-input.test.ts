@@ -25,7 +25,7 @@ function expectRejected(client: TestClient, message: unknown, code = 'INVALID_IN
   ]);
 }
 
-it.each(CALL_NAMES)('%s refuses a further field, and a value of the wrong kind in each field', (name) => {
+it.each(CALL_NAMES)('%s rejects a further field, and a value of the wrong kind in each field', (name) => {
   const client = connect();
   const { kind, fields } = BUILT_IN_CALLS[name];
   expectRejected(client, [...messageFor(client, name), null], 'INVALID_MESSAGE');
@@ -58,7 +58,7 @@ it.each<[BuiltInName, string, (more: object) => object]>([
   ],
   ['aeron.take', 'a list of ids', (more) => ({ done: [{ lease: 1, ids: [0], ...more }] })],
   ['aeron.finish', 'an output', (more) => ({ outputs: [{ topic: 'orders', records: recordWith({}), ...more }] })],
-])('%s refuses an unknown field in %s', (name, _, changesWith) => {
+])('%s rejects an unknown field in %s', (name, _, changesWith) => {
   const client = connect();
   client.call(...valid(name, changesWith({})));
   expectRejected(client, messageFor(client, name, changesWith({ extra: null })));
@@ -96,14 +96,14 @@ it('the name of a call can come with a traceparent, and with nothing else', () =
   expectRejected(client, named('extra'), 'INVALID_MESSAGE');
 });
 
-it('a built-in command refuses an idempotency key', () => {
+it('a built-in command rejects an idempotency key', () => {
   const client = connect();
   const message = client.command(...valid('aeron.publish'), { idempotencyKey: 'key' });
   expect(textOf(client.validate(message).outcome)).toContain('no idempotency key');
   expectRejected(client, message);
 });
 
-it('a publish refuses the headers of the cluster, wherever they stand', () => {
+it('a publish rejects the headers of the cluster, wherever they stand', () => {
   const client = connect();
   const batchWith = (name: string) => ({
     records: Buffer.concat([recordWith({}), recordWith({ a: '', [name]: '1' })]),

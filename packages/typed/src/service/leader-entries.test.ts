@@ -143,7 +143,7 @@ it('at a low disk, a short command causes only a short leader entry', () => {
   expect(Buffer.concat(service.leaderEntries).length).toBeLessThan(1500);
 });
 
-it('whatever is damaged, verify names exactly the unreadable messages, and all others serve after their loss', () => {
+it('whatever is corrupt, verify names exactly the unreadable messages, and all others serve after their loss', () => {
   const hits = fc.array(
     fc.record({ file: fc.nat(), at: fc.nat(200_000), length: fc.constantFrom(1, 1, 4096, 200_000) }),
     { maxLength: 25 },

@@ -55,7 +55,7 @@ const namesOf = (rows: readonly { name: string }[]) => rows.map(({ name }) => na
 const rejection = (code: string, text: RegExp) => ({ code, message: expect.stringMatching(text) });
 
 describe('grants', () => {
-  it('add up, and a revoke removes only the rights that it names, from the grant that it names', () => {
+  it('add up, and a revoke removes only the permissions that it names, from the grant that it names', () => {
     const { service, member, grant, revoke } = start();
     const other = { caller: 'bob', topics: 'trips*', permissions: ['read'] };
     const listed = () => member.call(...valid('aeron.grants'));
@@ -81,7 +81,7 @@ describe('grants', () => {
     expect([namesFor('bob'), namesFor('')]).toEqual([['bob', '*'], []]);
   });
 
-  it('refuse a command that grants or revokes nothing', () => {
+  it('reject a command that grants or revokes nothing', () => {
     const { member, grant } = start();
     grant('read');
     expect(member.attempt(...valid('aeron.grant', { permissions: [] }))).toEqual(
@@ -191,7 +191,7 @@ describe('dead letters', () => {
   });
 });
 
-it('a handler may publish only where its caller may, and a refusal stops nothing', () => {
+it('a handler may publish only where its caller may, and a rejection stops nothing', () => {
   const { service, ann, bob, grant } = start();
   grant('read', 'consume', 'share');
   ann.call(...valid('aeron.publish'));
@@ -248,7 +248,7 @@ describe('events', () => {
     expect(READ_RESULT.unpack(ann.call(...valid('aeron.read', { only: ['paid'] }))).batches).toHaveLength(1);
   });
 
-  it('that a caller may not see are passed over only in its own consumer', () => {
+  it('that a caller may not see are skipped only in its own consumer', () => {
     const { ann, bob } = start(mine.allow('consumers', () => true));
     ann.call(...valid('aeron.join', EVENTS));
     ann.call('place', 'eve');
@@ -345,7 +345,7 @@ describe('a permission', () => {
     expect(places).toEqual(['leader', 'log', 'leader', 'log', 'leader', 'leader']);
   });
 
-  it.each<BuiltInName>(['aeron.publish', 'setLimit'])('that refuses %s changes the hash only in the log', (name) => {
+  it.each<BuiltInName>(['aeron.publish', 'setLimit'])('that rejects %s changes the hash only in the log', (name) => {
     const { service, bob } = start();
     const { scalars } = service.state;
     const before = scalars.resultHash;
@@ -356,7 +356,7 @@ describe('a permission', () => {
   });
 });
 
-describe('a refusal', () => {
+describe('a rejection', () => {
   interface Rejected {
     readonly call: BuiltInName;
     readonly about?: object;
@@ -394,7 +394,7 @@ describe('a refusal', () => {
     [/needs a key or a principal/, { call: 'aeron.read', is: { name: '', key: 'keyless' } }],
     [/for operators: name=aeron.grant caller=bob/, { call: 'aeron.grant' }],
     [/topic not found: topic=trips/, { call: 'aeron.delete', about: { topic: 'trips' }, code: open }],
-  ])('says what would help: %s', (advice, { call, about, permissions = [], is, code }) => {
+  ])('reports what would help: %s', (advice, { call, about, permissions = [], is, code }) => {
     const { service, grant } = start(code);
     grant(...permissions);
     expect(textOf(service.connect(is ?? 'bob').attempt(...valid(call, about)))).toMatch(advice);

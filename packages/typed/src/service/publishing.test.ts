@@ -76,7 +76,7 @@ describe('a handler that publishes', () => {
     expect(textOf(start().ann.attempt('misuse', args))).toContain(problem);
   });
 
-  it('uses the quota of its caller, and a refusal leaves the idempotency key unused', () => {
+  it('uses the quota of its caller, and a rejection leaves the idempotency key unused', () => {
     const { service, member, ann } = start();
     const limit = (limitBytes: number) =>
       member.log(messageFor(member, 'setLimit', { name: 'topicDiskBytes', limitBytes }));
@@ -89,7 +89,7 @@ describe('a handler that publishes', () => {
     expect(cursor()).toBe('ok');
   });
 
-  it('waits as a timer while its topic is full, and holds up no other timer', () => {
+  it('waits as a timer while its topic is full, and blocks no other timer', () => {
     const { service, member, ann, count } = start();
     ann.call('place', { id: 'a' });
     member.call(...valid('aeron.configure', { settings: { maxBytes: 2 ** 20, keepUnread: true } }));
@@ -104,7 +104,7 @@ describe('a handler that publishes', () => {
     expect([count(), service.state.timers.size]).toEqual([5, 0]);
   });
 
-  it('is refused at a low disk although it frees a row, and waits there as a timer', () => {
+  it('is rejected at a low disk although it frees a row, and waits there as a timer', () => {
     const { service, ann, count } = start();
     ann.call('place', { id: 'a' });
     const [remind = 0] = ann.call<number[]>('plan', 'b');

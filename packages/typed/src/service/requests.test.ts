@@ -120,7 +120,7 @@ describe('the service', () => {
     expect(call('add', '5')).toEqual([null, 5]);
   });
 
-  it('responds to a duplicate from memory, and ignores one that comes after its answer was dropped', () => {
+  it('responds to a duplicate from memory, and ignores one that comes after its response was dropped', () => {
     const { send, clientId } = start(counter);
     const add = (id: number, oldestPendingId: number) =>
       send([1, id, clientId, SECRET, oldestPendingId, null, 'add', '1']);
@@ -129,7 +129,7 @@ describe('the service', () => {
     expect(send([2, 9, 'get'])).toEqual([9, null, 2]);
   });
 
-  it('runs each command of a list separately, and answers in lists that fit the shortest term', () => {
+  it('runs each command of a list separately, and responds in lists that fit the shortest term', () => {
     const { send, clientId, responses } = start(counter.command('text', v.number(), (_, length) => 'x'.repeat(length)));
     const command = (id: number, name: string, input: unknown) => [1, id, clientId, SECRET, 1, null, name, input];
     const list = [command(1, 'add', '1'), command(2, 'add', 5), [5, 3], command(1, 'add', '1'), command(4, 'add', '1')];
@@ -145,7 +145,7 @@ describe('the service', () => {
     expect([...responses, last].map((each) => each?.length)).toEqual([2, 1, 1, 1]);
   });
 
-  it('lets no other client read the answers of a caller, or suppress its commands', () => {
+  it('lets no other client read the responses of a caller, or suppress its commands', () => {
     const { send, call, clientId } = start(counter);
     call('add', '7');
     expect(send([0, 0, 1, 99])?.[2]).not.toBe(clientId);
@@ -166,7 +166,7 @@ describe('the service', () => {
     expect(send([3, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
   });
 
-  it('answers a query in the same way on both paths, and runs no command that is marked as a query', () => {
+  it('responds to a query in the same way on both paths, and runs no command that is marked as a query', () => {
     const { send, call, clientId } = start(counter);
     call('add', '3');
     expect(send([1, 5, clientId, SECRET, 5, null, 'add', '1'], '', 'onQuery')?.[1]).toBe('INVALID_MESSAGE');
@@ -177,7 +177,7 @@ describe('the service', () => {
     expect(send(undefined)?.slice(0, 2)).toEqual([null, 'INVALID_MESSAGE']);
   });
 
-  it('refuses a newer envelope by name, registers no client, and reports which version to use', () => {
+  it('rejects a newer envelope by name, registers no client, and reports which version to use', () => {
     const { send, clientId } = start(counter);
     expect(send([0, 7, 2, SECRET])).toEqual([
       7,
@@ -231,7 +231,7 @@ describe('work', () => {
     expect(send([2, 1, 'size'])).toEqual([1, null, 40]);
   });
 
-  it('is limited for a list, however often it repeats a heavy command or a long answer', () => {
+  it('is limited for a list, however often it repeats a heavy command or a long response', () => {
     const { send, clientId, responses } = start(service);
     const command = (id: number, name: string, input: unknown) => [1, id, clientId, SECRET, 1, null, name, input];
     const list = send([1, 2, 3, 4, 5].map((id) => command(id, 'fill', 40))) as unknown[][];
@@ -259,7 +259,7 @@ describe('a permission', () => {
   it.each<[string, unknown]>([
     ['a number', (_: unknown, amount = 0) => amount < 100],
     ['fields', (_: unknown, { isAdmin } = { isAdmin: false }) => !isAdmin],
-  ])('of allow lets nobody in by the default of %s', (_, permission) => {
+  ])('of allow admits no caller by the default of %s', (_, permission) => {
     const { call } = start(service.allow('set', permission as never));
     expect(call('set', 'ada')?.[0]).toEqual(expect.any(String));
   });
@@ -469,7 +469,7 @@ describe('events', () => {
     expect(fingerprints[0]).toEqual(fingerprints[1]);
   });
 
-  it('can not be changed by a permission', () => {
+  it('cannot be changed by a permission', () => {
     const { call, send } = start(service.allow('bytes', (_, bytes) => bytes.fill(2).length === 1));
     call('emitBytes');
     expect([1, 2].map(() => [...(eventsOf(send(readOf({})))[0] as Uint8Array)])).toEqual([[1], [1]]);
@@ -543,6 +543,6 @@ it.each([
   [() => defineService({ version: 1, state: { t: table<{ a: 1 }>().index('i', ['a', '-a']) } }), 'no duplicate fields'],
   // @ts-expect-error an index takes only fields of the row
   [() => defineService({ version: 1, state: { t: table<{ a: 1 }>().index('i', [7]) } }), 'fields=7'],
-])('a definition is refused: %s', (define, problem) => {
+])('a definition is rejected: %s', (define, problem) => {
   expect(define).toThrow(problem);
 });

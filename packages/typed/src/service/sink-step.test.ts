@@ -62,7 +62,7 @@ it.each([
   expect([codeOf(ann.log(stepped(word, 1)).outcome), progress()]).toEqual([code, [offset, 1]]);
 });
 
-it('needs the rights and the epoch of the consumer, also before the log', () => {
+it('needs the permissions and the epoch of the consumer, also before the log', () => {
   const { service, ann, stepAt, stepped, progress } = start();
   const bob = service.connect('bob');
   const attempts = [

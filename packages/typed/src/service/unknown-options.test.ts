@@ -27,7 +27,7 @@ it.each([
   ['options=true', () => orders.index('at', ['at'], true as never)],
   ['unique="true"', () => orders.index('at', ['at'], { unique: 'true' } as never)],
   ['option=credentials', () => createTypedService(definition, { credentials: 'a' } as never)],
-])('a declaration is refused with %s', (text, declare) => {
+])('a declaration is rejected with %s', (text, declare) => {
   expect(declare).toThrow(expect.objectContaining({ code: 'CONFIGURATION', message: expect.stringContaining(text) }));
 });
 

@@ -83,7 +83,7 @@ describe('a command', () => {
     expect(service.connect('eve').validate(ann.command('order'))).toMatchObject(clientExpired);
   });
 
-  it('gets no answer when its caller no longer waits for it', () => {
+  it('gets no response when its caller no longer waits for it', () => {
     const { ann } = start();
     ann.log(ann.command('order', 1, { id: 51, oldestPendingId: 50 }));
     expect(ann.validate(ann.command('order', 1, { id: 49 }))).toMatchObject({ passes: false, responses: [] });
@@ -97,7 +97,7 @@ describe('a command', () => {
     expect(ann.log(messageFor(ann, 'aeron.delete'))).toMatchObject({ outcome: { code: null }, isInvalid: false });
   });
 
-  it('that has run gets its first answer without the log, after its caller has lost the permission', () => {
+  it('that has run gets its first response without the log, after its caller has lost the permission', () => {
     const { service, ann } = start();
     const command = ann.command('order');
     ann.log(command);
@@ -105,7 +105,7 @@ describe('a command', () => {
     expect(ann.validate(command)).toMatchObject({ passes: false, outcome: { code: null, result: 'x' } });
   });
 
-  it('without a permission is tolerated a few times, if it is short and its idempotency key has an answer', () => {
+  it('without a permission is tolerated a few times, if it is short and its idempotency key has a response', () => {
     const { service, ann } = start();
     const withKey = (idempotencyKey: string) => ann.command('order', 1, { idempotencyKey });
     ann.log(withKey('used'));

@@ -53,7 +53,7 @@ it('a batch that is fetched after a reset does not lose its order', () => {
   expect(receive(lease)).toMatchObject({ offsets: [0, 1, 2], follows: [-1, 0, 1] });
 });
 
-it('the outputs of a message can not give a topic two encodings', () => {
+it('the outputs of a message cannot give a topic two encodings', () => {
   const { service, member, lease } = start(['a']);
   member.call(...valid('aeron.create', { topic: 'out' }));
   const outputs = [true, false].map((isPacked) => ({ topic: 'out', records: recordOf(undefined, isPacked) }));

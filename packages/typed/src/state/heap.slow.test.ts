@@ -146,7 +146,7 @@ it('a million keys take at most 150 MiB, nearly all of it outside the heap, and 
   ]);
 });
 
-it('clients that once had many answers take less than twice what is counted', () => {
+it('clients that once had many responses take less than twice what is counted', () => {
   const outcome = new Uint8Array(40);
   const ratio = ratioOf((_, { clients }, index) => {
     const client = clients.add(index, '', 0, 0);

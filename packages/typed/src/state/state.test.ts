@@ -327,7 +327,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('is refused if it is truncated, or of another service', async () => {
+  it('is rejected if it is truncated, or of another service', async () => {
     await expect(load([...filled().snapshot()].slice(0, -1))).rejects.toThrow(
       expect.objectContaining({ code: 'SNAPSHOT_UNUSABLE', message: expect.stringContaining('is truncated') }),
     );
@@ -340,7 +340,7 @@ describe('a snapshot', () => {
   });
 });
 
-it('a client keeps only the answers that it may be missing, and no other identity can evict it', () => {
+it('a client keeps only the responses that it may be missing, and no other identity can evict it', () => {
   const { clients } = newState();
   const small = { ...limits, responseMemoryBytes: 20_000 };
   clients.add(1, 'shop', 42, 0);
@@ -377,7 +377,7 @@ it('a sweep drops the keys that have been due for longest, wherever their caller
   expect([...keys.quotas.identities]).toEqual(['busy']);
 });
 
-it('identities that have gone leave room for new ones', () => {
+it('identities that have gone leave space for new ones', () => {
   const { clients, keys } = newState();
   const scaled = { ...NO_RULES.limits, keyMemoryBytes: 40_000, responseMemoryBytes: 40_000 };
   const admitted = Array.from({ length: 200 }, (_, id) => {
@@ -395,7 +395,7 @@ it('identities that have gone leave room for new ones', () => {
   expect(admitted.indexOf(false)).toBe(-1);
 });
 
-it('the default limits carry 10,000 keys a second for good, each for two minutes', () => {
+it('the default limits sustain 10,000 keys a second indefinitely, each for two minutes', () => {
   const { keyMemoryBytes, keyTtlMs } = NO_RULES.limits;
   const { keys } = newState();
   // A hundredth of the rate in a hundredth of the memory, with UUIDs as keys and results of 100 bytes.
@@ -412,7 +412,7 @@ it('the default limits carry 10,000 keys a second for good, each for two minutes
   expect([keyTtlMs, held.includes(undefined), keys.get({ owner: '' }, keyAt(0))]).toEqual([120_000, false, undefined]);
 });
 
-it('identities that take all they can get leave room for the next, and stay below twice the limit', () => {
+it('identities that take all they can get leave space for the next, and stay below twice the limit', () => {
   const quotas = new CallerQuotas();
   const amounts = ['a', 'b', 'c', 'd'].map((identity) => {
     let amount = 0;

@@ -52,7 +52,7 @@ it.each<[string, string, RequestOptions, number]>([
   ['DNS rebinding', 'drivers', { headers: { host: 'localhost.example.com' } }, 403],
   ['a path outside the page', '..%2f..%2fpackage.json', {}, 404],
   ['a POST', 'drivers', { method: 'POST' }, 404],
-])('answers %s', async (_what, path, options, status) => expect(await statusOf(path, options)).toBe(status));
+])('responds to %s', async (_what, path, options, status) => expect(await statusOf(path, options)).toBe(status));
 
 it('forbids foreign content, and keeps the token out of referrers', async () => {
   const { headers } = await fetch(`${view.url}none`);
@@ -60,7 +60,7 @@ it('forbids foreign content, and keeps the token out of referrers', async () => 
   expect(headers.get('referrer-policy')).toBe('no-referrer');
 });
 
-it('refuses a weak token, a port that is in use, and a target that is no URL', async () => {
+it('rejects a weak token, a port that is in use, and a target that is no URL', async () => {
   for (const options of [{ token: 'short' }, { port: Number(new URL(view.url).port) }, { connect: ['a=b'] }]) {
     await expect(AeronView.launch(options)).rejects.toMatchObject({ code: 'CONFIGURATION' });
   }

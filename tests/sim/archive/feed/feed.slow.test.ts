@@ -85,7 +85,7 @@ describe('the random run', () => {
     expect(actions.get('left live')).toBeGreaterThan(0);
   });
 
-  it('notices a publication that goes on unrecorded', async () => {
+  it('notices a publication that continues unrecorded', async () => {
     jest.spyOn(Publication.prototype, 'fail').mockReturnValue();
     const { failures } = await runSeeds('feed', { first: 2, count: 4, budgetMs: 0 });
     expect(JSON.stringify(failures)).toContain('did not come to pass: a new message is recorded');
@@ -263,7 +263,7 @@ describe('a publication with autoRecover', () => {
     expect(await readToEnd()).toEqual(['old', text, '']);
   });
 
-  it('says what is unacknowledged if the archive stays away', async () => {
+  it('reports what is unacknowledged if the archive stays down', async () => {
     const { vault, client, resuming, settle, reports } = await open({ reconnectTimeoutNs: '1s' });
     const { publication } = await resuming();
     await vault.end('driver', 'kill');
@@ -435,7 +435,7 @@ describe('the claims and batches of a publication with autoRecover', () => {
     );
   });
 
-  it('begin with zeros, also in memory that has kept other messages', async () => {
+  it('start with zeros, also in memory that has kept other messages', async () => {
     const { client, resuming, settle } = await open({}, 'local');
     const { publication } = await resuming();
     while (publication.position < 600_000) {
@@ -493,7 +493,7 @@ describe('a reader', () => {
     );
   });
 
-  it('goes on with live, unless it is given an end', async () => {
+  it('continues with live, unless it is given an end', async () => {
     const { plain, read, until } = await open();
     const { publication, reader } = await plain();
     const [fromLive, bounded, stopped] = [
@@ -515,7 +515,7 @@ describe('a reader', () => {
     ]);
   });
 
-  it.each(['second', 'restarted'])('does not hold back a %s publisher', async (kind) => {
+  it.each(['second', 'restarted'])('does not delay a %s publisher', async (kind) => {
     const { stage, client, plain, settle, until } = await open();
     const first = await plain();
     if (kind === 'restarted') {

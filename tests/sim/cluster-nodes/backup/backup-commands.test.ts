@@ -58,7 +58,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'begins a new incarnation with each restore, and refuses a member that has kept the old one',
+    'starts a new incarnation with each restore, and rejects a member that has kept the old one',
     () =>
       withFixture({ nodes: 3 }, async (stage) => {
         const { cluster } = stage;
@@ -99,7 +99,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'begins one incarnation if the members are restored and started one after the other',
+    'starts one incarnation if the members are restored and started one after the other',
     () =>
       withFixture({ nodes: 3, stepMs: 8, allowsNodeFailures: true }, async (stage) => {
         const { cluster } = stage;
@@ -127,7 +127,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'finds damage in a mirror, which does not continue another log',
+    'finds corruption in a mirror, which does not continue another log',
     () =>
       withFixture({ nodes: 1 }, async (stage) => {
         const { files } = stage.cluster.world.platform(VAULT);

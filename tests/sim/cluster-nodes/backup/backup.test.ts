@@ -13,7 +13,7 @@ const STATES = ['BACKUP_QUERY', 'SNAPSHOT_RETRIEVE', 'LIVE_LOG_RECORD', 'LIVE_LO
 
 describe('a backup', () => {
   it(
-    'goes on after it was killed in each state, and restores the cluster',
+    'continues after it was killed in each state, and restores the cluster',
     () =>
       withFixture({ nodes: 1 }, async (stage) => {
         const { cluster } = stage;
@@ -99,7 +99,7 @@ describe('a backup', () => {
   );
 
   it(
-    'begins at the latest snapshot, follows the leader through an election, and asks again when told',
+    'starts at the latest snapshot, follows the leader through an election, and asks again when told',
     () =>
       withFixture({}, async (stage) => {
         const { cluster } = stage;

@@ -104,7 +104,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'accepts the data directory of a member too, and says what is wrong with another one, and with a stopped member',
+    'accepts the data directory of a member too, and reports what is wrong with another one, and with a stopped member',
     () =>
       withFixture({}, async (stage) => {
         const { id } = await stage.cluster.awaitLeader();
@@ -194,7 +194,7 @@ describe('a member', () => {
   );
 
   it(
-    'answers heartbeats, and refuses standby snapshots by default',
+    'responds to heartbeats, and rejects standby snapshots by default',
     () =>
       withFixture({ nodes: 1 }, async (stage) => {
         const BODY_OFFSET = 8;

@@ -104,7 +104,7 @@ it(
 );
 
 it(
-  'restore leaves nothing, or a directory that a member refuses, or all',
+  'restore leaves nothing, or a directory that a member rejects, or all',
   () =>
     onBackupHost(OPTIONS, async (vault) => {
       const command = 'restore /new/cluster /new/archive';

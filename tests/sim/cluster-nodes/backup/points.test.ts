@@ -10,7 +10,7 @@ import { BackupHost, onBackupHost } from './backup-host.ts';
 const RESTORE = 'restore /new/cluster /new/archive';
 const OFTEN = { ...PROPERTIES, 'aeron.cluster.backup.interval': '1s' };
 
-it('a run goes on after a purge, copies only what is new, and each point restores independently', () =>
+it('a run continues after a purge, copies only what is new, and each point restores independently', () =>
   onBackupHost(PURGING, async (vault, site) => {
     await site.append('z', 500);
     const first = await vault.backUp();
@@ -90,7 +90,7 @@ it('a directory takes points of a new incarnation, whose files have the same nam
     }
   }));
 
-it('a run finds the damage in the parts that it would share, and repairs the older points', () =>
+it('a run finds the corruption in the parts that it would share, and repairs the older points', () =>
   onBackupHost({}, async (vault, site) => {
     await site.append('a', 7000, 2);
     await site.cluster.snapshot();
@@ -121,7 +121,7 @@ it('a run finds the damage in the parts that it would share, and repairs the old
     expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
   }));
 
-it('a run goes on from a newer snapshot if the member deletes what it is copying', () =>
+it('a run continues from a newer snapshot if the member deletes what it is copying', () =>
   onBackupHost(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     const { faults } = vault.host.disk;
@@ -158,7 +158,7 @@ it('a run finds the leader, takes each block from a member that has it, and take
     expect(vault.points).toHaveLength(1);
   }));
 
-it('a following backup goes on after a failover, prunes, and can be read meanwhile', () =>
+it('a following backup continues after a failover, prunes, and can be read meanwhile', () =>
   onBackupHost({ ...PURGING, nodes: 3 }, async (vault, site) => {
     const { cluster } = site;
     const stop = new AbortController();
@@ -215,13 +215,13 @@ it('a following backup notices within seconds that its member is killed, and ask
     );
   }));
 
-it('a following backup exits with an error if the cluster stays away', () =>
+it('a following backup exits with an error if the cluster stays down', () =>
   onBackupHost({}, async (vault, site) => {
     site.leader.kill();
     expect(await vault.run('backup', { follow: true, followTimeoutMs: '4s' })).toMatch(/^1 .*incomplete: no member/s);
   }));
 
-it('a full disk ends a backup safely, and a restore checks its room first', () =>
+it('a full disk stops a backup safely, and a restore checks the free space first', () =>
   onBackupHost({}, async (vault, site) => {
     await site.append('a', 70_000, 4);
     await site.cluster.snapshot();
@@ -236,7 +236,7 @@ it('a full disk ends a backup safely, and a restore checks its room first', () =
     expect(await vault.run(RESTORE, { platform })).toMatch(/^0 member restored(?!.*Grants and limits)/s);
   }));
 
-it('damage without a copy fails a run, and the advice leads to a point with all else', () =>
+it('corruption without a copy fails a run, and the advice leads to a point with all else', () =>
   onBackupHost(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -268,7 +268,7 @@ it.each([false, true])('a run that may not delete parts ends, and prunes only on
   }),
 );
 
-it('a following backup that connects again goes on with its point, and evicts no older point', () =>
+it('a following backup that connects again continues with its point, and evicts no older point', () =>
   onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     await vault.backUp();
@@ -286,7 +286,7 @@ it('a following backup that connects again goes on with its point, and evicts no
     await vault.expectRestore({}, new Map(site.lengths));
   }));
 
-it('a run goes on without the log between two points if the member has damage there', () =>
+it('a run continues without the log between two points if the member has corruption there', () =>
   onBackupHost({}, async (vault, site) => {
     await vault.backUp();
     await site.fillLog();
@@ -299,7 +299,7 @@ it('a run goes on without the log between two points if the member has damage th
     await site.expectWhole();
   }));
 
-it('inspect and compare refuse --archive-dir for restore points, which have no archive', () =>
+it('inspect and compare reject --archive-dir for restore points, which have no archive', () =>
   onBackupHost({}, async (vault) => {
     await vault.backUp();
     const call = { platform: { files: vault.files }, directory: BACKUP, settings: { archiveDirectoryName: '/other' } };

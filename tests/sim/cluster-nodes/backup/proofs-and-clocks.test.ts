@@ -53,7 +53,7 @@ it.each(['stopped', 'running'])('a rollback to the disk of a %s member is notice
   }),
 );
 
-it('a healthy cluster is pruned after a purge and a power cut, even if its leader has a new disk', () =>
+it('a healthy cluster is pruned after a purge and a power failure, even if its leader has a new disk', () =>
   onBackupHost({ ...PURGING, nodes: 3 }, async (vault, site) => {
     const { cluster, leader } = site;
     await vault.backUp();
@@ -142,7 +142,7 @@ it('a restore warns if only its own clock shows that cluster time was ahead', ()
     expect(await vault.run(RESTORE, { to })).toMatch(/^0 warning: /);
   }));
 
-it('a restore refuses only the times at which cluster time was ahead, and a stop corrects that time', () =>
+it('a restore rejects only the times at which cluster time was ahead, and a stop corrects that time', () =>
   onBackupHost({}, async (vault, site) => {
     const backUpAroundMoment = async (beforeBackup?: () => Promise<void>) => {
       await site.append('a', 100);
@@ -164,7 +164,7 @@ it('a restore refuses only the times at which cluster time was ahead, and a stop
     await vault.expectRestore({ to: after.to }, after.lengths);
   }));
 
-it("a restore refuses a time if only the backup's clock has seen cluster time jump", () =>
+it("a restore rejects a time if only the backup's clock has seen cluster time jump", () =>
   onBackupHost({}, async (vault, site) => {
     await vault.backUp();
     await restart(site, 2 * HOUR_MS);

@@ -98,7 +98,7 @@ it.each([
   }),
 );
 
-it('damage to the last entry that a point has copied does not count as another incarnation', () =>
+it('corruption of the last entry that a point has copied does not count as another incarnation', () =>
   onBackupHost({}, async (vault, site) => {
     const { cluster, leader } = site;
     await site.append('a', 100);
@@ -112,7 +112,7 @@ it('damage to the last entry that a point has copied does not count as another i
     expect((await vault.backUp()).text).toContain('omits the log');
   }));
 
-it('pruning keeps a point with a damaged manifest, if it may be the last one of an earlier incarnation', () =>
+it('pruning keeps a point with a corrupt manifest, if it may be the last one of an earlier incarnation', () =>
   onBackupHost({}, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();
@@ -126,7 +126,7 @@ it('pruning keeps a point with a damaged manifest, if it may be the last one of 
     await vault.expectRestore({ pointId }, lengths);
   }));
 
-it('a restored cluster does not answer for a time in a gap between the points of its predecessor', () =>
+it('a restored cluster offers no restore for a time in a gap between the points of its predecessor', () =>
   onBackupHost(PURGING, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();
@@ -141,7 +141,7 @@ it('a restored cluster does not answer for a time in a gap between the points of
     await vault.expectRestore({ to, pointId: 3 }, lengths);
   }));
 
-it('a restored cluster does not answer for a time at which its predecessor had more', () =>
+it('a restored cluster offers no restore for a time at which its predecessor had more', () =>
   onBackupHost({}, async (vault, site) => {
     await site.append('a', 100);
     const { pointId, lengths } = await vault.backUp();
@@ -154,7 +154,7 @@ it('a restored cluster does not answer for a time at which its predecessor had m
     await vault.expectRestore({ to, pointId: 3 }, lengths);
   }));
 
-it('a restore refuses a time that the log passes twice, as under a Java leader whose clock is set back', () =>
+it('a restore rejects a time that the log passes twice, as under a Java leader whose clock is set back', () =>
   onBackupHost({}, async (vault, site) => {
     const { to } = await momentOf(site);
     await site.append('a', 100);

@@ -112,7 +112,7 @@ it('an initial member never serves beside the cluster that has grown from it', (
     expect(await rejectionOf(operator, a)).toBe('CLUSTER_RUNNING');
   }));
 
-it('members that have all moved together say that they need the member addresses', () =>
+it('members that have all moved together report that they need the member addresses', () =>
   run(3, async (operator) => {
     for (const machine of operator.members) {
       machine.node.kill();
@@ -146,7 +146,7 @@ it('a move that was undone terminates no member when its leader comes back', () 
     expect([moved.node.isRunning, await operator.write()]).toEqual([true, true]);
   }));
 
-it('a majority with empty disks does not go on with what a lagging member has', () =>
+it('a majority with empty disks does not continue with what a lagging member has', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
     const [lagging, ...wiped] = members as Three;
@@ -160,7 +160,7 @@ it('a majority with empty disks does not go on with what a lagging member has', 
     expect(cluster.leader).toBeUndefined();
   }));
 
-it('a second empty disk does not go on with what a lagging member has while the first is still catching up', () =>
+it('a second empty disk does not continue with what a lagging member has while the first is still catching up', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
     const [lagging, first, second] = members as Three;

@@ -60,7 +60,7 @@ it.each<[string, ReleasePlan, string[]]>([
   expect([...actions.keys()].slice(1)).toEqual(expected);
 });
 
-it('notices if a renamed table is not refused @weekly', async () => {
+it('notices if a renamed table is not rejected @weekly', async () => {
   jest.spyOn(TableStore.prototype, 'namesWithRows').mockReturnValue([]);
   await expect(new ReleaseRun(1, RENAMED).run()).rejects.toThrow('a confirmed sale is lost');
 });

@@ -83,7 +83,7 @@ async function expectFinding(
   return seed;
 }
 
-it('notices answers that are given before the log is on disk', () => {
+it('notices responses that are sent before the log is on disk', () => {
   wrongDefaults = { [SYNC_LEVEL]: '0' };
   return expectFinding(
     { faults: ['blackout'], snapshotRate: 0 },

@@ -12,6 +12,6 @@ it.each([
   expect(replayChannel).toBe(`aeron:udp?endpoint=localhost:0|linger=${lingerNs}`);
 });
 
-it('leaves a linger that is no duration to the archive, which says what is wrong', () => {
+it('leaves a linger that is no duration to the archive, which reports what is wrong', () => {
   expect(replayFields(0, 'aeron:ipc?linger=5 s', 1, {}).replayChannel).toBe('aeron:ipc?linger=5 s');
 });

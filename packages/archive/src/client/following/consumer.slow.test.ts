@@ -77,7 +77,7 @@ describe('a named consumer', () => {
     expect(await consume(1)).toEqual(['b']);
   });
 
-  it('can begin with what is recorded from now on', async () => {
+  it('can start with what is recorded from now on', async () => {
     await open();
     const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await publish(recorded, 'old');
@@ -100,7 +100,7 @@ describe('a named consumer', () => {
     expect(await consume(2)).toEqual(['a', 'b']);
   });
 
-  it('refuses a second loop with its name, until the first has ended or its process is killed', async () => {
+  it('rejects a second loop with its name, until the first has ended or its process is killed', async () => {
     await open();
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');
     const platform = stage.platform();
@@ -115,7 +115,7 @@ describe('a named consumer', () => {
     expect(await consume(1)).toEqual(['b']);
   });
 
-  it('refuses its name on another recording, and keeps its position in its own recording', async () => {
+  it('rejects its name on another recording, and keeps its position in its own recording', async () => {
     await open();
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'order 1', 'order 2');
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID + 1)), 'refund 1', 'refund 2');
@@ -200,7 +200,7 @@ describe('a named consumer', () => {
     expect(saved).toMatchObject(positions.map((position) => ({ position })));
   });
 
-  it('refuses what is not a checkpoint, and a call without a name', async () => {
+  it('rejects what is not a checkpoint, and a call without a name', async () => {
     await open();
     await expect(consume(1, { loadCheckpoint: () => ({ position: 1 }) as Checkpoint })).rejects.toThrow(
       'invalid consumer checkpoint',

@@ -50,7 +50,7 @@ describe('a recording with its live stream', () => {
       },
     });
 
-  it('says so if the live channel is wrong, and goes on reading from the archive', async () => {
+  it('warns if the live channel is wrong, and keeps reading from the archive', async () => {
     await open(1);
     const errors: Error[] = [];
     const liveChannel = 'aeron:udp?endpoint=localhost:20999';

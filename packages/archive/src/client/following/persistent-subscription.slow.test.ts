@@ -80,7 +80,7 @@ describe('a PersistentSubscription', () => {
   });
 
   it.each([{ liveChannel: '' }, { replayStreamId: -1 }, { recordingId: -2 }, { startPosition: -3 }])(
-    'refuses %j',
+    'rejects %j',
     (options) => expect(open(options)).rejects.toThrow(Object.keys(options)[0]),
   );
 
@@ -162,7 +162,7 @@ describe('a PersistentSubscription', () => {
     expect(texts).toEqual(OLD);
   });
 
-  it('fails if a new publisher begins the stream again', async () => {
+  it('fails if a new publisher starts the stream again', async () => {
     const { stage, archive, publication, subscription, until, stopRecording, expectFailure } = await open();
     await until(() => subscription.isLive);
     await stopRecording();

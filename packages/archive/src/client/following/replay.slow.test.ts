@@ -57,7 +57,7 @@ describe('the messages of a recording', () => {
     expect(await stage.settle(read({ replayChannel: UDP }))).toEqual(upTo(100));
   });
 
-  it('end at a position, or begin there', async () => {
+  it('end at a position, or start there', async () => {
     const middle = await publish(30);
     await publish(30);
     expect(await stage.settle(read({ end: middle }))).toEqual(upTo(30));
@@ -72,7 +72,7 @@ describe('the messages of a recording', () => {
     expect(await stage.settle(reading)).toEqual(upTo(60));
   });
 
-  it('go on when the recording does', async () => {
+  it('continue when the recording does', async () => {
     const reading = read({ end: 'never' }, 100);
     for (let round = 0; round < 10; round++) {
       await publish(10);
@@ -138,7 +138,7 @@ describe('the messages of a recording', () => {
     await expect(stage.settle(read({ replayChannel }), 10_000)).rejects.toThrow(`end of recording at position=${hole}`);
   });
 
-  it('begin at a point in time', async () => {
+  it('start at a point in time', async () => {
     const times: Date[] = [];
     for (let i = 0; i < 30; i++) {
       times.push(new Date(archive.config.platform.clock.epochMs()));

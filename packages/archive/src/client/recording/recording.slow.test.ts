@@ -29,7 +29,7 @@ describe('recording with an ArchiveClient', () => {
   const publish = (publication: ExclusivePublication, message: string): Promise<number> =>
     stage.settle(publication.offerAsync(message));
 
-  it.each(['before', 'after'])('begins with a publisher that comes %s the request', async (order) => {
+  it.each(['before', 'after'])('starts with a publisher that comes %s the request', async (order) => {
     const aeron = stage.connect();
     const addPublication = () => stage.settle(aeron.addExclusivePublication(CHANNEL, STREAM_ID));
     const early = order === 'before' ? await addPublication() : undefined;
@@ -54,7 +54,7 @@ describe('recording with an ArchiveClient', () => {
     await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
   });
 
-  it('refuses the streams on which clients and archive communicate', async () => {
+  it('rejects the streams on which clients and archive communicate', async () => {
     for (const streamId of [10, 20]) {
       const rejection = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('use another stream id') };
       await expect(archive.addRecordedPublication(CHANNEL, streamId)).rejects.toMatchObject(rejection);
@@ -62,7 +62,7 @@ describe('recording with an ArchiveClient', () => {
     }
   });
 
-  it('with extendLatest, continues the newest recording of the same stream, or begins one', async () => {
+  it('with extendLatest, continues the newest recording of the same stream, or starts one', async () => {
     const append = async (channel: string, streamId: number, text: string, extend = true): Promise<number> => {
       const { publication, recording } = await stage.settle(
         archive.addRecordedPublication(channel, streamId, { extendLatest: extend }),
@@ -127,7 +127,7 @@ describe('recording with an ArchiveClient', () => {
     }
   });
 
-  it('waits for a position that is recorded, and says if it never will be', async () => {
+  it('waits for a position that is recorded, and reports if it never will be', async () => {
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     const { recordingId } = recording;
     const end = await publish(publication, 'last');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AckedPositions, findConflict, type InterruptedStream } from './recovery-rules.ts';
 
-describe('an answer about position 128', () => {
+describe('a response about position 128', () => {
   it.each([
     // the stage, the archive's safest stage, interrupted; then: confirmed, settled as recorded, as durable, released
     ['durable', 'durable', false, [128, 128, 128, true]],
@@ -59,7 +59,7 @@ describe('a publication that has followed session 1 at position 64, with the ses
     [3, 288, {}, 'another publication'],
     [1, 128, {}, 'another publication'],
     [4, 64, {}, 'another publication'],
-  ])('refuses a recording of session %i that stops at %i: %j', (sessionId, stopPosition, changes, reason) => {
+  ])('rejects a recording of session %i that stops at %i: %j', (sessionId, stopPosition, changes, reason) => {
     expect(findConflict({ ...own, ...changes }, { initialTermId: 7, sessionId, stopPosition })).toContain(reason);
   });
 });

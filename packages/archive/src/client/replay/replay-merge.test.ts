@@ -118,7 +118,7 @@ describe('a ReplayMerge', () => {
     });
   });
 
-  it('fails at once if it loses the archive while it catches up', async () => {
+  it('fails immediately if it loses the archive while it catches up', async () => {
     await stage.settle(archive.awaitRecorded(recordingId, await stage.settle(publication.offerAsync('unread'))));
     using merging = merge(await subscribe());
     await stage.until(() => merging.doWork() >= 0 && merging.image !== undefined);
@@ -127,7 +127,7 @@ describe('a ReplayMerge', () => {
     expect([merging.hasFailed, merging.doWork()]).toEqual([true, 0]);
   });
 
-  it('fails if the archive refuses the replay, and can be closed then', async () => {
+  it('fails if the archive rejects the replay, and can be closed then', async () => {
     const rejected = merge(await subscribe(), { startPosition: 31 });
     await expect(
       stage.until(() => {
@@ -196,7 +196,7 @@ describe('a ReplayMerge', () => {
       'arrived at liveDestination=aeron:udp?endpoint=localhost:20999',
     ],
     [{ replayChannel: 'aeron:udp?session-id=5' }, 'Data arrived for sessions'],
-  ])('fails if the live stream does not arrive while the replay goes on: %j', async (mistake, text) => {
+  ])('fails if the live stream does not arrive while the replay continues: %j', async (mistake, text) => {
     const wrong = merge(await subscribe(), { ...mistake, mergeProgressTimeoutMs: 500 });
     const reading = stage.until(() => {
       publication.offer('tick');
@@ -207,7 +207,7 @@ describe('a ReplayMerge', () => {
     wrong.close();
   });
 
-  it('refuses channels with which it could not work', async () => {
+  it('rejects channels with which it could not work', async () => {
     const subscription = await subscribe();
     expect(() => merge(subscription, { replayChannel: 'aeron:ipc' })).toThrow('requires UDP');
     expect(() => merge(subscription, { replayChannel: 'aeron:udp' })).toThrow('must have the session-id');

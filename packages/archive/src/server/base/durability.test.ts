@@ -257,7 +257,7 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
   it.each([
     ['whole frames', 8192, 4096, 8192],
     ['the end of a frame that others follow', 4096, 512, 3584],
-  ])('is refused without %s, on a file system that reports no holes', (_, offset, length, position) => {
+  ])('is rejected without %s, on a file system that reports no holes', (_, offset, length, position) => {
     const { catalog, rewrite, store } = stopped();
     const open = store.files.open.bind(store.files);
     store.files.open = (...args) =>
@@ -267,7 +267,7 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     expect(catalog.durablePosition(0)).toBe(2048);
   });
 
-  it('is refused if the recording is protected, and its frames lack the right checksum', () => {
+  it('is rejected if the recording is protected, and its frames lack the right checksum', () => {
     const { catalog, recording, rewrite } = stopped();
     const spans = [{ position: 0, minEpoch: 1, maxEpoch: 1 }];
     catalog.commitRecords.load({ generation: 1, descriptor: recording(), durablePosition: 2048, spans });

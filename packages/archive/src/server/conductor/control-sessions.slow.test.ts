@@ -96,7 +96,7 @@ describe('authentication', () => {
     });
   });
 
-  it('takes one answer for each challenge', async () => {
+  it('takes one response for each challenge', async () => {
     const stage = await ArchiveFixture.open({ authenticator: new Questioner() });
     const client = await RawArchiveClient.open(stage);
     client.controlSessionId = Number((await client.challengeTo(client.offerConnect())).controlSessionId);
@@ -127,7 +127,7 @@ describe('authentication', () => {
     ['returns false', () => ({ onConnectRequest: () => false })],
     ['resolves with an error', () => ({ onConnectRequest: async () => new Error('unknown user') })],
     ['lacks a method', () => ({ onConnectRequest: undefined as never })],
-  ])('refuses the client if the authenticator %s', async (_name, methods) => {
+  ])('rejects the client if the authenticator %s', async (_name, methods) => {
     const stage: ArchiveFixture = await ArchiveFixture.open({
       authenticator: { ...ALLOW_ALL_AUTHENTICATOR, ...methods(() => stage) },
     });
@@ -165,7 +165,7 @@ describe('authentication', () => {
 describe('authorisation', () => {
   const { ListRecordingsRequest } = ARCHIVE_SCHEMA.messages;
 
-  it('refuses individual actions', async () => {
+  it('rejects individual actions', async () => {
     const stage = await ArchiveFixture.open({
       authorisationService: {
         isAuthorised: (_protocolId, actionId) => actionId !== ListRecordingsRequest.templateId,
@@ -177,11 +177,14 @@ describe('authorisation', () => {
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
-  it.each([fail, async () => fail(), async () => false, () => 'no'])('treats %s as a refusal', async (isAuthorised) => {
-    const stage = await ArchiveFixture.open({ authorisationService: { isAuthorised: isAuthorised as never } });
-    const client = await RawArchiveClient.connect(stage);
-    expect(await client.request('ArchiveIdRequest', {})).toMatchObject({ errorMessage: 'unauthorised action' });
-  });
+  it.each([fail, async () => fail(), async () => false, () => 'no'])(
+    'treats %s as a rejection',
+    async (isAuthorised) => {
+      const stage = await ArchiveFixture.open({ authorisationService: { isAuthorised: isAuthorised as never } });
+      const client = await RawArchiveClient.connect(stage);
+      expect(await client.request('ArchiveIdRequest', {})).toMatchObject({ errorMessage: 'unauthorised action' });
+    },
+  );
 
   it.each([
     ['denies', true],
@@ -236,7 +239,7 @@ describe('a client that misbehaves', () => {
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
-  it('sends a request of a newer release: it is refused by name, and the session goes on', async () => {
+  it('sends a request of a newer release: it is rejected by name, and the session continues', async () => {
     const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.connect(stage);
     const message = AtomicBuffer.allocate(32);
@@ -281,7 +284,7 @@ describe('a client that misbehaves', () => {
 });
 
 it.each([2n ** 53n + 1n, 2n ** 63n - 1n, 1n - 2n ** 63n])(
-  'answers with the correlation id %s',
+  'responds with the correlation id %s',
   async (correlationId) => {
     const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.open(stage);

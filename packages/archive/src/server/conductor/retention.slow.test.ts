@@ -144,7 +144,7 @@ describe('an archive with limits', () => {
     }
   });
 
-  it('only says what it would delete in a dry run', async () => {
+  it('only reports what it would delete in a dry run', async () => {
     const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms', retentionDryRun: true });
     await recordStream(stage, client, { messageCount: MESSAGES });
     await stage.until(() => notices.length > 0);
@@ -180,7 +180,7 @@ describe('applyRetention', () => {
     expect(stage.errors).toEqual([]);
   });
 
-  it('refuses suspicious options, and a client that may not purge', async () => {
+  it('rejects suspicious options, and a client that may not purge', async () => {
     const { templateId } = ARCHIVE_SCHEMA.messages.PurgeRecordingRequest;
     const { stage, archive, segmentNames } = await connect({
       authorisationService: { isAuthorised: (_protocolId, actionId) => actionId !== templateId },

@@ -51,7 +51,7 @@ describe('truncating a recording', () => {
     expect(await client.ask('StopPositionRequest', { recordingId })).toBe(0);
   });
 
-  it('is refused where no frame begins, outside of the recording, and while it is active', async () => {
+  it('is rejected where no frame starts, outside of the recording, and while it is active', async () => {
     const { stage, client, segmentNames } = await open();
     const { recordingId, stopPosition, positions } = await recordStream(stage, client, LONG);
     const inside = (positions[100] as number) + 32;
@@ -111,7 +111,7 @@ describe('the beginning of a recording', () => {
     expect((await purge(3)).relevantId).toBe(2);
   });
 
-  it('can be purged up to the position at which a replay waits, and that replay goes on', async () => {
+  it('can be purged up to the position at which a replay waits, and that replay continues', async () => {
     const { stage, client } = await open();
     const publication = await stage.settle(client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000));
     const startId = client.send('StartRecordingRequest', { streamId: 1000, channel: RECORDED_CHANNEL });
@@ -151,7 +151,7 @@ describe('the beginning of a recording', () => {
     ['inside of a segment', SEGMENT_LENGTH + 64, 'invalid segment start'],
     ['in the first segment', 0, 'lowerBound=262144'],
     ['behind the last segment', 4 * SEGMENT_LENGTH, 'upperBound=786432'],
-  ])('can not end %s', async (_name, newStartPosition, text) => {
+  ])('cannot end %s', async (_name, newStartPosition, text) => {
     const { stage, client } = await open();
     const { recordingId } = await recordStream(stage, client, LONG);
     const { errorMessage } = await client.request('DetachSegmentsRequest', { recordingId, newStartPosition });
@@ -160,7 +160,7 @@ describe('the beginning of a recording', () => {
 });
 
 describe('purging a recording', () => {
-  it('deletes it for good', async () => {
+  it('deletes it permanently', async () => {
     const { stage, client, segmentNames } = await open();
     const { recordingId } = await recordStream(stage, client, LONG);
     const request = client.send('PurgeRecordingRequest', { recordingId });
@@ -173,7 +173,7 @@ describe('purging a recording', () => {
     expect(await recordStream(stage, client)).toMatchObject({ recordingId: recordingId + 1 });
   });
 
-  it('goes on after the archive was killed', async () => {
+  it('continues after the archive was killed', async () => {
     const { stage, client, segmentNames } = await open();
     const { recordingId } = await recordStream(stage, client, LONG);
     await client.ask('PurgeRecordingRequest', { recordingId });

@@ -20,7 +20,7 @@ async function recording(options: ArchiveOptions = {}) {
   return { stage, client, publication, startId };
 }
 
-it('a recording has stopped for the next request, and its signal follows the answer', async () => {
+it('a recording has stopped for the next request, and its signal follows the response', async () => {
   const { client } = await recording();
   const correlationId = client.send('StopRecordingRequest', STREAM);
   expect(await client.ask('StopPositionRequest', { recordingId: 0 })).toBe(0);
@@ -82,13 +82,13 @@ it('a source channel may have the session id of another client', async () => {
   expect(await client.messageFor('RecordingSignalEvent', id)).toMatchObject({ signal: RecordingSignal.REPLICATE });
 });
 
-it('a replay with an unknown token is refused', async () => {
+it('a replay with an unknown token is rejected', async () => {
   const { client } = await recording();
   const replay = { ...REPLAY, replayToken: 5n, replayChannel: 'aeron:ipc?control-mode=response' };
   await expect(client.ask('ReplayRequest', replay)).rejects.toThrow('Unknown session or token timeout');
 });
 
-it.each([1, 2, 3])('requests of clients that interrupt each other are answered once: seed %i', async (seed) => {
+it.each([1, 2, 3])('requests of clients that interrupt each other get exactly one response: seed %i', async (seed) => {
   const { stage, client } = await recording();
   const clients = [client, await RawArchiveClient.connect(stage), await RawArchiveClient.connect(stage)];
   const random = new SeededRandom(seed);

@@ -47,7 +47,7 @@ async function openFixture(options: Parameters<typeof ArchiveFixture.open>[0]) {
   return { stage, local, greedy, greedyRoute, otherRoute, rejectionCount };
 }
 
-describe('a peer at its limit is refused, and another one is served', () => {
+describe('a peer at its limit is rejected, and another one is served', () => {
   it('for control sessions, until it closes one', async () => {
     const { stage, greedy, greedyRoute, otherRoute, rejectionCount } = await openFixture({ peerMaxSessions: 1 });
     const second = await RawArchiveClient.open(stage, undefined, greedyRoute);

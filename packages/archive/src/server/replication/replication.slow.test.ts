@@ -125,7 +125,7 @@ describe('a replication', () => {
     expect((await destination.messageFor('RecordingDescriptor', listing)).streamId).toBe(2000);
   });
 
-  it('joins the live stream, and the recording goes on without the source archive', async () => {
+  it('joins the live stream, and the recording continues without the source archive', async () => {
     const { stage, source, destination } = await openStage();
     const streamId = 1000;
     const control = 'control=localhost:8120';
@@ -175,7 +175,7 @@ describe('a replication', () => {
     ['credentials that the source archive refuses', { encodedCredentials: new Uint8Array([1]) }, FAILED],
     ['reads that are shorter than a frame may be', { fileIoMaxLength: 100 }, 'GENERIC'],
     ['a live stream of a recording that has stopped', { liveDestination: 'aeron:udp?endpoint=localhost:0' }, 'GENERIC'],
-  ] as const)('says why it failed: %s', async (_name, wrong, expected) => {
+  ] as const)('reports why it failed: %s', async (_name, wrong, expected) => {
     const authenticator = new SimpleAuthenticator([
       { encodedPrincipal: new Uint8Array(0), encodedCredentials: new Uint8Array(0) },
     ]);
@@ -192,7 +192,7 @@ describe('a replication', () => {
   it.each([
     ['by default', {}],
     ['with tags', { channelTagId: 4711n, subscriptionTagId: 4712n }],
-  ])('ends with an error if its channel can not be opened: %s', async (_name, options) => {
+  ])('ends with an error if its channel cannot be opened: %s', async (_name, options) => {
     const { stage, source, destination } = await openStage({}, { replicationTimeoutNs: '500ms' });
     const { recordingId: srcRecordingId } = await recordStream(stage, source, { messageCount: 1 });
     const replicationChannel = 'aeron:udp?endpoint=unknown-host:0';
@@ -244,7 +244,7 @@ describe('a replication', () => {
       { liveDestination: SOURCE_CHANNEL, replicationChannel: 'aeron:udp?control-mode=response|control=localhost:8111' },
       'GENERIC',
     ],
-  ] as const)('is refused: %s', async (_name, wrong, expected) => {
+  ] as const)('is rejected: %s', async (_name, wrong, expected) => {
     const { destination } = await openStage();
     const request = destination.request('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0, ...wrong });
     expect(await errorOf(request)).toBe(expected);

@@ -83,7 +83,7 @@ describe('the range of a replay', () => {
       'length must be non-zero',
     ],
     ['of a negative length', stopped, undefined, FROM_START, -3, 'GENERIC', 'length=-3'],
-  ])('is refused %s', (_name, recording, limitPosition, position, length, errorCode, text) => {
+  ])('is rejected %s', (_name, recording, limitPosition, position, length, errorCode, text) => {
     const act = (): unknown => replayRange(recording, { position, length }, limitPosition);
     expect(act).toThrow(expect.objectContaining({ errorCode }));
     expect(act).toThrow(text);

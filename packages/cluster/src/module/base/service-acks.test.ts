@@ -30,7 +30,7 @@ describe('acknowledgements of services', () => {
     expect(acks.take()).toMatchObject({ logPosition: 640 });
   });
 
-  it('are refused if they are inconsistent', () => {
+  it('are rejected if they are inconsistent', () => {
     const acks = new ServiceAcks(2);
     acks.add(ack(0, 0, 0));
     expect(() => acks.add(ack(0, 0))).toThrow('two services have this id');

@@ -40,7 +40,7 @@ it.each([
   [672, true, 'logFailed'],
   [640, true, undefined],
 ])(
-  'a follower at 640 records only a stream that begins there: position %i, replay %s',
+  'a follower at 640 records only a stream that starts there: position %i, replay %s',
   (joinPosition, isCatchup, type) => {
     const subscription = { imageBySessionId: () => ({ joinPosition }), close: jest.fn() };
     const start = jest.fn(() => ['AWAIT_RECORDING']);

@@ -11,7 +11,7 @@ interface Request {
   relevantId: number;
 }
 
-it('a start that was abandoned before the archive has answered is stopped, too', () => {
+it('a start that was abandoned before the archive responded is stopped, too', () => {
   const requests: Request[] = [];
   const archive = {
     request: (name: string, fields: object) => {

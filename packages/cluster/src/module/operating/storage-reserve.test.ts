@@ -30,6 +30,6 @@ function snapshotCountFor(memberId: number): number {
   return count;
 }
 
-it('only a voter that lacks room causes snapshots, because a standby may have the key of a replica', () => {
+it('only a voter that lacks space causes snapshots, because a standby may have the key of a replica', () => {
   expect([snapshotCountFor(2), snapshotCountFor(3)]).toEqual([5, 0]);
 });

@@ -184,7 +184,7 @@ describe('the inbox', () => {
     });
   });
 
-  it('skips an invalid message, and goes on', () => {
+  it('skips an invalid message, and continues', () => {
     const corrupt = encode('CommitPosition', COMMIT);
     corrupt.putUint16(4, CLUSTER_SCHEMA.id + 1);
     expect(receive(corrupt, encode('CommitPosition', COMMIT))).toEqual({
@@ -200,7 +200,7 @@ describe('the inbox', () => {
     ['mtuLength=1400', { mtuLength: 1400 }],
     ['mtuLength=8224', { mtuLength: 8224 }],
     ['mtuLength=65536', { termBufferLength: 2 ** 24, mtuLength: 65_536 }],
-  ])('skips a log state report with %s, and goes on', (item, invalid) => {
+  ])('skips a log state report with %s, and continues', (item, invalid) => {
     const reports = [invalid, {}, NO_FORMAT].map((fields) => encode('LogStateReport', { ...REPORT, ...fields }, {}));
     expect(receive(...reports)).toEqual({
       errors: [expect.stringContaining(`memberId=1 ${item}`)],
@@ -240,7 +240,7 @@ describe('the inbox', () => {
     ['sent a term or position out of range', encode('RequestVote', { ...VOTE_REQUEST, logLeadershipTermId: 2 ** 60 })],
     ['sent a term or position out of range', encode('CommitPosition', { ...COMMIT, logPosition: 2 ** 60 })],
     ['sent a term or position out of range', encode('CommitPosition', { ...COMMIT, logPosition: -2 })],
-  ])('refuses a peer that has %s, and says so once', (reason, message) => {
+  ])('rejects a peer that has %s, and reports it once', (reason, message) => {
     expect(receive(message, message, encode('CommitPosition', COMMIT))).toEqual({
       errors: [expect.stringContaining(`the peer at b:1 was rejected: it has ${reason}`)],
       types: [],

@@ -26,7 +26,7 @@ it.each<[string, number, number, number]>([
   ['a long advance', 64 + 4128, 1, 1],
   ['a heartbeat', 64, 1, 1],
   ['a position of another term', 128, 1, 2],
-])('sends at once: %s', (_, logPosition, nowMs, leadershipTermId) => {
+])('sends immediately: %s', (_, logPosition, nowMs, leadershipTermId) => {
   const { coalescer, sent, offer } = coalescerAfterFirstCommit();
   offer(logPosition, nowMs, leadershipTermId);
   expect([sent, coalescer.dueNs]).toEqual([[64, logPosition], Number.POSITIVE_INFINITY]);

@@ -21,7 +21,7 @@ it('a replica cannot act as a voter or as a Java member', () => {
   expect(admitted(STANDBY, false).sort()).toEqual(ofBackups);
 });
 
-it('a standby with such a key neither votes, leads, terminates the cluster, offers a snapshot, nor begins a term', () => {
+it('a standby with such a key neither votes, leads, terminates the cluster, offers a snapshot, nor starts a term', () => {
   const harmful = /Vote|Leadership|CommitPosition|TerminationPosition|StopCatchup|StandbySnapshot|^ReadPosition$/;
   expect(admitted(STANDBY).filter((type) => harmful.test(type))).toEqual([]);
   const gate = newGate();

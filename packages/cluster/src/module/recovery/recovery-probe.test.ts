@@ -2,7 +2,7 @@
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { RecoveryProbe } from './recovery-probe.ts';
 
-it('a standby, which may have only the key of a replica, cannot answer a recovery probe in place of a voter', () => {
+it('a standby, which may have only the key of a replica, cannot respond to a recovery probe in place of a voter', () => {
   const dependencies = {
     config: { clusterMemberId: 0, electionStatusIntervalNs: 1e8, electionTimeoutNs: 1e9 },
     counters: { diskLevel: { get: () => DISK_OK } },

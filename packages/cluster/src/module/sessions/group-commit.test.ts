@@ -9,7 +9,7 @@ function afterBatch(log: { endPosition: number; entryCount: number }): GroupComm
   return group;
 }
 
-it('never holds back calls that come one at a time', () => {
+it('never delays calls that come one at a time', () => {
   const group = new GroupCommit();
   for (let entryCount = 0; entryCount < 1000; entryCount++) {
     const commitPosition = 96 * entryCount;
@@ -20,7 +20,7 @@ it('never holds back calls that come one at a time', () => {
   }
 });
 
-it('holds back the next batch until the commit, but not for a slow one', () => {
+it('delays the next batch until the commit, but not for a slow one', () => {
   const log = { endPosition: 9600, entryCount: 150 };
   expect(afterBatch(log).mustWait(MS, 9504, log)).toBe(true);
   expect(afterBatch(log).isReleasedBy(9600)).toBe(true);
@@ -33,7 +33,7 @@ it('does not wait for a large batch', () => {
   expect(afterBatch(log).mustWait(0, 0, log)).toBe(false);
 });
 
-it('never holds back a light load whose commits overlap, as with distant members', () => {
+it('never delays a light load whose commits overlap, as with distant members', () => {
   const group = new GroupCommit();
   for (let entryCount = 10; entryCount < 1000; entryCount++) {
     const commitPosition = 96 * (entryCount - 10);

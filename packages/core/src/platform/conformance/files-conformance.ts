@@ -164,7 +164,7 @@ function openFiles(make: MakeSubject): void {
     expect(files.kind(path)).toBe('none');
   });
 
-  test('truncate discards bytes for good, and extends with zeros', (subject) => {
+  test('truncate discards bytes permanently, and extends with zeros', (subject) => {
     const { files } = subject.platform;
     const file = files.open(at(subject, 'file'), 'create');
     file.write(0, pattern(100, 1), 0, 100);

@@ -74,7 +74,7 @@ export function namesConformance(name: string, make: MakeSubject): void {
       expect(first?.family).toBe(first?.address.includes(':') ? 'IPv6' : 'IPv4');
     });
 
-    test('resolves numeric addresses at once', ({ platform: { dns: names } }) => {
+    test('resolves numeric addresses immediately', ({ platform: { dns: names } }) => {
       expect(names.lookup('192.0.2.9')).toMatchObject({
         state: 'resolved',
         addresses: [{ family: 'IPv4', address: '192.0.2.9' }],

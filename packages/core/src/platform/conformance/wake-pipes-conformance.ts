@@ -57,7 +57,7 @@ export function wakePipesConformance(name: string, make: MakeSubject): void {
       expect(push).toBeDefined();
     });
 
-    test('refuses what is no wake pipe', ({ platform: { wakePipes, files }, directory }) => {
+    test('rejects what is no wake pipe', ({ platform: { wakePipes, files }, directory }) => {
       files.write(`${directory}/file`, Uint8Array.of(1));
       for (const path of [`${directory}/file`, `${directory}/missing`, directory]) {
         expect([wakePipes?.open(path), wakePipes?.claim(path)]).toEqual([undefined, undefined]);

@@ -37,7 +37,7 @@ describe.each([
     return { read, change: (text: string) => texts.set(path, text) };
   }
 
-  it.each(['/pod/app', '/pod', ''])('has the present limit of the folder "%s"', (directory) => {
+  it.each(['/pod/app', '/pod', ''])('has the present limit of the directory "%s"', (directory) => {
     const { read, change } = limitAt(directory, '1000\n');
     expect(read()).toEqual({ limitBytes: 1000, sharedBytes: 100, processBytes: 300 });
     change('500\n');

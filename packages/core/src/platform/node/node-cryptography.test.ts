@@ -10,7 +10,7 @@ it('has the fast cipher on Linux', () => {
 });
 
 describe.each([true, false])('a cipher with isPortable=%s', (isPortable) => {
-  it.each([0, 1, 15, 16, 17, 1408, 65_472])('encrypts %i bytes for the other kind, and refuses changes', (length) => {
+  it.each([0, 1, 15, 16, 17, 1408, 65_472])('encrypts %i bytes for the other kind, and rejects changes', (length) => {
     const [encryptor, decryptor] = [crypto.aead(key, isPortable), crypto.aead(key, !isPortable)];
     const source = Uint8Array.from(crypto.randomBytes(length + 3));
     const encrypted = new Uint8Array(length + 16 + 6);

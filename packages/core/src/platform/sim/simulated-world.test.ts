@@ -38,7 +38,7 @@ describe('SimulatedWorld', () => {
     expect(turns).toBe(1001);
   });
 
-  it('runs until a condition is true or the time limit is reached', () => {
+  it('runs until a condition is true or the timeout is reached', () => {
     const world = new SimulatedWorld(1);
     const { scheduler } = world.platform('a');
     let isDone = false;

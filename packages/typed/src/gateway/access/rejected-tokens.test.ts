@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { RejectedTokens } from './rejected-tokens.ts';
 
-it('summarises refused tokens once a minute, in a log message whose size does not grow with them', () => {
+it('summarises rejected tokens once a minute, in a log message whose size does not grow with them', () => {
   const texts: string[] = [];
   const rejected = new RejectedTokens({ log: (_, message) => texts.push(String(message)) });
   rejected.report(0);

@@ -200,7 +200,7 @@ describe('the token of a key', () => {
     });
   });
 
-  it('lets nobody in if the gateway has no keys at all', () =>
+  it('admits no caller if the gateway has no keys at all', () =>
     withGateway({}, async ({ verdictOn }) =>
       expect(await verdictOn(billing.token)).toContain('no token issuer is configured'),
     ));

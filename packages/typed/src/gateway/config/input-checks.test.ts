@@ -5,7 +5,7 @@ import { defineService } from '@aeron/thin-client';
 import * as v from 'valibot';
 import { serveInputChecks } from './input-checks.ts';
 
-it('the schema for a long input over HTTP has a time limit', async () => {
+it('the schema for a long input over HTTP has a timeout', async () => {
   const { rules } = defineService({ version: 1 }).command('put', v.pipe(v.string(), v.regex(/^(a+)+$/)), () => 1);
   const checkChannel = 'input checks with a time limit';
   const end = serveInputChecks({ checkChannel }, rules);

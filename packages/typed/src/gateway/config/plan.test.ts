@@ -38,7 +38,7 @@ it.each([
   [{ revokedFile: 'a' }, 'does not use tokens'],
   [{ revoked: 'a' }, 'option=revoked'],
   ['9080', 'host:port'],
-])('refuses %j', (option, problem) => {
+])('rejects %j', (option, problem) => {
   expect(() => config(option)).toThrow(problem);
 });
 

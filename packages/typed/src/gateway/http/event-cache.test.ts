@@ -52,7 +52,7 @@ it('charges the slowest streams for their events when it is full, but first drop
   expect(slow.onDropped).toHaveBeenCalledTimes(1);
 });
 
-it('a value that is converted in steps is the same as one that is decoded in one step, and is refused alike', () => {
+it('a value that is converted in steps is the same as one that is decoded in one step, and is rejected alike', () => {
   const leaf = fc.constantFrom<unknown>(
     null,
     1.5,

@@ -10,7 +10,7 @@ it('each kind of plain data comes back as it was', () => {
 });
 
 it.each(['', '{"$bigint":1}', '{"$bytes":"?"}', '{"$date":"2030-01-01T00:00"}', '['.repeat(99) + ']'.repeat(99)])(
-  'refuses %s',
+  'rejects %s',
   (text) => expect(() => parse(text)).toThrow('code=INVALID_INPUT'),
 );
 

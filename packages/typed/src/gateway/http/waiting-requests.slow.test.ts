@@ -119,14 +119,14 @@ it.each<[string, string]>([
   expect((await unchargedBytesOf(text)) - shortBytes).toBeLessThan(MAX_UNCHARGED_BYTES);
 });
 
-it('a refused request keeps no body while its answer waits behind another', async () => {
+it('a rejected request keeps no body while its response waits behind another', async () => {
   const pipeline = (body: string): string =>
     head(`GET ${PATH}`, STREAM) + (head('POST /none', `content-length: ${body.length}\r\n`) + body).repeat(4);
   const emptyBytes = await unchargedBytesOf(pipeline(''), 5);
   expect((await unchargedBytesOf(pipeline(fill(' ')), 5)) - emptyBytes).toBeLessThan(MAX_UNCHARGED_BYTES);
 });
 
-it('refuses a URL with too many parts, and quotes little of a request', async () => {
+it('rejects a URL with too many parts, and quotes little of a request', async () => {
   const { url, close } = await start();
   try {
     const responses = [

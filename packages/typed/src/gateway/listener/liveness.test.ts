@@ -13,7 +13,7 @@ it.each<[string, (second: number) => number | undefined, { isProxied?: true; isP
   ['a client whose pings are not read', (second) => second >> 1, { isProxied: true, isPaused: true }, NEVER],
   ['a silent client, where segments are not counted', () => undefined, {}, 11],
   ['a client whose pings are not read, where segments are not counted', () => undefined, { isPaused: true }, NEVER],
-])('judges %s', (_, segmentsAt, { isProxied = false, isPaused = false }, deadSecond) => {
+])('evaluates %s', (_, segmentsAt, { isProxied = false, isPaused = false }, deadSecond) => {
   let second = 1;
   const ping = jest.fn();
   const liveness = new Liveness({ isProxied, isPaused: () => isPaused, segmentCount: () => segmentsAt(second), ping });

@@ -105,7 +105,7 @@ it('tells a client once that the leader is unavailable, and then sends it to ano
   expect(heard).toEqual(['ready', 'unavailable', 'UNAVAILABLE', 'close']);
 });
 
-it('refuses a request that the log would not accept', () => {
+it('rejects a request that the log would not accept', () => {
   const { sent, connect } = start();
   const { heard, send } = connect('ann');
   send(1, 100_001);
@@ -113,7 +113,7 @@ it('refuses a request that the log would not accept', () => {
   expect([sent, heard]).toEqual([[], ['ready', 'INVALID_MESSAGE', 'close']]);
 });
 
-it('closes a connection whose unread answers keep growing', () => {
+it('closes a connection whose unread responses keep growing', () => {
   const { leader, connect } = start();
   const { heard } = connect('ann');
   Array.from({ length: 40 }, () => leader.onResponse(1, new Uint8Array(1024 ** 2)));
@@ -137,7 +137,7 @@ it('evicts from the caller that holds most, although another has the largest con
   expect(chooseEvicted(all, 16)).toEqual([many[3], many[2]]);
 });
 
-it('a tail gives each record once, from any cursor and in answers of any length', () => {
+it('a tail gives each record once, from any cursor and in responses of any length', () => {
   const recordOf = (offset: number) =>
     encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.alloc(offset, offset), isPacked: false });
   const batchCounts = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1 });

@@ -137,7 +137,7 @@ it('a reference gives no cached message beyond its end, and waits only briefly f
   expect(pendingQueries.map(({ sessionId }) => sessionId)).toEqual([held?.sessionId, eve?.sessionId]);
 });
 
-it('a caller starts only a few loops at a time, and an answer or a closed connection makes room', () => {
+it('a caller starts only a few loops at a time, and a response or a closed connection makes space', () => {
   const { pendingQueries, response, connect, turn } = open();
   const [first, second] = [connect('eve'), connect('eve')];
   for (const { sendQuery } of [first, second]) {
@@ -187,7 +187,7 @@ it('followers share the message that has come together with a change of their au
   expect(fixture.served).toHaveLength(10);
 });
 
-it('a flood of frames waits for the time of its caller, while another caller is served at once', () => {
+it('a flood of frames waits for the time of its caller, while another caller is served immediately', () => {
   const { fixture, connect, turn } = open();
   const [eve, alice] = [connect('eve'), connect('alice')];
   fixture.sendMs = 1 / 8;
@@ -218,7 +218,7 @@ it.each([
   expect(topics.filter(Boolean)).toHaveLength(kind === 'stay' ? 1001 : 65);
 });
 
-it('the reads that a lost leader has not acknowledged take no room at the next one', () => {
+it('the reads that a lost leader has not acknowledged take no space at the next one', () => {
   const { leader, pendingQueries, connect, drain } = open();
   const { follow } = connect('eve');
   range(100).forEach((index) => void follow(`room${index}`, index));

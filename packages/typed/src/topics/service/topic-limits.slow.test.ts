@@ -160,7 +160,7 @@ it('ids count for their publisher, end with their window, and go with the topic'
   expect(state.keys.quotas.usage(MIB).used).toBe(0);
 });
 
-it('a list begins only a few commands that scan all topics, but every publish, and none out of order', () => {
+it('a list starts only a few commands that scan all topics, but every publish, and none out of order', () => {
   const { callerOf, send, responses } = start();
   const { command, codeOf } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: {} });
@@ -210,7 +210,7 @@ it('ACLs and the files of a topic are bounded', () => {
   expect(files.size).toBeLessThan(20);
 });
 
-it('waits that get no answer cost an entry nothing, and a change of access ends them', () => {
+it('waits that get no response cost an entry nothing, and a change of access ends them', () => {
   let askedCount = 0;
   const { callerOf, ask, responses } = start(server.allow('topics', () => ++askedCount > 0));
   const { codeOf } = callerOf('ann');
@@ -245,7 +245,7 @@ it('a worker that may not see an event does not take it from one that may', () =
   expect([outcome?.code, ann.take(of).messages]).toMatchObject(['FORBIDDEN', [{ repeat: undefined }]]);
 });
 
-it('a standby refuses a query with a stray field', () => {
+it('a standby rejects a query with a stray field', () => {
   const { requests, sessionOf, responses } = start();
   const query = [2, 1, 'aeron.topics', { after: '', maxBytes: 100, from: null }];
   requests.onStandbyQuery(sessionOf('eve'), query, { ageMs: 0, mayWait: true } as never);
@@ -278,7 +278,7 @@ describe('the bytes of topics', () => {
     expect(eve.fill('c')).toBeGreaterThan(15);
   });
 
-  it('get room again from a lower maxBytes, as the refusal advises @weekly', () => {
+  it('get space again from a lower maxBytes, as the rejection advises @weekly', () => {
     const eve = start().callerOf('eve');
     eve.codeOf('aeron.create', { topic: 't', settings: {} });
     eve.fill('t');
@@ -286,7 +286,7 @@ describe('the bytes of topics', () => {
     expect(eve.fill('t')).toBe(200);
   });
 
-  it('have no default limit without keys, and take no room from the keys that come later @weekly', () => {
+  it('have no default limit without keys, and take no space from the keys that come later @weekly', () => {
     const { callerOf, send } = start();
     const [anybody, ann] = [callerOf(''), callerOf('ann')];
     anybody.codeOf('aeron.create', { topic: 't', settings: { maxBytes: 12 * MIB } });
@@ -297,7 +297,7 @@ describe('the bytes of topics', () => {
   });
 });
 
-it('the ids of another publisher leave the owner room, and each gets its own back', async () => {
+it('the ids of another publisher leave the owner space, and each gets its own back', async () => {
   const { callerOf, send, state, files, requests, cluster } = start();
   send('member', [SET_LIMIT, 1, 'keyMemoryBytes', MIB]);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
@@ -365,7 +365,7 @@ describe('dead letters', () => {
     expect(bury(eve, 'c')).toBe(10);
   });
 
-  it('that were redriven make room for new ones, also if one fails again at a full quota', () => {
+  it('that were redriven make space for new ones, also if one fails again at a full quota', () => {
     const { eve, bury, advance } = withMessages();
     bury(eve, 'c');
     bury(eve, 'rest');
@@ -399,7 +399,7 @@ describe('dead letters', () => {
   });
 });
 
-it('the messages that the workers of one caller hold leave room for those of another', () => {
+it('the messages that the workers of one caller hold leave space for those of another', () => {
   const { callerOf, requests, ask, responses } = start(undefined, 2 ** 40);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   eve.codeOf('aeron.create', { topic: 't', settings: {} });
@@ -438,7 +438,7 @@ it('the workers of one caller have a quota, and end with their session or their 
   expect(requests.usage().workers).toMatchObject({ identity: 'ann', used: 1 });
 });
 
-it('a million waiting retries fit the default limit, and a healthy key goes on beside them @weekly', () => {
+it('a million waiting retries fit the default limit, and a healthy key continues beside them @weekly', () => {
   const { callerOf, requests, state } = start(undefined, 2 ** 40, 640 * MIB);
   const { codeOf, take } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: {} });
@@ -503,7 +503,7 @@ describe('the timer', () => {
   }
   const many = range(600).map((index) => `g${index}`);
 
-  it('leaves a topic alone while a consumer blocks it, and goes on when that has moved', () => {
+  it('leaves a topic alone while a consumer blocks it, and continues when that has moved', () => {
     const stage = start();
     const eve = aging(stage, 'eve', many, { maxAgeMs: 1000, keepUnread: true });
     stage.advance(2000);
@@ -513,7 +513,7 @@ describe('the timer', () => {
     expect(many.filter((name) => stage.state.topics.get(name).log.isEmpty)).toEqual(['g7']);
   });
 
-  it('serves the earliest deadline first, and lets the owners take turns @weekly', () => {
+  it('serves the earliest deadline first, and lets the owners alternate @weekly', () => {
     const stage = start();
     aging(stage, 'eve', many, { maxAgeMs: 1001 });
     aging(stage, 'eve', ['earliest'], { maxAgeMs: 1000 });

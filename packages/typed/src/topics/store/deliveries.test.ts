@@ -10,7 +10,7 @@ import { WAS_DELAYED } from './message-table.ts';
 const NEVER = Number.POSITIVE_INFINITY;
 
 describe('the order of a key', () => {
-  it('holds while its first message waits for a retry, and other keys go on', () => {
+  it('holds while its first message waits for a retry, and other keys continue', () => {
     const { take, pass } = start([A, A, NO_KEY, NO_KEY, B, B]);
     const first = take();
     first.fail(0);
@@ -137,7 +137,7 @@ describe('a failure', () => {
     ]);
   });
 
-  it('makes a dead letter the fifth time, or at once if the handler says so', () => {
+  it('makes a dead letter the fifth time, or immediately if the handler requests it', () => {
     const { take, pass, pendingDeadLetters, infoOf, deliveries } = start([
       A,
       { key: B, isRedriven: true, offset: 50, length: 11 },
@@ -193,13 +193,13 @@ describe('a failure', () => {
     expect(fixture.pendingDeadLetters()[0]?.error).toHaveLength(200);
   });
 
-  it('is not charged if the cluster has refused the publishes', () => {
+  it('is not charged if the cluster has rejected the publishes', () => {
     const { take, waitOf, infoOf, errorOf } = start([A], { maxDeliveries: 1 });
     take().fail(0, { reason: 'rejected' });
     expect([infoOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['rejected 1 0', 'bad', true]);
   });
 
-  it('waits at most 30 s, however often the cluster has refused', () => {
+  it('waits at most 30 s, however often the cluster has rejected', () => {
     const { take, pass, infoOf } = start([A]);
     for (const _ of range(8)) {
       take().fail(0, { reason: 'rejected' });
@@ -211,7 +211,7 @@ describe('a failure', () => {
   it.each([
     [100, 10_000],
     [20_000, 20_000],
-  ])('without room for its dead letter comes again, with a back-off of %i ms after %i ms', (backoffMs, waitMs) => {
+  ])('without space for its dead letter is redelivered, with a back-off of %i ms after %i ms', (backoffMs, waitMs) => {
     const fixture = start([A], { maxDeliveries: 1, backoffMs, maxBackoffMs: backoffMs });
     fixture.take().fail(0);
     fixture
@@ -244,7 +244,7 @@ describe('a lease', () => {
     expect([pass(4000), pass(11_000), pass(0)]).toEqual([25_000, NEVER, NEVER]);
   });
 
-  it('begins when it is granted, by the clock of its worker', () => {
+  it('starts when it is granted, by the clock of its worker', () => {
     const { credit, pass, unseen, dispatch, instanceOf } = start([]);
     credit(1, { clockMs: 50 });
     expect(pass(1)).toBe(NEVER);
@@ -265,7 +265,7 @@ describe('a lease', () => {
     expect([...instances.keys()]).toEqual([3]);
   });
 
-  it('ends at once with the eviction of its worker', () => {
+  it('ends immediately with the eviction of its worker', () => {
     const { take, deliveries, instanceOf, deliveryContext, infoOf } = start([A]);
     take().extend(0, 1e9);
     deliveries.evict(instanceOf(1), deliveryContext());
@@ -358,7 +358,7 @@ describe('a worker that is lost', () => {
     expect(take().ids).toEqual([0]);
   });
 
-  it('may say so itself, and a possible poison message that fails in the usual way is cleared', () => {
+  it('may report its own loss, and a possible poison message that fails in the usual way is cleared', () => {
     const { take, infoOf } = start([A]);
     take().fail(0, { reason: 'lost' });
     expect(infoOf(0)).toBe('lost 1 0 poison?');
@@ -388,7 +388,7 @@ describe('finished work', () => {
     expect([fixture.pendingDeadLetters(), fixture.take(3).ids, fixture.deliveries.table.count]).toEqual([[], [3], 1]);
   });
 
-  it('leaves its lease at once, although another worker holds an earlier message of its key', () => {
+  it('leaves its lease immediately, although another worker holds an earlier message of its key', () => {
     const { take, pass, instanceOf } = start([A, A, A]);
     const late = take(1, RUNS);
     late.extend(1, 2 * LEASE_MS);
@@ -543,7 +543,7 @@ it('a reset still finds a pending dead letter that is older than the leased ones
   expect(range(3).map(infoOf)).not.toContain('ended');
 });
 
-it('a reset keeps only what is leased or a pending dead letter, which then does not come again', () => {
+it('a reset keeps only what is leased or a pending dead letter, which then is not redelivered', () => {
   const fixture = start([A, A, { key: B, isRedriven: true }, 9, 10, { isRedriven: true }]);
   const { deliveries, take, infoOf, unseen } = fixture;
   const first = take(1, RUNS);

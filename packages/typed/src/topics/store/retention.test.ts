@@ -129,7 +129,7 @@ describe('retention by age', () => {
     ['that deletes nothing', topicWith(BY_AGE), 0, expiryMsOf(1), false],
     ['of a whole segment', topicWith(BY_AGE), 4, expiryMsOf(11), false],
     ['that only the inherited age allows', deadLettersWith(unread, BY_AGE, 0, 0), 2, expiryMsOf(1), true],
-  ])('judges a trim %s', (_, topic, firstOffset, nowMs, isAllowed) => {
+  ])('evaluates a trim %s', (_, topic, firstOffset, nowMs, isAllowed) => {
     expect(mayTrim(topic, cutAt(firstOffset), nowMs)).toBe(isAllowed);
   });
 

@@ -47,7 +47,7 @@ describe('a record', () => {
     );
   });
 
-  it('is refused if a header reaches into the value', () => {
+  it('is rejected if a header reaches into the value', () => {
     const record = encodeRecord({
       key: 'k',
       id: undefined,
@@ -108,7 +108,7 @@ describe('the log of a topic', () => {
     fc.assert(property, { numRuns: 25 });
   });
 
-  it('finds each damaged byte, and loses only the batch that has it', () => {
+  it('finds each corrupt byte, and loses only the batch that has it', () => {
     const files = new Map<string, Buffer>();
     const log = new TopicLog(memoryFiles(files), TopicLog.emptyScalars(1, 7));
     for (let nowMs = 0; nowMs < 4; nowMs++) {

@@ -104,7 +104,7 @@ onLinux('a run that the kernel can not segment', () => {
     ['EINVAL: longer than the path allows', EINVAL],
     ['EMSGSIZE', EMSGSIZE],
     ['EIO: the device has no checksum offload', EIO],
-  ])('is sent as single datagrams, at once and from then on (%s)', (_name, errno) => {
+  ])('is sent as single datagrams, immediately and from then on (%s)', (_name, errno) => {
     const { sender, receiver, target, faults, calls, sockets } = opened();
     Object.assign(faults, { errno, count: 1, isForCuttingOnly: true });
     expect(sender.sendBatch(pattern(RUN_LENGTH), 0, RUN, RUN.length, target)).toBe(RUN.length);
