@@ -67,7 +67,7 @@ export interface BackupDependencies extends BackupPlan {
   readonly recordingLog: RecordingLog;
   readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
   readonly emit: EventEmitter<ClusterBackupEvents>['emit'];
-  /** Emits `recordingLogUpdated` if there are new entries, including those left by a failed backup session. */
+  /** Emits `recordingLogUpdated` if there are new entries, including any from a failed backup session. */
   readonly emitNewEntries: () => void;
   readonly enter: (state: ClusterBackupState) => void;
 }

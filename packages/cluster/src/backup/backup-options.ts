@@ -35,7 +35,7 @@ import { channelSettings } from '../config/channel-settings.ts';
 
 const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
 
-/** The options of a backup that are code, not data. */
+/** The backup options whose values are objects or functions. */
 export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'environment' | 'signal'> {
   /** Options for the client of the local archive, which stores the backup. By default it uses IPC. */
   readonly archive?: Omit<ArchiveClientOptions, 'aeron'>;
