@@ -4,7 +4,7 @@
  * docs/internals/recovery.md#backups.
  *
  *     points/ID.point        the manifests
- *     points/ID.contradicted an empty file: a run found that the cluster is missing log of this point
+ *     points/ID.contradicted marks a point with log entries that the cluster is missing
  *     points/unfinished      the files that a run copied for an incomplete point
  *     archive/               parts of log and snapshots
  *     service-files/ID/      parts of the files of a service
@@ -37,7 +37,7 @@ import {
 } from './manifest.ts';
 import { PartStore } from './part-store.ts';
 
-/** Whether the directory has the files of a member, as the mirror of a `ClusterBackup` has. */
+/** Whether the directory contains a member's files, as a `ClusterBackup` mirror does. */
 export function isMirror(files: Files, directory: string): boolean {
   return files.kind(`${directory}/${RECORDING_LOG_NAME}`) === 'file';
 }
@@ -63,7 +63,7 @@ export class BackupDirectory {
     return Math.max(this.points.at(-1)?.id ?? 0, ...this.corruptIds) + 1;
   }
 
-  /** @throws AeronError ACTIVE_MARK_FILE if another command changes the backup. */
+  /** Takes the writer lock. @throws AeronError ACTIVE_MARK_FILE if another command holds it. */
   lockToWrite(): this {
     const files = this.#files;
     if (isMirror(files, this.path) || isMirror(files, `${this.path}/cluster`)) {
@@ -104,11 +104,9 @@ export class BackupDirectory {
     return this.load();
   }
 
-  /** Reads the manifests. */
   load(): this {
     const found = new Map<number, RestorePoint | undefined>();
-    // The listing is repeated, because a backup in follow mode may replace its point between the listing and the
-    // reading.
+    // Lists again after reading, because a backup in follow mode may replace its point in the meantime.
     let ids = this.#listIds();
     for (; ids.some((id) => !found.has(id)); ids = this.#listIds()) {
       for (const id of ids.filter((each) => !found.has(each))) {
@@ -131,13 +129,9 @@ export class BackupDirectory {
     this.storeUnfinished(undefined);
   }
 
-  /**
-   * Stores which files the unfinished point has so far. The list is only a hint: the next run checks each of its parts
-   * before using it.
-   */
+  /** Saves the files copied so far for the unfinished point. The next run verifies their parts before reuse. */
   storeUnfinished(copied: PointFiles | undefined): void {
     this.unfinished = copied;
-    // This sync is not needed for durability, because a lost list only makes the next run copy those files again.
     this.parts.writing(() =>
       copied === undefined
         ? deleteIfPresent(this.#files, this.#unfinishedPath)
@@ -178,8 +172,7 @@ export class BackupDirectory {
     if (this.#hasReader()) {
       return 'another command is reading the backup. The next run deletes them';
     }
-    // The deletions of manifests are synced first, so that a power failure can't bring back a manifest without its
-    // parts.
+    // Syncs the manifest deletions first, so that a power failure cannot restore a manifest without its parts.
     this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
     const needed = new Set<string>();
     for (const point of this.points) {
@@ -255,7 +248,6 @@ export class BackupDirectory {
   }
 }
 
-/** As `FileSource.read`. */
 export type ReadFile = (range: FileRange) => Uint8Array;
 
 export function fileReader(store: PartStore, files: readonly PointFile[]): ReadFile {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules for choosing the point that a restore uses, and the points that a prune deletes. */
 import { AeronError, withFields } from '@aeron/core/internal';
 import type { BackupDirectory } from './backup-directory.ts';
 import { olderRestorePoint, partsWithin, type RestorePoint, timeText } from './manifest.ts';
@@ -12,7 +11,7 @@ export interface RestoreTarget {
   readonly timeMs?: number | undefined;
 }
 
-/** A point stays if one of the rules keeps it. Without a rule, all stay. */
+/** A point is kept if any rule matches it. If no rule is set, all points are kept. */
 export interface RetentionRules {
   readonly keepLast: number | undefined;
   readonly keepWithinMs: number | undefined;
@@ -20,10 +19,7 @@ export interface RetentionRules {
   readonly droppedIncarnation: string | undefined;
 }
 
-/**
- * Parses a log position or a time. A time must name its zone, so that every machine of a restore gets the same
- * position.
- */
+/** Parses a log position or a time. The time zone is required, so that all machines resolve the same position. */
 export function parseTarget(text: string | undefined): RestoreTarget {
   if (text === undefined) {
     return {};
@@ -114,7 +110,7 @@ export function checkNoGap(
       throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
     }
   }
-  // The range of a restored log includes the time in which its predecessor still ran, but has no entries for it.
+  // After a restore, the new log's time range overlaps that of the previous incarnation, but has no entries from it.
   const predecessor = points.find(
     (point) => point.id < restored.id && point.incarnation !== restored.incarnation && point.timeMs > timeMs,
   );
@@ -151,7 +147,7 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
 
 /**
  * Returns the ids of the points that no rule keeps. The rules apply only to the incarnation of the newest point, and
- * that point always stays. Ages count back from it, so the current time is irrelevant.
+ * that point always stays. Ages are relative to that point, not to the current time.
  *
  * @throws AeronError INVALID_ARGUMENT if the dropped incarnation is not an earlier one.
  */
@@ -174,8 +170,7 @@ export function expiredIds(
   }
   const own = points.filter(({ incarnation }) => incarnation === newest.incarnation);
   const agesMs = agesMsOf(own);
-  // The last point before the period stays too. It has the state with which the period began, and after an idle month
-  // it may have been taken only yesterday.
+  // Also keeps the last point before the retention period, because it has the state at the start of that period.
   const expired = own
     .slice(0, -(keepLast ?? 1))
     .filter((_, index) => (agesMs[index + 1] as number) >= (keepWithinMs ?? 0))
@@ -185,7 +180,7 @@ export function expiredIds(
   return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isOwn(id)), ...droppedIds, ...expired];
 }
 
-/** The incarnations in a backup, apart from that of its newest point. */
+/** Returns the incarnations in a backup, except that of the newest point. */
 export function earlierIncarnations(points: readonly RestorePoint[]): string[] {
   return [...new Set(points.map(({ incarnation }) => incarnation))].filter(
     (each) => each !== points.at(-1)?.incarnation,

@@ -14,7 +14,7 @@ import { readPartFrames } from './recording-parts.ts';
 
 export type Continuity = 'continues' | 'differs' | 'unknown';
 
-/** The member's last term. A Java member does not identify it, but a leader records the publication of its own term. */
+/** Identifies the member's last term. For a Java member, that works only on the leader, from its log's session id. */
 export function lastTermOf(source: BackupSource, stream: RecordingDescriptor): TermIdentity | undefined {
   const { summary, response } = source;
   const leadershipTermId = response.lastLeadershipTermId;
@@ -29,7 +29,9 @@ function isLeader({ response }: BackupSource): boolean {
   return response.memberId === response.leaderMemberId;
 }
 
-/** A single leader writes a whole term. So a log has a point's entries if it has the point's term up to their end. */
+/**
+ * Compares by term. A term has one leader, so a log that has the point's term up to the point's end has its entries.
+ */
 function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
   const found = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
   if (term === undefined || found === undefined) {
@@ -68,7 +70,7 @@ export class LogComparison {
       return byTerms;
     }
     const byEntries = yield* this.#compareEntries(point);
-    // The evidence that an earlier run saw may be gone by now, so only the entries can override that run.
+    // If an earlier run found a mismatch, only a comparison of the entries can override that result.
     if (byEntries !== 'unknown' || this.#dependencies.backup.isContradicted(point.id)) {
       return byEntries;
     }
@@ -79,7 +81,7 @@ export class LogComparison {
     const { log, term, termBaseLogPosition } = point;
     const source = this.#source;
     const termBase = source.response.lastTermBaseLogPosition;
-    // Each later leader starts its term after all committed entries.
+    // A later term starts after all committed entries, so a term that starts inside the point's log is a mismatch.
     const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
     if (hasTermInside || this.#endPosition < log.stopPosition) {
       if (isLeader(source)) {
@@ -112,7 +114,7 @@ export class LogComparison {
     return hasEntry === false && (yield* this.#isReadableAt(compared.stopPosition)) ? 'differs' : 'unknown';
   }
 
-  /** A member that copied a snapshot is missing the earlier terms. Other members in its current term may have them. */
+  /** Compares with the term history of other members, because a member that copied a snapshot lacks earlier terms. */
   *#compareWithOthers(point: RestorePoint): Task<Continuity> {
     const { member, response } = this.#source;
     const others = parseClusterMembers(response.clusterMembers).filter(({ id }) => id !== member.id);
@@ -134,7 +136,7 @@ export class LogComparison {
     return 'unknown';
   }
 
-  /** Distinguishes a different log from a corrupt one. It starts at a term buffer, where every log has a frame. */
+  /** Whether the member's log is readable up to the position. This distinguishes a diverged log from a corrupt one. */
   #isReadableAt(endPosition: number): Task<boolean> {
     const { startPosition, termBufferLength } = this.#stream;
     const termStartPosition = Math.floor((endPosition - 1) / termBufferLength) * termBufferLength;
@@ -145,7 +147,7 @@ export class LogComparison {
     );
   }
 
-  /** @returns undefined if the member has purged that part of its log. */
+  /** Whether the member's log has the last entry of `log`. Returns undefined if the member purged that range. */
   *hasLastEntryOf(log: PointRecording): Task<boolean | undefined> {
     const { backup } = this.#dependencies;
     let [startPosition, last]: [number, Uint8Array] = [

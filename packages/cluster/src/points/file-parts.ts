@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Copies the files of the services into parts of the backup. It copies only what the backup does not have yet. */
+/** Copies service files into backup parts, skipping data that the backup already has. */
 import { AeronError, type Platform, type Progress, type Task, withFields } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
 import { NO_PREFIX } from '../files/file-blocks.ts';
@@ -10,10 +10,7 @@ import type { BackupDirectory } from './backup-directory.ts';
 import type { BackupPart, PointFile } from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
 
-/**
- * The interval at which progress is saved. A run that is killed loses about this much work, plus the file that it was
- * copying.
- */
+/** Interval between progress saves. A killed run loses about this much work, plus the current file. */
 const SAVE_INTERVAL_NS = 10e9;
 
 interface Dependencies {
@@ -56,11 +53,7 @@ export function* copyFiles(
   }
 }
 
-/**
- * Copies the files of an older snapshot. Most of them are among the known files, either completely or as a prefix.
- *
- * @throws as `copyFiles`.
- */
+/** Like `copyFiles`, for an older snapshot. Most of its files are already in `knownFiles`, whole or as a prefix. */
 export function* copyOlderFiles(
   dependencies: Dependencies,
   knownFiles: readonly PointFile[],
@@ -120,8 +113,8 @@ function* copyFile(
 }
 
 /**
- * Whether the known copy could be the beginning of the file. This function compares only the lengths, and the abandoned
- * ranges. The block checksums make the final decision later, but they can't verify anything across an abandoned range.
+ * Whether `known` can be a prefix of `file`, judging by lengths and abandoned ranges only. Block checksums verify the
+ * prefix later, but cannot verify across an abandoned range.
  */
 function mayStartWith(file: ListedFile, known: ListedFile): boolean {
   const isStillAbandoned = known.abandoned.every((old) =>
@@ -131,7 +124,7 @@ function mayStartWith(file: ListedFile, known: ListedFile): boolean {
   return known.length <= file.length && isStillAbandoned && isJoined;
 }
 
-/** Runs a task that adds parts, and pauses it while the disk is behind. */
+/** Runs a task that adds parts, and pauses it while too many parts are waiting for their sync. */
 function* throttledBy<Result>(store: PartStore, task: Task<Result>): Task<Result> {
   try {
     for (;;) {

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Makes a restore point from the mirror written by a `ClusterBackup` of this implementation or of Java Aeron. The
- * mirror is only read.
- */
+/** Creates a restore point from a `ClusterBackup` mirror (Node or Java), without modifying the mirror. */
 import { storedRecordings } from '@aeron/archive/internal';
 import { AeronError, type Platform, type Progress, type Task, withFields } from '@aeron/core/internal';
 import { readNewestCopy } from '../files/member-record.ts';
@@ -46,8 +43,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
       withFields`the backup's log was not found: path=${archiveDirectory}. ${advice}`,
     );
   }
-  // Only snapshots up to the end of the mirror's log are used. The mirror may have stopped copying the log before it
-  // reached the newest snapshots.
+  // Ignores snapshots beyond the end of the mirror's log, because the log copy may lag behind the snapshots.
   let limit = Math.min(target.position ?? Number.POSITIVE_INFINITY, stopOrInfinity(stored));
   for (;;) {
     const set = latestSnapshots(
@@ -88,10 +84,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   }
 }
 
-/**
- * Returns the stop position of a recording. After a crash, a recording has no stop position. The result is then
- * Infinity, so that the recording is read until its data ends.
- */
+/** Returns the stop position, or Infinity if a crash left the recording without one, so that all data is read. */
 function stopOrInfinity({ stopPosition }: { readonly stopPosition: number }): number {
   return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }

@@ -26,15 +26,15 @@ const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.restorePoint, ...REPLICATED_F
 
 /** The directory for the parts of the log and the snapshots. */
 export const RECORDINGS_DIRECTORY = 'archive';
-/** A part is named by the first half of its SHA-256. */
+/** Matches the path of a part, whose file name is the first half of its SHA-256 hash. */
 export const PART_NAME = /^(archive|service-files\/\d+)\/[\da-f]{32}\.part$/;
 
-/** A file of the backup that never changes. */
+/** An immutable data file in the backup. */
 export interface BackupPart {
-  /** Its path within the backup. */
+  /** The path relative to the backup directory. */
   readonly name: string;
   readonly length: number;
-  /** The range that it covers in a file or a recording. */
+  /** The start of the range that the part covers in a service file or a recording. */
   readonly position: number;
   readonly endPosition: number;
 }
@@ -76,10 +76,7 @@ export interface PointFile extends ListedFile {
 
 /** The files that a run has copied. An interrupted run leaves this list for the next run. */
 export interface PointFiles {
-  /**
-   * Identifies the cluster and its incarnation. If the incarnation may have lost log entries, a suffix such as `.1`
-   * follows.
-   */
+  /** The id of the cluster's incarnation. A suffix such as `.1` is added if it may have lost log entries. */
   readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
@@ -90,7 +87,7 @@ export interface ClockRegression {
   readonly timeMs: number;
 }
 
-/** A set of snapshots with its files, and log that follows it. A restore can end anywhere in that log. */
+/** A set of snapshots, their service files, and the log after them. A restore can end anywhere in that log. */
 export interface SnapshotsAndLog {
   /** The cluster's time at the start of the log, in ms since 1970. */
   readonly startTimeMs: number;
@@ -107,11 +104,11 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly timeMs: number;
   /** When the point was stored, by the clock of the backup's machine. */
   readonly takenAtMs?: number | undefined;
-  /** The member found cluster time ahead of the wall clocks, up to this position. */
+  /** Set if the member detected that cluster time was ahead of the wall clocks, up to `endPosition`. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition: number } | undefined;
-  /** The earlier point that this point is proven to continue. */
+  /** The id of the earlier point whose log this point is proven to continue. */
   readonly continuedId?: number | undefined;
-  /** The earlier points for which that proof is missing, until the operator accepts this incarnation. */
+  /** Earlier points that this point is not proven to continue. Cleared when the operator accepts the incarnation. */
   readonly unverifiedIds?: readonly number[] | undefined;
   /** The member's last leadership term, if the member can identify it. */
   readonly term?: TermIdentity | undefined;
@@ -121,15 +118,9 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly configuration: MemberConfiguration | undefined;
   /** The member's oldest snapshots, and its log from there up to `snapshots`. Only a restore with `--to` needs them. */
   readonly older?: SnapshotsAndLog | undefined;
-  /**
-   * The log between an earlier point and this point. It only extends the earlier point; a restore of this point does
-   * not need it.
-   */
+  /** The log between an earlier point and this one. Only a restore of the earlier point uses it. */
   readonly bridge?: { readonly afterId: number; readonly parts: readonly BackupPart[] } | undefined;
-  /**
-   * The points that this point replaced, whose ids stay valid. A backup in follow mode replaces its point as the log
-   * grows.
-   */
+  /** The points that this one replaced in follow mode, as the log grew. Their ids remain valid. */
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
 
@@ -252,7 +243,7 @@ export function partsOf({ snapshots, log, files }: SnapshotsAndLog): BackupPart[
   return [...snapshots, log, ...files].flatMap(({ parts }) => parts);
 }
 
-/** The older log of a point, in the form of a point that can be restored. The list is empty if there is none. */
+/** Returns the `older` range of a point as a restorable point, or an empty list if there is none. */
 export function olderRestorePoint({ older, ...point }: RestorePoint): RestorePoint[] {
   return older === undefined ? [] : [{ ...point, ...older, timeMs: point.startTimeMs }];
 }

@@ -39,7 +39,7 @@ export interface CopyDependencies extends BackupPlan, QueryDependencies {
   readonly print: (line: string) => void;
 }
 
-/** What the backup has already, and need not copy again. */
+/** Data that the backup already has, and need not copy again. */
 interface Copied {
   /** These parts are proven to belong to the member's log. */
   readonly logParts: readonly BackupPart[];
@@ -118,7 +118,7 @@ export class MemberCopier {
     return this.#dependencies.backup.points.filter(({ incarnation }) => incarnation === this.#incarnation);
   }
 
-  /** The last point, whose parts the next one can share. */
+  /** The last point and its older range, whose parts the next point can reuse. */
   get #lastCopies(): RestorePoint[] {
     return this.#ownPoints.slice(-1).flatMap(withOlder);
   }
@@ -167,7 +167,7 @@ export class MemberCopier {
     }
   }
 
-  /** Takes the intact known parts from the end backwards, and copies what lies before them. */
+  /** Copies a log range. Reuses the intact known parts at the end of the range, and fetches only the rest. */
   *#copyLog(start: BackupSource, stopPosition: number, known: readonly BackupPart[]): Task<PointRecording> {
     const { parts: store } = this.#dependencies.backup;
     const startPosition = snapshotPositionOf(start);
@@ -179,7 +179,7 @@ export class MemberCopier {
       part = byEnd.get(part.position);
     }
     const writer = new RecordingWriter(store, startPosition);
-    // Equal split positions give equal parts, so a part that is copied again repairs the earlier points.
+    // Splits at the same positions as before, so that a re-copied part has the same hash and repairs earlier points.
     for (const { endPosition } of this.#lastCopies.flatMap(({ log }) => log.parts)) {
       writer.splitPositions.add(endPosition);
     }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The sources from which a backup reads the files of the services: the local disk if the member runs on this machine,
- * and otherwise the archives of all members.
- */
+/** The sources of service files for a backup: the member's disk, if it is local, and the archives of all members. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
@@ -16,10 +13,7 @@ import { type FileLists, storedName } from '../files/service-file-list.ts';
 import { SourcePool } from '../recordings/fetch-file.ts';
 import { ArchiveFileSource, directorySource } from '../recordings/file-sources.ts';
 
-/**
- * The interval of the reads that keep the member's files from being purged. A member postpones its retention while its
- * files were read within the last 5 s.
- */
+/** Interval between keep-alive reads. A member postpones purging for 5 s after each read of its files. */
 const HOLD_INTERVAL_NS = 1e9;
 /** The MTU for a member on this machine. With it, one datagram carries a whole chunk of a file. */
 const LOOPBACK_MTU = '8k';
@@ -76,8 +70,7 @@ export class MemberSources {
     this.#archive = archive;
     const serviceId = lists.findIndex(({ length }) => length > 0);
     const file = lists[serviceId]?.at(-1);
-    // The member postpones its retention only while it sees reads of its files. It sees nothing while the backup reads
-    // from the local disk or checks its old parts. So the backup reads one byte from the member periodically.
+    // Reads one byte periodically, so that the member postpones purging even while the backup reads only local files.
     this.#hold = () =>
       file &&
       archive.request('ReadFileRequest', {

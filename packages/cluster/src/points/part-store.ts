@@ -43,12 +43,9 @@ export class BackupDiskError extends AeronError {
 export class CorruptPartError extends AeronError {}
 
 export class PartStore {
-  /** The bytes of the parts that were not there before. */
+  /** The total size of the newly added parts. */
   addedBytes = 0;
-  /**
-   * If true, a part of a service file counts as intact without being read, if its length is right and it is not marked
-   * as corrupt.
-   */
+  /** If true, service file parts are checked with `quickCheck` instead of being read. */
   isQuick = false;
   onCorruption: (problem: string) => void = () => undefined;
   readonly #files: Files;
@@ -88,7 +85,7 @@ export class PartStore {
   /**
    * Renames the synced parts to their final names.
    *
-   * @returns whether the disk has kept up.
+   * @returns false if too many parts are still waiting for their sync.
    * @throws BackupDiskError.
    */
   poll(): boolean {
@@ -144,10 +141,7 @@ export class PartStore {
     throw new CorruptPartError('FILE_ACCESS', withFields`a backup part is corrupt: path=${path}: ${problem}`);
   }
 
-  /**
-   * Reads a part without verifying it. Bytes that can't be read are zeros. This method is meant for a reader that has
-   * its own checksums for smaller ranges.
-   */
+  /** Reads a part without verifying it, for callers with their own checksums. Unreadable bytes are zeros. */
   readUnverified({ name }: BackupPart, position: number, target: Uint8Array): void {
     const path = this.#pathOf(name);
     if (this.#files.kind(path) === 'file') {
@@ -155,7 +149,7 @@ export class PartStore {
     }
   }
 
-  /** As `read`. The bytes are valid until the next call of this store. */
+  /** Like `read`, but uses a shared buffer that is valid only until the next call on this store. */
   peek(part: BackupPart): Uint8Array {
     this.#scratch = this.#scratch.length < part.length ? new Uint8Array(part.length) : this.#scratch;
     return this.read(part, this.#scratch);
@@ -200,10 +194,7 @@ export class PartStore {
     return corrupt;
   }
 
-  /**
-   * Marks a part as corrupt, or removes that mark. Later runs detect the corruption from the mark, even if they do not
-   * read the part.
-   */
+  /** Creates or deletes a part's corruption marker, which lets later runs detect corruption without a read. */
   mark({ name }: BackupPart, isCorrupt: boolean): void {
     const path = `${this.#pathOf(name)}.corrupt`;
     try {
@@ -213,7 +204,7 @@ export class PartStore {
         deleteIfPresent(this.#files, path);
       }
     } catch {
-      // The error is ignored. If the backup is not writable, no later run can add to it, so no run needs the mark.
+      // Ignored, because no later run can add to a read-only backup, so none needs the marker.
     }
   }
 

@@ -5,21 +5,21 @@ import type { BackupDirectory } from './backup-directory.ts';
 import type { Continuity } from './compare-logs.ts';
 import type { RestorePoint } from './manifest.ts';
 
-/** Another attempt can't help, because only the operator can accept another incarnation. */
+/** Not retryable, because only the operator can accept another incarnation. */
 export class OtherIncarnationError extends AeronError {}
 
 /** How a point relates to the earlier ones. */
 export type Lineage = Pick<RestorePoint, 'continuedId' | 'incarnation' | 'unverifiedIds'>;
 
-/** The newest point of a cluster with this id, whatever its suffix. */
+/** Returns the newest point with this incarnation id, ignoring its suffix. */
 export function lastPointOf(points: readonly RestorePoint[], id: string): RestorePoint | undefined {
   return points.findLast(({ incarnation }) => incarnation.split('.')[0] === id);
 }
 
 /**
- * A point gets the incarnation of earlier points only on proof that it continues them. A cluster whose disks were
- * reverted to an older state keeps its id, but not its history. So without proof, the id gets a new suffix, and
- * restoring and pruning keep the points before and after it apart.
+ * Determines the next point's incarnation, which is unchanged only if the point provably continues the earlier ones. A
+ * cluster whose disks were reverted to an older state keeps its id, but not its history. So without proof, the id gets
+ * a new suffix, and restoring and pruning keep the points before and after it apart.
  *
  * @param continuity how the member's log compares with the last point that has its id, if there is such a point.
  * @throws OtherIncarnationError if the cluster is known not to continue the last point, and is not the accepted one.
@@ -31,7 +31,7 @@ export function nextLineage(
   accepted: string | undefined,
 ): Lineage {
   const [known, last] = [lastPointOf(points, id), points.at(-1)];
-  // Each later point whose manifest is corrupt may have more log, and may have taken a suffix.
+  // Counts later points with corrupt manifests, because each may have more log and may have used a suffix.
   const unreadIds = corruptIds.filter((each) => each > (known?.id ?? 0));
   const step = unreadIds.length + Number(known !== undefined && continuity !== 'continues');
   const suffix = Number(known?.incarnation.split('.')[1] ?? 0) + step;
@@ -56,7 +56,7 @@ export function nextLineage(
   throw new OtherIncarnationError('CLUSTER', joinMessages(sentences, '. '));
 }
 
-/** Describes the points that the cluster is not proven to continue, until the operator accepts that or deletes them. */
+/** Returns a warning about the points that the cluster is not proven to continue, if there are any. */
 export function describeUnverified({ points, corruptIds }: BackupDirectory): string | undefined {
   const { incarnation, unverifiedIds = [] } = points.at(-1) ?? {};
   const ids = unverifiedIds.filter((id) => corruptIds.includes(id) || points.some((point) => point.id === id));

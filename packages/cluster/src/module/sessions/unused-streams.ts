@@ -21,7 +21,7 @@ const REVIEW_INTERVAL_NS = 1e9;
 const REASON = `the stream has no cluster session, so the client must reconnect: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
 
 interface StreamUsage {
-  /** Infinity once the image is rejected. */
+  /** Set to Infinity after the image is rejected. */
   deadlineNs: number;
   position: number;
 }
@@ -74,7 +74,10 @@ export class UnusedStreams {
     }
   }
 
-  /** An unread message may be a connect request, which waits because the member is busy or its disk is full. */
+  /**
+   * Rejects the image unless it has unread messages, which may include a connect request delayed by load or a full
+   * disk.
+   */
   #closeIfRead(image: Image, use: StreamUsage): void {
     if (!image.isClosed && !image.hasUnread) {
       use.deadlineNs = Number.POSITIVE_INFINITY;
