@@ -60,7 +60,6 @@ export type ClusterBackupOptions = SettingsOptions<typeof clusterBackupSettings>
 
 export type BackupPlan = Readonly<ReturnType<typeof planBackup>>;
 
-/** @throws ConfigurationError. */
 export function planBackup(options: ClusterBackupOptions) {
   const { settings: data } = splitOptions(options, clusterBackupSettings, DEPENDENCIES);
   const {
@@ -124,7 +123,7 @@ export function withEndpoint(channel: string, endpoint: string): string {
   return uri.toString();
 }
 
-/** @returns the catch-up endpoint. */
+/** Validates the endpoints. @returns the catch-up endpoint. */
 function checkEndpoints(members: readonly string[], catchupEndpoint: string | undefined): string {
   if (members.length === 0 || !members.every((endpoint) => ENDPOINT.test(endpoint))) {
     throw new ConfigurationError(

@@ -51,7 +51,7 @@ export class BackupSession {
   #sourceArchive: ArchiveSession | undefined;
   #hasCheckedFiles = false;
 
-  /** @param endpoints the consensus endpoints of the members, in the order in which to try them. */
+  /** @param endpoints the members' consensus endpoints, in the order in which to try them. */
   constructor(dependencies: BackupDependencies, archive: ArchiveSession, endpoints: readonly string[]) {
     this.#dependencies = dependencies;
     this.#archive = archive;
@@ -165,10 +165,7 @@ export class BackupSession {
     counters.snapshots.increment();
   }
 
-  /**
-   * Reads the file lists from a snapshot in the backup. A read error is only a warning, because a corrupt snapshot must
-   * not keep the backup from getting newer ones.
-   */
+  /** Reads a stored snapshot's file lists. A read error is only a warning, so that newer snapshots are still copied. */
   *#storedLists(set: readonly RecordingLogEntry[]): Task<FileLists> {
     try {
       return yield* readFileLists(this.#archive, REPLAY_TARGET, set);
@@ -198,8 +195,8 @@ export class BackupSession {
   }
 
   /**
-   * Stores the member configuration. This happens before the log that these members have committed is copied, so that a
-   * restore never pairs that log with a configuration of fewer voters.
+   * Stores the member configuration. Call it before copying the log that these members committed, so that a restore
+   * never pairs that log with an older configuration that has fewer voters.
    */
   static storeMembers(memberFiles: BackupDependencies['memberFiles'], configuration: MemberConfiguration): void {
     const stored = memberFiles.record.backedUpConfiguration;
@@ -212,10 +209,7 @@ export class BackupSession {
     }
   }
 
-  /**
-   * Stores the leadership terms that a response lists. These are only two: the term of the snapshots, and the last
-   * term. `restore` reads all other terms from the log.
-   */
+  /** Stores the snapshots' leadership term and the last term. `restore` reads all other terms from the log. */
   *#storeTerms(recordingId: number, response: BackupResponseFields): Task<void> {
     const { enter, recordingLog } = this.#dependencies;
     enter('UPDATE_RECORDING_LOG');
@@ -261,8 +255,7 @@ export class BackupSession {
   }
 }
 
-// The running copy of the log. The member's archive replays the log up to the commit position, and the local archive
-// records that replay.
+// Copies the live log: the source's archive replays it up to the commit position, and the local archive records it.
 
 class LiveLog {
   /** The id of the log's recording in the local archive. Undefined until the first copy starts. */

@@ -308,8 +308,7 @@ class BackupAgent implements Agent {
   }
 
   /**
-   * The members' endpoints, in the order in which the next attempt to copy tries them. Each attempt starts with a
-   * different member, so that a member that responds but can't deliver does not block the backup.
+   * Rotates the endpoints for each session, so that a member that responds but can't deliver doesn't block the backup.
    */
   #nextEndpoints(): string[] {
     const endpoints = this.#dependencies.config.clusterConsensusEndpoints;

@@ -39,12 +39,9 @@ export interface BackupSource {
   readonly member: ClusterMember;
   readonly response: BackupResponseFields;
   readonly configuration: MemberConfiguration;
-  /**
-   * The incarnation id, disk id and services directory that the member has reported. It is undefined for a Java member,
-   * which does not report them.
-   */
+  /** The incarnation id, disk id and services directory that the member reported. Undefined for a Java member. */
   readonly origin: BackupOriginFields | undefined;
-  /** The member's summary of its log. It is undefined for a Java member too. */
+  /** The member's summary of its log. Undefined for a Java member. */
   readonly summary: BackupSummaryFields | undefined;
 }
 
@@ -66,8 +63,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
       problems.push(
         withFields`the member has the wrong role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`,
       );
-      // A follower reports the leader, so the leader is queried too. Like a client, a backup then needs to know only
-      // one running member.
+      // Also query the leader that a follower reports, so that a backup needs to know only one running member.
       const leader = parseClusterMembers(clusterMembers).find(({ id }) => id === leaderMemberId);
       if (role === 'FOLLOWER' && leader !== undefined && endpoints.includes(endpoint)) {
         candidates.add(leader.consensusEndpoint);
@@ -83,11 +79,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
   );
 }
 
-/**
- * Sends a backup query to one member, and returns that member with its response.
- *
- * @param logPosition see `BackupQuery`.
- */
+/** Sends a backup query to one member, and returns the member with its response. */
 export function* queryMember(
   dependencies: QueryDependencies,
   endpoint: string,
@@ -115,7 +107,7 @@ export function* queryMember(
       withFields`the response does not identify its sender: endpoint=${endpoint} memberId=${memberId}`,
     );
   }
-  // A Java member sends no configuration, because its members never change, and all of them vote.
+  // A Java member sends no configuration, because a Java cluster's membership is static and all members vote.
   return {
     endpoint,
     member,
@@ -125,7 +117,6 @@ export function* queryMember(
   };
 }
 
-/** Connects to the archive of a member. */
 export function* connectToSource(
   { aeron, onError, sourceOptions }: Pick<BackupDependencies, 'aeron' | 'onError' | 'sourceOptions'>,
   { archiveEndpoint, archiveResponseEndpoint }: ClusterMember,
@@ -167,18 +158,16 @@ export interface BackupQuery {
   /** The channel on which the member reaches `subscription`. */
   readonly responseChannel: string;
   readonly timeoutNs: number;
-  /** The query stores each configuration that arrives before the response here, keyed by the sender's member id. */
+  /** Output: the configurations that arrive before the response, by the sender's member id. */
   readonly configurations: Map<number, MemberConfiguration>;
-  /** The query stores all other messages that arrive before the response here. */
+  /** Output: the origin and summary messages that arrive before the response. */
   readonly preface: { origin: BackupSource['origin']; summary: BackupSource['summary'] };
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /**
-   * Asks for the newest snapshots up to this log position. By default, the query asks for the newest snapshots of all.
-   */
+  /** Requests the newest snapshots at or before this log position. Default: no limit. */
   readonly logPosition?: number | undefined;
 }
 
-/** @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER if it rejects the query. */
+/** Sends the query. @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER on rejection. */
 function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
   const { aeron, channel, streamId, timeoutNs } = query;
   const { clock } = aeron.platform;

@@ -13,16 +13,12 @@ import type { BackupDependencies } from './backup-dependencies.ts';
 
 const ADVICE = 'keep this backup, and start a new one in an empty directory';
 
-/** A log in an archive. */
 export interface RecordedLog {
   readonly archive: ArchiveSession;
   readonly recordingId: number;
 }
 
-/**
- * Returns the position from which the backup continues to copy the log.
- * @throws AeronError if the source's log is not a continuation of the backup's copy.
- */
+/** Returns the position at which to resume copying. @throws AeronError if the source's log diverges from the copy. */
 export function* resumePosition(
   dependencies: BackupDependencies,
   copy: RecordedLog,
@@ -52,7 +48,7 @@ export function* resumePosition(
       withFields`the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${ADVICE}`,
     );
   }
-  // The comparison starts at the beginning of the last term buffer, because a frame is sure to begin there.
+  // Compare from the start of the last term buffer, which is always a frame boundary.
   const position = Math.max(own.startPosition, startPosition, end - 1 - ((end - 1) % own.termBufferLength));
   const range = { position, length: end - position };
   if (

@@ -118,7 +118,7 @@ void runProgram({
     inspect: '--inspect',
     inspectAddress: '--inspect-address <host:port>',
   },
-  // The help text is of no use for a bug in a service.
+  // Omit the usage hint if the error comes from a service module.
   advise: (error) => (isAeronError(error) && 'module' in error.fields ? [] : undefined),
   examples: [
     'aeron-cluster dev --nodes 3 ./service.ts',
@@ -148,7 +148,7 @@ async function runNode({
     throw new ConfigurationError(`unknown node parts: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`);
   }
   const properties = { ...sources.properties };
-  // A member that joins gets no default endpoints. With the default, localhost, no other machine could reach it.
+  // A joining member gets no default endpoints, because other machines could not reach localhost.
   if (!(sources.environment.AERON_CLUSTER_JOIN ?? properties['aeron.cluster.join'])) {
     properties['aeron.cluster.members'] ??=
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
@@ -204,7 +204,7 @@ async function runDevCluster({
   };
   // `node --watch` sees only the modules of this process, which does not load the services.
   const watches = watch || isWatched();
-  // `tsx watch` can't be distinguished from `tsx`.
+  // Always print the hint under tsx, because `tsx watch` can't be distinguished from plain `tsx`.
   if (!watches && execArgv.some((each) => /[\\/]tsx[\\/]dist[\\/]preflight/.test(each))) {
     programLogger.log('SETTINGS', '`tsx watch` does not detect changes to a service; use `aeron-cluster dev --watch`');
   }

@@ -6,7 +6,7 @@ import { watchSink } from '@oxc-node/core/watch-report';
 const sink = watchSink();
 
 export const resolve: ResolveHook = (specifier, context, next) => {
-  // A missing file is never loaded, but its creation must cause a restart.
+  // Report imports at resolution too, so that creating a missing file triggers a restart.
   if (/^\.\.?\//.test(specifier) && context.parentURL?.startsWith('file:')) {
     sink?.({ 'watch:import': [new URL(specifier, context.parentURL).href] });
   }

@@ -21,7 +21,7 @@ async function runNodeThread({
   callOwner,
 }: ServerThread<NodeThreadData, never>): Promise<StartedServer> {
   const parts = ['driver', 'archive', 'module'] as const;
-  // The owner's thread runs the service, which may hang. The report of a hang must not depend on that thread.
+  // Log directly from this thread, so that a hang of the service on the parent thread can still be reported.
   log.fallback = new ComponentLogger('node', quietLogger());
   const target = data.logOptions === undefined ? log.logger : standardLogger(data.logOptions);
   const node = await launchNode({

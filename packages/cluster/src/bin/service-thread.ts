@@ -6,7 +6,7 @@ import { openInspector } from '../launcher/service-inspector.ts';
 import { runService } from '../launcher/service-thread.ts';
 
 preferArenas();
-// Timers and sockets of the service would keep the thread alive. In a worker, `exit` stops only that thread.
+// Exit explicitly, or the service's timers and sockets would keep the thread alive. This stops only the worker.
 void serveServerThread(nodeThreadContext(), async (thread: Parameters<typeof runService>[0]) => {
   const { options, isSpare } = thread.data;
   if (isSpare && options.serviceModule !== undefined) {

@@ -66,10 +66,7 @@ export class AdminRequests {
     }
   }
 
-  /**
-   * Removes a member, or fails if `target` names no member. It first looks up the member's id and then requests the
-   * removal by id, so that the request can be retried with the next leader.
-   */
+  /** Removes a member. It resolves `target` to a member id first, so that the removal is safe to retry. */
   async remove(target: string, { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions): Promise<void> {
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();

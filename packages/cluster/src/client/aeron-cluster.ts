@@ -76,20 +76,14 @@ export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LE
 const SEND_ATTEMPTS = 3;
 /** The interval at which a session without a leader sends a keep-alive to all members. */
 export const BROADCAST_INTERVAL_NS = 250e6;
-/**
- * While there is no leader, one session sends keep-alives to all members on behalf of all sessions of its Aeron client.
- * If that session is not polled for this long, another session takes over.
- */
+/** If the session that broadcasts keep-alives for an Aeron client is not polled for this long, another takes over. */
 const BROADCASTER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
-/**
- * A close notice that arrived early. A resent notice can arrive on a separate stream and overtake the session's last
- * messages. The notice is then deferred until those messages have been read.
- */
+/** A close notice that overtook the session's last messages on another stream. It is deferred until they are read. */
 interface EarlyClose {
   readonly event: ClusterSessionEvent;
-  /** The position up to which the stream with the last messages has been read. `readNs` is when it last advanced. */
+  /** The read position of the egress image. `readNs` is when it last advanced. */
   position: number;
   readNs: number;
 }
@@ -99,7 +93,7 @@ interface EarlyClose {
  * docs/internals/consensus.md#client-sessions.
  */
 interface SharedSessionState {
-  /** The session that last sent a keep-alive to all members. */
+  /** The session that last broadcast a keep-alive to all members. */
   caller: AeronCluster | undefined;
   /** The last time at which a new leader contacted one of these sessions. */
   contactedNs: number;
@@ -423,9 +417,8 @@ export class AeronCluster {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
       }
     } else if (from === 'AWAIT_NEW_LEADER') {
-      // A new leader contacts its clients one after the other. So the deadline is extended whenever the leader reaches
-      // another session of this Aeron client. If this session gave up before it was contacted and reconnected, the
-      // leader would have to open its streams twice.
+      // Extend the deadline whenever the new leader contacts another session of this Aeron client, because it contacts
+      // clients sequentially. Giving up early and reconnecting would make the leader open the streams twice.
       this.#deadlineNs = Math.max(this.#deadlineNs, this.#shared.contactedNs + this.#newLeaderTimeoutNs);
       this.#broadcastKeepAlive();
     }
@@ -499,8 +492,8 @@ export class AeronCluster {
   }
 
   /**
-   * Handles a deferred close notice once the session's last messages have been read, or their stream has stalled. The
-   * wait needs a timeout, because another client that shares the stream and reads nothing could block it indefinitely.
+   * Handles a deferred close notice once the session's last messages are read, or their stream stalls. The timeout is
+   * needed because another client on the same stream may stop reading, which blocks the stream.
    */
   #pollEarlyClose(early: EarlyClose): void {
     const nowNs = this.config.platform.clock.nanoTime();
@@ -539,8 +532,7 @@ export class AeronCluster {
     if (this.isClosed || leader.leadershipTermId < this.leadershipTermId) {
       return;
     }
-    // A cluster that was restored from a backup may know this session too, so leaders of other incarnations are
-    // ignored.
+    // Ignore leaders of other incarnations: a cluster restored from a backup may also know this session.
     if (this.#known.isForeign(leader.ingressEndpoints)) {
       return;
     }
@@ -593,9 +585,8 @@ export class AeronCluster {
   }
 
   /**
-   * Returns whether this session may send the keep-alives to all members. Only one session sends them, on behalf of all
-   * sessions that its Aeron client has with this cluster. Otherwise hundreds of sessions would fill the media driver
-   * with their publications.
+   * Tries to become the one session of this Aeron client that broadcasts keep-alives to the cluster. If hundreds of
+   * sessions broadcast, their publications would overload the media driver.
    */
   #tryBeBroadcaster(nowNs: number): boolean {
     const other = this.#shared.caller ?? this;
@@ -622,7 +613,7 @@ export class AeronCluster {
       );
       this.#release();
       if (this.#ownsAeron) {
-        // This may run inside a poll, whose buffers must stay mapped until it returns.
+        // Defer the close: this may run inside a poll, whose buffers must stay mapped until it returns.
         realTime.queueMicrotask(() => this.aeron.close().catch(this.config.errorHandler));
       }
     }

@@ -45,10 +45,7 @@ const FRAGMENT_LIMIT = 10;
  * silently.
  */
 const RESPONSE_TIMEOUT_NS = 3e9;
-/**
- * The retry delay after a redirect from a member of another incarnation. Such a member may be the only one that
- * responds for a long time, and the client should not retry in a tight loop.
- */
+/** The retry delay after a redirect from a member of another incarnation, which prevents a tight retry loop. */
 const FOREIGN_RETRY_DELAY_NS = 250e6;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
@@ -103,10 +100,7 @@ export class AsyncConnect {
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #deadlineNs = 0;
-  /**
-   * The milestones that this attempt has reached. Each milestone restarts the timeout only once, so that members can't
-   * keep a client busy indefinitely.
-   */
+  /** The steps reached so far. Each restarts the timeout only once, so that the attempt can't last indefinitely. */
   readonly #milestones = new Set<string>();
   /** The time at which the client stops waiting for the current member's response. */
   #overdueNs = Number.POSITIVE_INFINITY;
@@ -146,10 +140,7 @@ export class AsyncConnect {
     return this.#step;
   }
 
-  /**
-   * @internal The time at which `poll` must be called even if no wake-up arrives. New connections and responses cause
-   * wake-ups automatically.
-   */
+  /** @internal The next poll deadline. New connections and responses trigger a poll earlier. */
   get nextPollNs(): number {
     if (!this.#step.startsWith('AWAIT_')) {
       return RETRY_SOON;
@@ -218,9 +209,8 @@ export class AsyncConnect {
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
-        // A client that wants a standby treats a redirect as proof that the member is a voter (see `isFromVoter`). But
-        // even a standby redirects a request that names another incarnation. Such a redirect proves nothing, so the
-        // client retries.
+        // Retry if the request was redirected only because it named another incarnation. Standbys send such redirects
+        // too, so this one must not count as evidence of a voter (see `isFromVoter`).
         if (!mayFollow || (reportedIncarnation && known.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : FOREIGN_RETRY_DELAY_NS);
           continue;
@@ -230,8 +220,8 @@ export class AsyncConnect {
         // redirect.
         known.onMemberContact(member.ingress.endpoint);
       }
-      // Only a voter redirects, or opens an ordinary session. A Java leader opens one even for a client that asks for a
-      // standby's read-only session, because Java Aeron does not know such sessions.
+      // Only a voter redirects or opens an ordinary session. A Java leader opens one even if the client requested a
+      // read-only standby session, which Java Aeron does not support.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readFromStandby) {
         const text = 'the member is not a standby, or its service has no onStandbyQuery';
@@ -271,11 +261,7 @@ export class AsyncConnect {
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
   }
 
-  /**
-   * Sends a connect request to the next member.
-   *
-   * @returns the first response from any member; undefined if the member just tried disconnected or is overdue.
-   */
+  /** Sends a request to the next member. @returns any member's response; undefined on disconnect or timeout. */
   *#requestSession(responseChannel: string, responses: ResponseReader): Task<Response | undefined, ConnectStep> {
     const member = yield* until('AWAIT_INGRESS_CONNECTED', () => responses.poll() ?? this.#members.next());
     if ('member' in member) {
@@ -391,7 +377,7 @@ class ResponseReader {
     });
   }
 
-  /** Whether a member has reached the egress channel. */
+  /** Whether a member has connected to the egress subscription. */
   get hasImage(): boolean {
     return this.#subscription.isConnected;
   }
@@ -400,7 +386,6 @@ class ResponseReader {
     this.#pending.set(correlationId, member);
   }
 
-  /** The correlation id of the pending request to this member, if any. */
   pendingIdOf({ ingress }: ConnectedMember): number | bigint | undefined {
     return [...this.#pending].find(([, member]) => member.ingress === ingress)?.[0];
   }
@@ -413,10 +398,7 @@ class ResponseReader {
     return response;
   }
 
-  /**
-   * Removes a pending request and returns its member. It returns undefined if the publication to that member has been
-   * closed, because a session is bound to the publication that requested it.
-   */
+  /** Removes a pending request and returns its member, or undefined if the request's publication has since closed. */
   #take(correlationId: number | bigint): ConnectedMember | undefined {
     const member = this.#pending.get(correlationId);
     this.#pending.delete(correlationId);

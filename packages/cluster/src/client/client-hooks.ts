@@ -22,22 +22,21 @@ export class ClientHooks {
     this.#poller = poller;
   }
 
-  /** The low-level client of the current session. It is undefined while there is no session. */
   get session(): AeronCluster | undefined {
     return this.#poller.link.session;
   }
 
-  /** The maximum length of a message from this client to the cluster. It is undefined while unknown. */
+  /** The maximum length of a message to the cluster, or undefined while unknown. */
   get maxMessageLength(): number | undefined {
     return this.#poller.link.maxMessageLength;
   }
 
-  /** Lets several requests, called items, share one message. Call it before the first request. */
+  /** Enables batching of several requests (items) into one message (an envelope). Call it before the first request. */
   useEnvelope(envelope: Envelope): void {
     this.#poller.requests.envelope = envelope;
   }
 
-  /** Whether the item with this key still waits for its response. */
+  /** Whether the batched request with this key still awaits its response. */
   hasItem(key: RequestKey): boolean {
     return this.#poller.requests.hasItem(key);
   }

@@ -47,10 +47,7 @@ import { MessageQueues } from './message-queue.ts';
 /** The part of `ClusterClient` through which its poller emits events. */
 type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCount'>;
 
-/**
- * Supplies a client's connect permits: `permit` is for the first attempt, and `acquirePermit` gets one for each later
- * attempt.
- */
+/** Supplies connect permits: `permit` for the first attempt, and `acquirePermit` for each later attempt. */
 export type ConnectPermitSource = { readonly permit: ConnectPermit } & Pick<ClusterLinkListener, 'acquirePermit'>;
 
 export class ClientPoller {
@@ -114,8 +111,8 @@ export class ClientPoller {
       correlationIdOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.link.offer(message, isQuery),
-      // A query that may have blocked a leader is not sent again. Such a query is recognised by how long it had waited
-      // at `leaderSeenNs`. A query to a standby never runs on a leader, so it is always sent again.
+      // The queue uses this time to detect a query that may have blocked the leader, and does not resend it. A query to
+      // a standby never runs on a leader, so it is always resent.
       leaderSeenNs: () => (config.settings.readFromStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
       describeStall: () => this.#unavailableReason(),
       maxLength: () => this.link.maxMessageLength,
@@ -156,10 +153,7 @@ export class ClientPoller {
     this.#runner.wake();
   }
 
-  /**
-   * Waits for the first session. Timeouts of attempts are ignored until `isOverdue` returns true. Any other error is
-   * thrown immediately.
-   */
+  /** Waits for the first session. Ignores connect timeouts until `isOverdue` returns true; throws any other error. */
   untilConnected(isOverdue: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionInfo> {
     return this.#until(
       () => 'a session with the cluster',
@@ -257,8 +251,7 @@ export class ClientPoller {
     await this.link.closeOwnAeron();
   }
 
-  // The methods and properties from here to `subscription` are for `SessionRunner`. The interface `PollableSession`
-  // describes them.
+  // The members from here to `subscription` implement `PollableSession`, for `SessionRunner`.
 
   poll(): number {
     this.#isPollDue = false;
@@ -303,7 +296,7 @@ export class ClientPoller {
 
   #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
     if (this.#isThrottled()) {
-      return ControlledAction.ABORT; // the message is delivered again when the loop has freed capacity
+      return ControlledAction.ABORT; // redelivered once the `messages()` loop has capacity
     }
     if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
@@ -355,14 +348,14 @@ export class ClientPoller {
   }
 
   /**
-   * Whether a loop over `messages()` has so many unread messages that the client must stop reading. While a request is
-   * pending the limit is higher, because the loop may be waiting for a response that comes after those messages.
+   * Whether a `messages()` loop has so many unread messages that the client must stop reading. The limit is higher
+   * while a request is pending, because the loop may be awaiting that response.
    */
   #isThrottled(): boolean {
     return this.#queues.isFull(this.requests.size > 0 || this.adminRequests.size > 0);
   }
 
-  /** @returns why responses don't arrive, as the end of an error message. It is empty if the cause is unknown. */
+  /** Returns an error message suffix that explains why no responses arrive. It is empty if the cause is unknown. */
   #unavailableReason(): MessageText {
     if (this.#isThrottled()) {
       return '; it is blocked by unread messages in a messages() loop: read them, or do not await requests inside the loop';

@@ -24,10 +24,7 @@ export interface ClusterChannels {
   readonly egressStreamId: number;
   /** The ingress endpoints of the members. It is undefined if the `ingress` channel alone reaches the cluster. */
   readonly endpoints: IngressEndpoints | undefined;
-  /**
-   * The reply endpoint of each member, keyed by the member's ingress endpoint. It is empty if the client opens no paths
-   * to reply endpoints.
-   */
+  /** Each member's reply endpoint, by its ingress endpoint. Empty if `replyEndpoints` is not configured. */
   readonly replyEndpoints: ReadonlyMap<string, string>;
 }
 
@@ -57,8 +54,8 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
       withFields`replyEndpoints requires a UDP egress channel with port 0: egressChannel=${egress}`,
     );
   }
-  // A client that uses reply endpoints can't assume that its address is unique. It listens on all interfaces, and may
-  // receive what a member sends to the same private address in another network.
+  // With reply endpoints, the client's address may not be unique: it listens on all interfaces, and may receive what a
+  // member sends to the same private address in another network.
   const isAlone = hasOwnPort && replyEndpoints.size === 0;
   // On a shared stream, a client that stops reading would block the responses to all others. So a client that may share
   // its address picks a random stream id. The id is high, because applications use low ids.
@@ -98,9 +95,8 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
 }
 
 /**
- * Returns advice for the error message of a client that gets no response. One possible cause is a loopback egress
- * address together with remote members. That combination is not rejected at startup, because a member's host name may
- * resolve to this machine.
+ * Returns advice for the connect timeout message. One possible cause is a loopback egress address with remote members,
+ * which is not rejected at startup because a member's host name may resolve to this machine.
  */
 export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): MessageText {
   if (ChannelUri.parse(ingress).isIpc) {
@@ -122,7 +118,7 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
     : '; egressChannel is a loopback address, which members on other machines cannot reach';
 }
 
-/** The egress channel as the members need it. The client's socket buffer lengths must not apply to their sockets. */
+/** Returns the egress channel to send to the members, without the client's own socket buffer and window lengths. */
 export function responseChannelOf(egress: string): string {
   const uri = ChannelUri.parse(egress);
   uri.remove('so-rcvbuf');

@@ -47,7 +47,7 @@ export function resolveClusterClientOptions(options: ClusterClientOptions): Clus
   return resolveClusterConnect(options, {});
 }
 
-/** As `resolveClusterClientOptions`. @param ownKinds the additional options of a `connect`. */
+/** Like `resolveClusterClientOptions`. @param ownKinds validators for the extra options that `connect` accepts. */
 export function resolveClusterConnect(
   options: ClusterClientOptions,
   ownKinds: Readonly<Record<string, ArgumentKind>>,
@@ -60,9 +60,9 @@ export function resolveClusterConnect(
 }
 
 /**
- * Gives the egress the same receiver window as a node gives its ingress. With a driver's smaller default, a busy client
- * would send faster than it receives, and its responses would pile up until the leader closed its session. A channel
- * with a fixed port stays as it is, because other subscriptions may share its socket.
+ * Raises the egress receiver window to match a node's ingress window. With the smaller default, a busy client would
+ * send faster than it receives, until the leader closed its session. A channel with a fixed port is unchanged, because
+ * other subscriptions may share its socket.
  */
 export async function withEgressWindow(
   config: ClusterClientConfig,

@@ -49,7 +49,7 @@ const ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.name);
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in effect. */
   readonly config: ClusterClientConfig;
-  /** The hooks that higher layers use beyond the public API. @internal */
+  /** The internal API for higher layers. @internal */
   readonly hooks: ClientHooks;
   readonly #poller: ClientPoller;
   #closing: Promise<void> | undefined;

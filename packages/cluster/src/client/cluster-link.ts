@@ -16,10 +16,7 @@ import { ClusterMetadata } from './cluster-metadata.ts';
 import type { ConnectPermit } from './connect-limiter.ts';
 import type { ClusterMessage, EgressListener } from './egress-stream.ts';
 
-/**
- * The initial backoff before reconnecting after a service has closed the session. The backoff doubles after each
- * further session that lasts less than `MAX_BACKOFF_NS`.
- */
+/** The first reconnect delay after a service closes the session. It doubles until a session lasts `MAX_BACKOFF_NS`. */
 const INITIAL_BACKOFF_NS = 200_000_000;
 const MAX_BACKOFF_NS = 10e9;
 const POLLS_PER_ITERATION = 16;
@@ -89,21 +86,20 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
   #lastIncarnationId: string | undefined;
-  /** Why the last session was lost. It is set only if the cause was already known when that session closed. */
+  /** Why the last session was lost, if that was known when it closed. */
   #knownCause: SessionLossCause | undefined;
   #lastSentNs = 0;
   #hasSent = false;
   #openedNs = 0;
   readonly #backoffNs = new Backoff(INITIAL_BACKOFF_NS, MAX_BACKOFF_NS);
 
-  /** @param permit the permit for the first attempt to connect. */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
     super(aeron, config);
     this.known = new ClusterMetadata(config);
     this.#permit = permit;
     this.#config = config;
     this.#listener = {
-      onForeignMessage: () => undefined, // It may be meant for another client on the same egress channel.
+      onForeignMessage: () => undefined, // A message of another schema may be meant for another client on the same egress channel.
       ...listener,
       onSessionEvent: (event) => {
         if (event.code === 'CLOSED' && event.detail === 'SERVICE_ACTION') {
@@ -114,14 +110,11 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     };
   }
 
-  /** The open session. It is undefined while there is none. */
   get session(): AeronCluster | undefined {
     return this.#session?.isClosed ? undefined : this.#session;
   }
 
-  /**
-   * The maximum message length that fits both the log and this client's ingress. It is undefined while that is unknown.
-   */
+  /** The maximum message length that fits both the log and this client's ingress. Undefined while unknown. */
   get maxMessageLength(): number | undefined {
     const { known, session } = this;
     const publicationLimit = session?.ingressPublication?.maxMessageLength;
@@ -130,7 +123,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       : Math.min(known.maxMessageLength, publicationLimit) - SESSION_HEADER_LENGTH;
   }
 
-  /** @returns as `Publication.offer`. A message also counts as a keep-alive. */
+  /** Offers a message, which also counts as a keep-alive. @returns as `Publication.offer`. */
   offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
     const { session } = this;
     const result = (isQuery ? session?.offerQuery(message) : session?.offer(message)) ?? NOT_CONNECTED;
@@ -138,7 +131,6 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     return result;
   }
 
-  /** @returns the work count. */
   poll(): number {
     const session = this.#session;
     if (session === undefined) {
@@ -170,7 +162,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     await this.#session?.close();
   }
 
-  /** The time at which `poll` must be called even if no wake-up arrives. */
+  /** The deadline for the next `poll`, if no wake-up comes first. */
   get nextPollNs(): number {
     if (this.#session === undefined) {
       return this.nextConnectNs;
@@ -206,8 +198,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       this.#hasSent = false;
       this.#lastSentNs = nowNs;
     }
-    // Only an accepted message proves that a new leader serves this client, so a keep-alive is due immediately until
-    // the session is connected.
+    // Send keep-alives on every poll until the session is connected: only an accepted message confirms the new leader.
     const { state } = session;
     const isDue = nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || state !== 'CONNECTED';
     this.awaitsLeader = state === 'AWAIT_NEW_LEADER';
@@ -294,7 +285,7 @@ export type SessionLossCause =
   | 'CLOSED_BY_SERVICE'
   | 'DRIVER_LOST';
 
-/** @param lastTermId the last term that the lost session knew. */
+/** Infers why a session was lost. @param lastTermId the lost session's last leadership term. */
 function inferLossCause(lastTermId: number, { detail, leadershipTermId }: OpenedSession): SessionLossCause {
   if (firstTermIdOf(detail) > lastTermId || leadershipTermId < lastTermId) {
     return 'CLUSTER_RESTARTED';

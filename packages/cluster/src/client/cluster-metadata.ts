@@ -9,15 +9,11 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
 /**
- * The client switches to another incarnation when only members of other incarnations have responded for this long. If
- * its own incarnation still exists, it responds again within this time. That holds even after a power failure, when the
- * members wait 10 s for their mark files.
+ * The client switches to another incarnation when only members of other incarnations have responded for this long. It
+ * covers a restart of the client's incarnation after a power failure, when members wait 10 s for their mark files.
  */
 const INCARNATION_SWITCH_DELAY_NS = 20e9;
-/**
- * A member's address is the `host:port` of its reply endpoint. The member's ingress port is higher than that port by
- * this offset.
- */
+/** A member's ingress port is its reply port plus this offset. */
 const INGRESS_PORT_OFFSET = 2;
 
 export class ClusterMetadata {
@@ -33,10 +29,7 @@ export class ClusterMetadata {
   readonly #config: ClusterClientConfig;
   /** The ingress endpoints that the cluster last reported. */
   #discovered: readonly string[] = [];
-  /**
-   * The members that have responded with a foreign incarnation since the last session. It maps the ingress endpoint of
-   * each to its incarnation id.
-   */
+  /** The incarnation id of each member of another incarnation that responded since the last session, by endpoint. */
   readonly #foreignMembers = new Map<string | undefined, string>();
   /** The time since which only members of other incarnations have responded. */
   #foreignOnlySinceNs = Number.POSITIVE_INFINITY;
@@ -46,8 +39,8 @@ export class ClusterMetadata {
   }
 
   /**
-   * The client's options, extended by the endpoints of all discovered members. The configured endpoints stay in the
-   * list, because the cluster may be restored at them, and because a host name can stand for any member.
+   * The client's options, with the discovered members' endpoints added. The configured endpoints are kept, because the
+   * cluster may be restored at them, and because a host name may resolve to any member.
    */
   get config(): ClusterClientConfig {
     const { channels, settings } = this.#config;
@@ -58,7 +51,7 @@ export class ClusterMetadata {
     return { ...this.#config, channels: { ...channels, endpoints: new Map([...all].entries()) } };
   }
 
-  /** The reply endpoints of all known members, by their ingress endpoints. Empty if the client opens no paths. */
+  /** The reply endpoints of all known members, by ingress endpoint. Empty if `replyEndpoints` is not configured. */
   get replyEndpoints(): ReadonlyMap<string, string> {
     const given = this.#config.channels.replyEndpoints;
     const discovered = given.size === 0 || this.#config.settings.readFromStandby ? [] : this.#discovered;
@@ -97,7 +90,7 @@ export class ClusterMetadata {
     return isGone ? undefined : this.incarnationId;
   }
 
-  /** The end of an error message that names the members of another incarnation. Empty if there are none. */
+  /** An error message suffix that lists the members of another incarnation. Empty if there are none. */
   get foreignMembersText(): MessageText {
     const foreignMembers = Array.from(
       this.#foreignMembers,
@@ -109,7 +102,7 @@ export class ClusterMetadata {
       : withFields`; members of another incarnation responded: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${rule}`;
   }
 
-  /** Whether a member's cluster info string names an incarnation other than the one of the last session. */
+  /** Whether `clusterInfo` names an incarnation that differs from the last session's. */
   isForeign(clusterInfo: string): boolean {
     return (
       this.incarnationId !== undefined && (incarnationIdOf(clusterInfo) ?? this.incarnationId) !== this.incarnationId
@@ -134,10 +127,7 @@ export class ClusterMetadata {
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Records that a leader opened a session.
-   * @param endpoint the endpoint at which the client reached the leader.
-   */
+  /** Records that a leader opened a session. @param endpoint where the client reached the leader. */
   onOpened(clusterInfo: string, endpoint = ''): void {
     this.incarnationId = incarnationIdOf(clusterInfo) ?? this.incarnationId;
     this.maxMessageLength = maxMessageLengthOf(clusterInfo);
@@ -145,16 +135,12 @@ export class ClusterMetadata {
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
     this.updateMembers(clusterInfo);
     if (this.#discovered.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {
-      // The client already reaches the only member. The address that this member announces adds nothing, and may be
-      // unreachable from here.
+      // In a single-member cluster, keep only the configured address. The announced one may be unreachable from here.
       this.#discovered = [];
     }
   }
 
-  /**
-   * Stores the members listed in the cluster info. A Java leader lists none when it opens a session, and then the
-   * previous list is kept.
-   */
+  /** Stores the members in `clusterInfo`. Keeps the previous list if it has none, as from a Java leader. */
   updateMembers(clusterInfo: string): void {
     const endpoints = [...parseEndpoints(clusterInfo).values()];
     this.#discovered = endpoints.length > 0 ? endpoints : this.#discovered;

@@ -5,10 +5,7 @@
  * earlier client found. See docs/internals/consensus.md#client-sessions.
  */
 
-/**
- * The initial limit on concurrent connects. The number is small, because the first clients contact all members, which
- * costs several times as much as contacting the leader. Each success raises the limit by one.
- */
+/** Starts small, because the first clients contact all members, which is expensive. Each success adds one. */
 const INITIAL_CONCURRENT_CONNECTS = 2;
 const MAX_CONCURRENT_CONNECTS = 16;
 
@@ -24,7 +21,6 @@ interface ConnectQueue {
   readonly waiters: Set<Waiter>;
 }
 
-/** A permit to connect. */
 export interface ConnectPermit {
   /** The ingress endpoint of the leader, if the previous client has just found it. */
   readonly leaderEndpoint: string | undefined;

@@ -8,7 +8,7 @@ import type { ClusterLink } from './cluster-link.ts';
 export interface OutageListener {
   /** Whether `onLost` was called, and the outage has not ended since. */
   readonly isLost: boolean;
-  /** An outage started or has a new cause. @param stalledMs how long requests have had no response. */
+  /** Called when an outage starts or its cause changes. @param stalledMs how long requests have had no response. */
   onLost(cause: Error, stalledMs: number): void;
   /** The leader accepts messages again. */
   onRecovered(): void;
@@ -59,10 +59,7 @@ export class ConnectionStatus {
     this.awaitsLeader = link.awaitsLeader;
   }
 
-  /**
-   * @returns an error if no session is possible: the Aeron client that the application supplied is closed, or the media
-   * driver has been unavailable for longer than its timeout.
-   */
+  /** Returns an error if the user's Aeron client is closed, or the media driver is unavailable beyond its timeout. */
   driverFailure(): Error | undefined {
     const { isClosed, closeReason: cause, settings } = this.#link.aeron;
     if (!isClosed) {
@@ -82,9 +79,7 @@ export class ConnectionStatus {
     );
   }
 
-  /**
-   * @returns why the cluster can't respond, as the end of an error message. It is empty while the client is connected.
-   */
+  /** Returns an error message suffix that explains why the cluster can't respond. It is empty while connected. */
   unavailableReason(): MessageText {
     if (this.#link.session === undefined) {
       const reason = this.connectError ?? this.#lossReason;

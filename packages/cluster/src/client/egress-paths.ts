@@ -10,10 +10,7 @@ import { newSessionSecret } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { ClusterMetadata } from './cluster-metadata.ts';
 
-/**
- * Builds the egress channel for one subscription. The path id is random, because without security keys only the secrecy
- * of this id protects the path.
- */
+/** Builds an egress channel with a random path id. Without security keys, only that id protects the path. */
 export function newEgressChannel({ channels, platform }: ClusterClientConfig): string {
   if (channels.replyEndpoints.size === 0) {
     return channels.egress;
@@ -47,10 +44,7 @@ export class EgressPaths {
     }
   }
 
-  /**
-   * Reports a failure to open or close a path. A Java or C media driver rejects path destinations, and that error is
-   * ignored: the members then send directly to the egress endpoint.
-   */
+  /** Reports a path error, unless a Java or C driver rejected the path. Members then send to the egress endpoint. */
   readonly #onError = (error: unknown): void => {
     const isUnsupported = error instanceof RegistrationError && error.errorCodeValue === ErrorCode.INVALID_CHANNEL;
     if (!isUnsupported && !this.#subscription.isClosed) {

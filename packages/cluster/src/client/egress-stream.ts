@@ -115,10 +115,7 @@ export class EgressStream {
     return count;
   }
 
-  /**
-   * Frees the reassembly buffers of former leaders whose images are closed. An open image keeps its buffer, because it
-   * may still deliver the rest of a fragmented message.
-   */
+  /** Frees the reassembly buffers of former leaders' closed images. An open image may still deliver fragments. */
   onLeaderReplaced(formerImage: Image): void {
     for (const image of this.#formerImages.add(formerImage)) {
       if (image.isClosed) {
@@ -171,7 +168,9 @@ export class EgressStream {
     return ControlledAction.CONTINUE;
   }
 
-  /** An arrow function often returns a number by accident, such as the result of `push`. */
+  /**
+   * Ignores the listener's result in an uncontrolled poll, because arrow functions often return a number by accident.
+   */
   #actionOf(result: unknown): ControlledAction {
     return this.#isControlled ? (result as ControlledAction) : ControlledAction.CONTINUE;
   }
@@ -191,7 +190,6 @@ export function checkEgressListener(listener: EgressListener): void {
   checkSynchronous('onForeignMessage', listener.onForeignMessage);
 }
 
-/** Copies the fields of a session event out of its flyweight. */
 export function sessionEventOf(message: SessionEventFlyweight): ClusterSessionEvent {
   const { correlationId, clusterSessionId, leadershipTermId, leaderMemberId, detail } = message;
   const code = eventCodeName(message.code) ?? 'ERROR';
@@ -222,7 +220,7 @@ export class ClusterMessage {
     this.#timestamp = timestamp;
   }
 
-  /** All 64 bits of `timestamp`, which in nanoseconds is only the nearest number. */
+  /** The exact 64-bit timestamp. In nanoseconds, `timestamp` is rounded to the nearest double. */
   get timestampExact(): bigint {
     return BigInt(this.#timestamp);
   }
@@ -284,7 +282,7 @@ export interface EgressListener {
    * A message from a service.
    *
    * @param timestamp cluster time at which the service sent the message, in the time unit of the cluster. In
-   * nanoseconds it is the nearest number, and `buffer.getBigInt64(offset - 8)` has all 64 bits.
+   * nanoseconds it is rounded to a double, and `buffer.getBigInt64(offset - 8)` has all 64 bits.
    */
   onMessage(
     clusterSessionId: number,

@@ -10,22 +10,16 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 import { MemberIngress } from './member-ingress.ts';
 
-/**
- * How long the client tries only the leader named in a redirect. The limit is needed, because followers keep
- * redirecting to a dead leader until its heartbeat times out.
- */
+/** How long the client tries only the leader named in a redirect. Followers may still name a dead leader. */
 const REDIRECT_TIMEOUT_NS = 2e9;
 /**
  * How long the client waits for the configured members to connect, before it tries an address that it knows only from a
  * redirect.
  */
 const CONFIGURED_GRACE_NS = 250e6;
-/**
- * A publication that does not connect within this time is replaced, because a member may reject a stream permanently
- * once the stream has timed out.
- */
+/** A publication that does not connect within this time is replaced, as a member may reject a timed-out stream. */
 const RENEWAL_NS = 20e9;
-/** The renewal time of a publication that has been connected: it is replaced as soon as it loses its connection. */
+/** The `renewAtNs` of a publication that has connected once: it is replaced as soon as it disconnects. */
 const IMMEDIATELY = Number.NEGATIVE_INFINITY;
 
 interface Candidate {
@@ -33,7 +27,7 @@ interface Candidate {
   renewAtNs: number;
 }
 
-/** A member that accepts messages. */
+/** A member whose ingress publication is connected. */
 export interface ConnectedMember {
   readonly ingress: MemberIngress;
   readonly publication: Publication;
@@ -48,14 +42,13 @@ export class IngressMembers {
   #leader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
   /**
-   * The leader's address from a redirect, if it is not among the configured addresses. If the cluster runs behind port
-   * forwarding, as in containers, this address leads nowhere or to another cluster. So the client first tries the
-   * configured members, one of which may be the leader under another address.
+   * The leader's address from a redirect, if it is not configured. Behind port forwarding it may be unreachable or
+   * belong to another cluster, so the client first tries the configured members, one of which may be the leader.
    */
   #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
   /** The members that were tried since the client last followed a redirect. */
   readonly #attempted = new Set<Candidate>();
-  /** The members that get a publication only if the likely leader fails. */
+  /** The endpoints to connect to only if the likely leader fails. */
   #spareEndpoints: string[] = [];
 
   constructor(aeron: Aeron, config: ClusterClientConfig, likelyLeader = '') {
@@ -71,7 +64,7 @@ export class IngressMembers {
     }
   }
 
-  /** The time at which `next` must be called even if no wake-up arrives. */
+  /** The deadline for the next call of `next`, if no wake-up comes first. */
   get nextPollNs(): number {
     const times = this.#candidates.map(({ ingress, renewAtNs }) =>
       Math.min(ingress.nextPollNs, renewAtNs === IMMEDIATELY ? Number.POSITIVE_INFINITY : renewAtNs),
@@ -79,10 +72,7 @@ export class IngressMembers {
     return Math.min(this.#announced?.untilNs ?? this.#redirectEndNs, ...times);
   }
 
-  /**
-   * Returns the member to try now, if any member accepts messages. That member moves to the end of the queue, so that a
-   * member that never responds does not block the others.
-   */
+  /** Returns the next connected member, if any, and moves it to the end of the queue (round-robin). */
   next(): ConnectedMember | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (nowNs >= this.#redirectEndNs) {
@@ -166,7 +156,7 @@ export class IngressMembers {
     return connected.find((candidate) => candidate === (this.#leader ?? candidate));
   }
 
-  /** @returns whether the member accepts messages. */
+  /** Polls a member's publication and replaces it when due. @returns whether it is connected. */
   #poll(candidate: Candidate, nowNs: number): boolean {
     if (candidate.ingress.poll()?.isConnected) {
       candidate.renewAtNs = IMMEDIATELY;

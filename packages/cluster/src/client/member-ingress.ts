@@ -45,18 +45,12 @@ export class MemberIngress {
     this.channel = uri.toString();
   }
 
-  /**
-   * The time at which `poll` must be called even if no wake-up arrives. While the driver is adding the publication,
-   * this time is in the past, so `poll` is due immediately.
-   */
+  /** The deadline for the next `poll`. It is in the past while the driver is adding the publication. */
   get nextPollNs(): number {
     return this.#publication === undefined ? this.#retryAtNs : Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Returns the publication once the driver has added it and the session's secret, if any, has been sent on it. The
-   * publication may not be connected yet.
-   */
+  /** Returns the publication once it is added and any session secret has been sent. It may not be connected yet. */
   poll(): Publication | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (this.#publication === undefined && nowNs >= this.#retryAtNs) {
@@ -77,7 +71,7 @@ export class MemberIngress {
     return this.#pending !== undefined && this.#publication === undefined && this.error === undefined;
   }
 
-  /** Why the member rejected the publication, or else why the client's own media driver did. */
+  /** The member's reason for rejecting the publication, or else the local media driver's last error. */
   get problem(): string | undefined {
     const rejection = this.#publication?.rejection;
     return rejection === undefined ? this.error?.message : `the member rejected this client: ${rejection}`;

@@ -31,7 +31,6 @@ export class MessageQueues {
     return this.#queues.size;
   }
 
-  /** Whether a loop waits for a message. */
   get isAwaited(): boolean {
     return [...this.#queues].some((queue) => queue.isAwaited);
   }
@@ -69,7 +68,6 @@ export class MessageQueues {
     }
   }
 
-  /** Ends all loops, as `MessageQueue.end` does. */
   end(failure?: { readonly reason: unknown }): void {
     for (const queue of this.#queues) {
       queue.end(failure);
@@ -101,15 +99,11 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     return this.#messages.length >= CAPACITY;
   }
 
-  /**
-   * Whether the queue has reached its higher limit. That limit applies while a request is pending, when the client
-   * reads ahead to find the response.
-   */
+  /** Whether the queue has reached the read-ahead limit, which applies while a request awaits its response. */
   get isAtLimit(): boolean {
     return this.#messages.length >= READ_AHEAD_COUNT || (this.isFull && this.#length >= READ_AHEAD_LENGTH);
   }
 
-  /** Whether the loop waits for a message. */
   get isAwaited(): boolean {
     return this.#requests.length > 0;
   }
@@ -124,11 +118,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     }
   }
 
-  /**
-   * Ends the loop after the queued messages.
-   *
-   * @param failure makes the loop reject; without it the loop ends normally.
-   */
+  /** Ends the loop after the queued messages. @param failure makes the loop reject instead of ending normally. */
   end(failure?: { readonly reason: unknown }): void {
     if (this.#isDone) {
       return;
@@ -161,7 +151,6 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     return this;
   }
 
-  /** Like `return`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.return();
   }

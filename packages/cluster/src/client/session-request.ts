@@ -16,13 +16,12 @@ export interface ConnectInfo {
   readonly incarnationId?: string | undefined;
 }
 
-/** The ids that tie a response to its challenge. */
+/** The session id and credentials of a challenge response. */
 export interface ChallengeInfo {
   readonly clusterSessionId: number;
   readonly encodedCredentials: Uint8Array;
 }
 
-/** @returns as `Publication.offer`. */
 export function offerConnectRequest(
   publication: Publication,
   config: ClusterClientConfig,
@@ -50,7 +49,6 @@ export function offerConnectRequest(
   return publication.offer(buffer, 0, length);
 }
 
-/** @returns as `Publication.offer`. */
 export function offerChallengeResponse(
   publication: Publication,
   correlationId: number | bigint,

@@ -49,7 +49,6 @@ export class AddressCheck {
   readonly #logged = new Set<string>();
   #timer: unknown;
 
-  /** Starts to resolve the host names. */
   constructor(endpoints: readonly Endpoint[], platform: AddressDependencies) {
     this.#endpoints = endpoints;
     this.#platform = platform;
@@ -74,9 +73,8 @@ export class AddressCheck {
   }
 
   /**
-   * Logs errors as the names resolve, until `close`. It omits two findings that can occur in a healthy startup. A name
-   * may be known only to the driver's own resolver, and the driver reports the names that it can't resolve. And a
-   * member may list an external address, while its channel binds another.
+   * Logs address errors as the names resolve, until `close`. It skips two findings that a healthy startup can have:
+   * unresolved names (the driver has its own resolver), and non-local addresses (a member may list an external one).
    */
   watch(logger: ComponentLogger, backoffMs = new Backoff(FIRST_POLL_MS, MAX_POLL_MS)): void {
     this.#timer = undefined;
@@ -85,7 +83,7 @@ export class AddressCheck {
     const wildcards = resolved.filter(({ address }) => isWildcard(address));
     const loopback = checkLoopback(known);
     this.#logErrors(logger, [...checkNames({ ...known, endpoints: wildcards }), loopback, ...portFindings(known)]);
-    // Whether loopback is an error depends on where the other members are, and their names may resolve only later.
+    // Keep checking while names are unresolved: loopback is an error only if other members are on other machines.
     const isOpen = loopback.level === 'warning' && resolved.length < endpoints.length;
     if (this.isPending || isOpen) {
       this.#timer = this.#platform.scheduler.after(backoffMs.next(), () => this.watch(logger, backoffMs), false);
@@ -96,7 +94,7 @@ export class AddressCheck {
       loopback.level === 'warning' &&
       resolved.some((each) => isLoopback(each.address) !== isLoopback(each.host))
     ) {
-      // An explicit `localhost` is intentional. Another name may resolve to loopback by accident.
+      // Warn only if a host name resolves to loopback, which may be accidental. An explicit `localhost` is intentional.
       logger.log('SETTINGS', loopback.text);
     }
   }
@@ -125,8 +123,7 @@ export class AddressCheck {
     try {
       return this.#platform.datagrams.interfaces().map(({ address }) => address);
     } catch {
-      // A sandbox may forbid listing the network interfaces, as systemd does without AF_NETLINK. Then no address is
-      // known to be foreign.
+      // A sandbox may forbid listing interfaces, as systemd does without AF_NETLINK. All addresses then count as local.
       return undefined;
     }
   }
@@ -142,7 +139,7 @@ export class AddressCheck {
   }
 }
 
-/** Only a member list specifies the purpose of each port. */
+/** Checks the port numbers of the endpoints that come from a member list. */
 export function portFindings({ resolved }: AddressView): AddressFinding[] {
   return checkPortNumbers(resolved.filter(({ memberId }) => memberId !== undefined));
 }

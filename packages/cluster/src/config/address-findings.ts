@@ -8,7 +8,7 @@ const PURPOSES = ['ingress', 'consensus', 'log', 'catchup', 'archive'] as const;
 export interface Endpoint {
   readonly isOwn: boolean;
   readonly purpose: (typeof PURPOSES)[number];
-  /** It is undefined for a backup, and for a member of which only an address is known. */
+  /** Undefined for a backup, and for a member known only by its address. */
   readonly memberId: number | undefined;
   readonly host: string;
   readonly port: number;
@@ -16,7 +16,7 @@ export interface Endpoint {
 
 export type ResolvedEndpoint = Endpoint & SocketAddress;
 
-/** What a machine knows about the endpoints. */
+/** The endpoints, with the results of resolving them on this machine. */
 export interface AddressView {
   readonly endpoints: readonly Endpoint[];
   /** The endpoints whose names have resolved. */
@@ -36,14 +36,14 @@ export function endpointsOf(members: readonly ClusterMember[], ownId: number): E
   );
 }
 
-/** @param text `host:port`. */
+/** Parses an endpoint of the form `host:port`. */
 export function endpointAt(text: string, purpose: Endpoint['purpose'], isOwn: boolean, memberId?: number): Endpoint {
   const colon = text.lastIndexOf(':');
   const host = text.slice(0, colon).replace(/^\[|\]$/g, '');
   return { isOwn, purpose, memberId, host, port: Number(text.slice(colon + 1)) };
 }
 
-/** @returns one finding for each host. */
+/** Checks name resolution, and returns one finding per host. */
 export function checkNames({ endpoints, resolved, isLocal }: AddressView): AddressFinding[] {
   return [...new Set(endpoints.map(({ host }) => host))].map((host) => {
     const isOwn = endpoints.some((each) => each.host === host && each.isOwn);
@@ -76,7 +76,7 @@ export function isWildcard(address: string): boolean {
   return address === '0.0.0.0' || address === '::';
 }
 
-/** A name that has not resolved counts as another machine. */
+/** Checks for loopback endpoints in a multi-machine cluster. An unresolved name counts as another machine. */
 export function checkLoopback({ endpoints, resolved, isLocal }: AddressView): AddressFinding {
   const loopbacks = resolved.filter(({ address }) => isLoopback(address));
   const hosts = [...new Set(loopbacks.map(({ host }) => host))].join();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Member settings: where clients, other members and services reach it. */
+/** The channel and endpoint settings of a member. */
 import { boolean, choice, integer, list, settingsTable, text } from '@aeron/core/internal';
 
 export const channelSettings = settingsTable(

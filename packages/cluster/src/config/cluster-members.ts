@@ -33,7 +33,7 @@ const FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egres
 const MIN_PARTS = 6;
 const MAX_PARTS = 8;
 const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
-/** A member that is specified as one `host:port` address uses this many UDP ports above the port of that address. */
+/** The number of UDP ports that a member uses above the port of its `host:port` address. */
 export const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
@@ -133,10 +133,7 @@ export function boundEndpoints(member: ClusterMember): string[] {
     .filter((endpoint) => endpoint !== '' && !endpoint.endsWith(':0'));
 }
 
-/**
- * @returns the reason why other machines can't send to this endpoint, or undefined if it looks valid. A host name that
- * looks valid may still fail to resolve.
- */
+/** Returns why other machines can't send to this endpoint, or undefined if it looks valid. It does no DNS lookup. */
 export function endpointProblem(endpoint: string): string | undefined {
   const [, host = '', port = ''] = ENDPOINT.exec(endpoint) ?? [];
   if (!/^[1-9]/.test(port) || Number(port) > MAX_PORT) {

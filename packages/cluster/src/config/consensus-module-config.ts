@@ -57,14 +57,11 @@ export interface DerivedModuleSettings {
   /** Absolute path. */
   readonly servicesDirectoryName: string;
   readonly replicationChannel: string;
-  /** 10 s unless it is set. */
+  /** Defaults to 10 s. */
   readonly leaderHeartbeatTimeoutNs: number;
-  /**
-   * The minimum timeout after which members of this implementation give up on an unreachable leader. It equals the
-   * heartbeat timeout if the user set that timeout.
-   */
+  /** The minimum leader failure timeout among non-Java members. Equals the heartbeat timeout if the user set that. */
   readonly minLeaderTimeoutNs: number;
-  /** 60 s unless it is set. */
+  /** Defaults to 60 s. */
   readonly startupCanvassTimeoutNs: number;
   /**
    * Replaces the startup canvass timeout for a member that has a log and no Java peers. It is shorter than that timeout
@@ -84,10 +81,7 @@ export type ConsensusModuleConfig = Omit<
 > &
   DerivedModuleSettings;
 
-/**
- * The log channel must not set these parameters. The log continues where its recording ends, so only the consensus
- * module can know their values.
- */
+/** Parameters that the log channel must not set, because the consensus module derives them from the log's recording. */
 const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as const;
 
 const JAVA_HEARTBEAT_TIMEOUT_NS = 10e9;
@@ -118,7 +112,7 @@ export function resolveConsensusModuleConfig(
   const given = resolveSettings(consensusModuleSettings, sources, RULES);
   const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  // A memory limit counts too, because an election needs several logs of this length, which may all be full.
+  // Scale the term length to the memory limit too, because an election may fill several log buffers at once.
   const termLength = scaledTermLength(allowedSpace(files, aeronDirectoryName));
   if (termLength !== undefined) {
     properties['aeron.cluster.log.channel'] ??= `aeron:udp?term-length=${termLength}`;
@@ -152,10 +146,7 @@ export function resolveConsensusModuleConfig(
   });
 }
 
-/**
- * Derives the election timeouts. A timeout that the user has set means the same as in Java Aeron. Only the defaults are
- * shorter, and only among members of this implementation.
- */
+/** Derives the election timeouts. Explicit values act as in Java Aeron; defaults are shorter among non-Java members. */
 function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
   const {
     leaderHeartbeatIntervalNs,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Feature levels are the versions of this implementation's replicated logic for typed services and topics. The log
- * records which level applies, so members of two builds compute the same results. See
+ * Feature levels are versions of this implementation's replicated logic for typed services and topics. The log records
+ * which level applies, so members of two builds compute the same results. See
  * docs/internals/typed-services.md#feature-levels, which also explains how to change a rule.
  */
 import { AgentTerminationError, COMMIT, VERSION, withFields } from '@aeron/core/internal';
@@ -16,12 +16,7 @@ export interface SupportedLevels {
 
 export const SUPPORTED_LEVELS: SupportedLevels = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, newestLevel: 1 };
 
-/**
- * Checks that this build can run the feature level of the data. Running the rules of another level would change past
- * results.
- *
- * @throws AgentTerminationError that says what to do.
- */
+/** Checks that this build supports the data's feature level. @throws AgentTerminationError with advice. */
 export function requireFeatureLevel({ build, oldestLevel, newestLevel }: SupportedLevels, featureLevel: number): void {
   const levels = `${oldestLevel}..${newestLevel}`;
   const details = withFields`featureLevel=${featureLevel} build=${build} levels=${levels}`;

@@ -52,7 +52,7 @@ export function policyOf(info: PolicyInfo): MemberPolicy {
   };
 }
 
-/** @returns all differences, or undefined. */
+/** Describes all differences between two policies, or returns undefined if there are none. */
 export function policyDifference(own: MemberPolicy, found: MemberPolicy): MessageText | undefined {
   const differences = POLICY_NAMES.filter((name) => own[name] !== found[name]).map((name) => {
     const { what, property, names = [] }: PolicySetting = POLICY_SETTINGS[name];
@@ -61,10 +61,7 @@ export function policyDifference(own: MemberPolicy, found: MemberPolicy): Messag
   return differences.length === 0 ? undefined : joinMessages(differences, ', and ');
 }
 
-/**
- * Returns whether the policy has an authenticator, and whether it has an authorisation service that restricts clients.
- * A member stores both results, so that it can't be restarted without one of these guards by accident.
- */
+/** Returns which access checks are enabled. A member stores this, so that a restart can't drop one by accident. */
 export function accessChecksOf({
   authenticator,
   authorisation,

@@ -37,13 +37,13 @@ interface SnapshotOwner {
 export interface SnapshotVersions {
   /** The version that wrote the snapshot. */
   readonly appVersion: number;
-  /** The oldest version that can read it. */
+  /** A log entry at which version `appVersion` raised its `minReaderVersion`. */
   readonly minReaderVersion: number;
 }
 
 /** A log entry that has raised the declaration of the version `appVersion`. */
 export interface VersionRise extends SnapshotVersions {
-  /** The end of the entry. */
+  /** The log position at the end of the entry. */
   readonly logPosition: number;
 }
 
@@ -78,9 +78,8 @@ export function declaredVersions(appVersion: number, owner: SnapshotOwner | unde
 }
 
 /**
- * Rejects a snapshot that is too new. Older code may skip what it does not know, and would then run without that state.
- * A validator can't override this. It must accept newer peers for a rolling restart, which does not mean that the code
- * understands their snapshots.
+ * Rejects a snapshot that is too new, because older code may silently skip state that it does not know. A version
+ * validator can't override this check: accepting newer peers does not imply being able to read their snapshots.
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
@@ -106,11 +105,7 @@ export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotRead
   );
 }
 
-/**
- * Rejects a log that is too new. Older code would replay the entries after the rise with other results.
- *
- * @throws AeronError CLUSTER_APP_VERSION.
- */
+/** Throws CLUSTER_APP_VERSION if the log is too new, because this code would replay it with different results. */
 export function requireReplayable(rise: VersionRise, reader: SnapshotReader, logger: ComponentLogger): void {
   const { appVersion, acceptedSnapshotVersion = 0 } = reader;
   if (rise.minReaderVersion <= appVersion) {

@@ -16,7 +16,7 @@ const USER_SOCKET_SETTINGS = /so[-_]rcvbuf|rcv[._]initial[._]window/i;
 /**
  * Chooses a receive buffer and a window that are as large as the system allows, up to the limits above.
  *
- * @param given the user's settings and channels.
+ * @param userSettings the user's settings and channels.
  * @returns undefined if the user has set either length, or if the system allows no more than a driver's defaults.
  */
 export async function receiveLengths(
@@ -33,7 +33,7 @@ export async function receiveLengths(
       };
 }
 
-/** The `receiveLengths` as the settings of a driver that serves only a cluster. */
+/** Returns the `receiveLengths` as properties for a media driver that serves only a cluster. */
 export async function socketDefaults(platform: Sockets, given: readonly Properties[]): Promise<Properties> {
   const lengths = await receiveLengths(platform, given);
   return lengths === undefined

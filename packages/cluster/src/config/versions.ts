@@ -3,8 +3,6 @@
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { createConfigured, type MessageText, requireSyncResult, withFields } from '@aeron/core/internal';
 
-// The compatibility of application versions.
-
 /**
  * Decides whether this member can use a log, a snapshot or a peer that has the application version `foundVersion`.
  * Versions are major * 65536 + minor * 256 + patch.
@@ -26,7 +24,7 @@ export function acceptsAppVersion(
   return requireSyncResult('appVersionValidator', appVersionValidator(appVersion, foundVersion)) === true;
 }
 
-/** The end of a "… has" message, with both versions and the fix, for a version that `acceptsAppVersion` rejects. */
+/** Describes a version that `acceptsAppVersion` rejects, with advice. The text completes "the peer has …". */
 export function incompatibleVersionText(
   { appVersion, appVersionValidator }: AppVersionRule,
   foundVersion: number,
@@ -40,9 +38,8 @@ export function incompatibleVersionText(
 }
 
 /**
- * Whether `foundVersion` may produce different results from this member's version for the same log entries. Only
- * versions that differ just in their patch number guarantee the same results. An application's own validator overrides
- * this rule.
+ * Whether `foundVersion` may compute different results from the same log, because it differs in more than the patch
+ * number. Always false if the check is not strict, or the application has its own validator.
  */
 export function mayGiveOtherResults(
   { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,
@@ -56,10 +53,7 @@ export function isSameMinor(one: number, other: number): boolean {
   return one >> 8 === other >> 8;
 }
 
-/**
- * Adds the application version validator to the settings. The validator is the argument `given`. If that argument is
- * undefined, the validator comes from the module that the settings name.
- */
+/** Adds `validator` to the settings or, if it is undefined, the validator from the configured module. */
 export async function withAppVersionValidator<
   Config extends { readonly appVersionValidatorModule?: string | undefined },
 >(config: Config, given: AppVersionValidator | undefined): Promise<Config> {

@@ -35,7 +35,6 @@ export function isFixed({ changeTermId, members }: MemberConfiguration): boolean
   return changeTermId === NULL_VALUE && members.every(({ moveCount }) => moveCount === 0);
 }
 
-/** Finds the listed member that has the same consensus endpoint as the given member. */
 export function findByEndpoint(members: readonly ListedMember[], { consensusEndpoint }: ClusterMember) {
   return members.find((each) => memberFromEndpoints(each).consensusEndpoint === consensusEndpoint);
 }

@@ -4,20 +4,14 @@ import type { ConsensusSettings } from './member-setup.ts';
 
 export const MAX_BALLOT_DOUBLINGS = 3;
 const MAX_PAUSE_DOUBLINGS = 16;
-/** After a leader fails, it stays the last choice for leadership for this many heartbeat timeouts. */
+/** After a leader fails, it has the lowest priority for leadership for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
-/**
- * Leadership may be transferred back to a member that has just failed as leader. That member then keeps leading for
- * this many heartbeat timeouts, even if its disk is slow.
- */
+/** If a recently failed leader gets leadership back, it keeps it for this many heartbeat timeouts, even if slow. */
 const LAST_RESORT_TIMEOUTS = 60;
 /** The maximum number of consecutive syncs in one election step, such as closing the log. */
 const SYNCS_PER_STEP = 4;
 
-/**
- * An upper bound on the duration of a ballot. A member that lost its disk, and with it its last vote, relies on this
- * bound.
- */
+/** The maximum duration of a ballot. A member that lost its stored vote with its disk relies on this bound. */
 export function ballotLimitMs(
   settings: Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs'>,
 ): number {
@@ -42,27 +36,23 @@ export class Backoff {
     return this.#syncMs;
   }
 
-  /** How long one step of an election may wait for a disk. The upper limit is the same as for a commit. */
+  /** How long an election step may wait for disk syncs. It is at most the heartbeat timeout. */
   get diskWaitMs(): number {
     return Math.min(SYNCS_PER_STEP * this.#syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
 
-  /**
-   * The election timeout. It doubles when ballots keep expiring, because the network or the other members' disks may be
-   * slow. The first expired ballot does not count, because it is usually a split vote.
-   */
+  /** The election timeout. It doubles with each expired ballot except the first, which is usually a split vote. */
   get electionTimeoutMs(): number {
     const doublings = Math.min(Math.max(this.#expiredBallotCount - 1, 0), MAX_BALLOT_DOUBLINGS);
     return this.#settings.electionTimeoutMs * 2 ** doublings;
   }
 
-  /** The ballot timeout. */
   get ballotTimeoutMs(): number {
     const maxMs = ballotLimitMs(this.#settings) - this.#settings.electionTimeoutMs;
     return Math.min(this.electionTimeoutMs + this.diskWaitMs, maxMs);
   }
 
-  /** A disk that is slower than the heartbeat timeout can't commit, so no member waits that long for it. */
+  /** Records the sync latency, capped at the heartbeat timeout, because a slower disk could not commit anyway. */
   onSyncTimed(syncMs: number): void {
     this.#syncMs = Math.min(syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
@@ -80,24 +70,18 @@ export class Backoff {
     return nowMs < this.#degradedUntilMs;
   }
 
-  /**
-   * Whether leadership was transferred back to this member despite its recent failure, because the others did even
-   * worse.
-   */
+  /** Whether leadership was transferred back to this member despite its recent failure as leader. */
   isLastResort(nowMs: number): boolean {
     return nowMs < this.#lastResortUntilMs;
   }
 
-  /** The leader transfers leadership to this member. */
+  /** Records that leadership is being transferred to this member. */
   onTransferReceived(nowMs: number): void {
     const durationMs = LAST_RESORT_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
     this.#lastResortUntilMs = nowMs + (this.hasFailedAsLeader(nowMs) ? durationMs : 0);
   }
 
-  /**
-   * Pauses the member after a failure. The first retry is immediate. Each further retry waits twice as long as the one
-   * before, because the cause may persist.
-   */
+  /** Pauses the member after a failure, with exponential backoff. The first retry is immediate. */
   onFailure(nowMs: number): void {
     const { electionStatusIntervalMs, leaderHeartbeatTimeoutMs } = this.#settings;
     const doublings = Math.min(this.#failureCount++, MAX_PAUSE_DOUBLINGS);
