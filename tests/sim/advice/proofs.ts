@@ -20,7 +20,7 @@ const FILE_CORRUPTION = 'tests/sim/cluster-nodes/service-files-damage.test.ts';
 const UPGRADES = 'tests/sim/typed/upgrades.slow.test.ts';
 const VALUES = 'tests/sim/topics/values.slow.test.ts';
 const BLOCK_NEEDED = by(FILE_CORRUPTION, 'the advised repair brings them back');
-const ALL_NEED_BLOCK = by(FILE_CORRUPTION, 'go on after a repair of one of them');
+const ALL_NEED_BLOCK = by(FILE_CORRUPTION, 'continue after a repair of one of them');
 const TABLES_FULL = by('tests/sim/typed/full-tables.slow.test.ts', 'until an operator raises it');
 const HANG = by('tests/cluster/typed-hang.test.ts', 'a member names the entry, and skips it');
 const ONE_CALL = { exemption: 'The server works, and refuses one wrong call.' };
@@ -30,7 +30,7 @@ const HINT = { exemption: 'The command only shows more.' };
 /** By file: what each place names, in the order of the source. `REFUSALS` gets its rows by its type. */
 export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, proof: Proof])[]>> = {
   'archive/src/server/base/archive-mark-file.ts': [
-    ['migrate', by('packages/archive/src/tools/migrate.test.ts', 'an archive refuses')],
+    ['migrate', by('packages/archive/src/tools/migrate.test.ts', 'an archive rejects')],
   ],
   'cluster/src/files/member-files.ts': [['RESTORE', 'RECORD_LOST']],
   'cluster/src/files/service-file-list.ts': [['repair', 'FILE_CORRUPT']],
@@ -76,7 +76,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
   'typed/src/topics/service/topic-settings.ts': [['configure', by(VALUES, 'refuses the other encoding')]],
   'typed/src/topics/store/topic.ts': [['reset', ONE_CALL]],
   'typed/src/service/executor.ts': [['set-limit', TABLES_FULL]],
-  'driver/src/observe/clusters.ts': [['redrive', by('tests/cluster/topics.test.ts', 'and sends the letters back')]],
+  'driver/src/observe/clusters.ts': [['redrive', by('tests/cluster/topics.test.ts', 'and redrives the dead letters')]],
   'driver/src/observe/read-errors.ts': [['list', HINT]],
   'driver/src/security/key-files.ts': [['new', SETTING]],
   'codecs/src/keys/key-text.ts': [['show', SETTING]],
@@ -85,7 +85,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['token', ONE_CALL],
   ],
   'service-protocol/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
-  'thin-client/src/topics/messages.ts': [['skip', by('tests/sim/topics/stuck.slow.test.ts', 'and skip gets it going')]],
+  'thin-client/src/topics/messages.ts': [['skip', by('tests/sim/topics/stuck.slow.test.ts', 'and skip unblocks it')]],
   'thin-client/src/topics/sink.ts': [['reset', by('tests/sim/topics/sinks.slow.test.ts', 'until the advised reset')]],
   'thin-client/src/topics/settings.ts': [['configure', ONE_CALL]],
   'service-protocol/src/wire/corruption.ts': [
@@ -106,21 +106,24 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
   'start all of them with aeron.cluster.service.skip.positions': HANG,
   'Remove it from aeron.cluster.service.skip.positions': HANG,
   'To accept the new results, delete': by(UPGRADES, 'as soon as it would change past results'),
-  'Deploy the newer code': by(UPGRADES, 'begins when all members run it'),
+  'Deploy the newer code': by(UPGRADES, 'starts when all members run it'),
   'Deploy code that still has this version': by(UPGRADES, 'has dropped the rules of entries in its log'),
   'Restore the earlier definitions, and make the change in a new version': by(UPGRADES, 'but no new command'),
   'Restore these tables in the definition': by(UPGRADES, 'stops a member whose code has renamed it'),
-  'Roll back the last deployment': by('tests/sim/cluster-nodes/divergence.test.ts', 'when the deployment is undone'),
+  'Roll back the last deployment': by(
+    'tests/sim/cluster-nodes/divergence.test.ts',
+    'when the deployment is rolled back',
+  ),
   'set aeron.cluster.accept.snapshot.version': by(
     'tests/sim/cluster-nodes/upgrades.test.ts',
     'unless the operator accepts it',
   ),
-  'To roll back, then disable the feature flag': by('tests/cluster/rollback.test.ts', 'all members at once'),
+  'To roll back, then disable the feature flag': by('tests/cluster/rollback.test.ts', 'all members together'),
   'Delete that file, and start the newest version': by(
     'tests/sim/cluster-nodes/rollback.slow.test.ts',
     'a corrupt record',
   ),
   'To run without one, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
   'Delete data, or add space': by('tests/sim/topics/log.slow.test.ts', 'at a full disk refuses to publish'),
-  'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'refuses a directory that is in use'),
+  'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'rejects a directory that is in use'),
 };
