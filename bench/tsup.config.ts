@@ -2,7 +2,7 @@
 import { defineConfig } from 'tsup';
 import { programBuild } from '../tools/build/tsup-preset.ts';
 
-/** What runs in processes of its own, beside the benchmark itself. */
+/** The programs that run in separate processes, besides the benchmark itself. */
 const PROGRAMS = [
   'archive',
   'awaited',

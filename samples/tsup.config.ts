@@ -56,7 +56,7 @@ export default defineConfig([
     platform: 'browser',
     target: 'es2022',
     noExternal: [/./],
-    // It leads to the sources of the packages, which are built at the same time as the samples.
+    // It points to the sources of the packages, which are built at the same time as the samples.
     tsconfig: '../tsconfig.json',
     splitting: false,
     minify: true,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copying a message between two buffers, by length, alignment and kind of source. Behind the thresholds in
+ * Copying a message between two buffers, by length, alignment and kind of source. Basis for the thresholds in
  * packages/core/src/buffer/copy.ts.
  *
  *     npx --no-install tsx bench/micro/buffer-copy.ts

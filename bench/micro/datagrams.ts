@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sending and receiving over the loopback by each transport of Linux, in one thread by turns: the time for one
- * datagram, sent by `send` or in a run, and received. dgram needs turns of the event loop between the two, so it is
- * measured as a whole.
+ * Sends and receives over loopback with each Linux transport, alternating in one thread: the time to send one datagram,
+ * with `send` or in a batch, and to receive it. dgram needs event loop iterations in between, so it is measured as a
+ * whole.
  */
 import { setImmediate as turn } from 'node:timers/promises';
 import type { DatagramSocket, Datagrams, SocketAddress } from '../../packages/core/src/internal.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encrypting and decrypting one datagram, the fast way and the portable way. Behind ADR 120.
+ * Encrypting and decrypting one datagram, the fast way and the portable way. Basis for ADR 120.
  *
  *     npx --no-install tsx bench/micro/encryption.ts
  */

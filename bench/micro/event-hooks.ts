@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What hooks of the event log cost: a call site without one, with one in a process that has no event log, with one that
- * is off in a process that has, and one that is on. The work beside the hook is that of a small frame's send path: it
- * reads a header.
+ * The cost of event log hooks: a call site without a hook, with a hook in a process without an event log, with a
+ * disabled hook, and with an enabled hook. The other work is that of a small frame's send path: it reads a header.
  */
 import { driverEvents, EventMemory, EventSource, maskOf, NO_EVENTS } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
@@ -74,7 +73,7 @@ memory.setEnabled(driverEvents.typeCode, maskOf([driverEvents.rows.FRAME_OUT.id]
 events.refresh();
 const drain = (): void => {
   while (memory.ring.read(() => undefined, 100_000) > 0) {
-    // so that there is room again
+    // to free space again
   }
 };
 const on = new Hooked(events);

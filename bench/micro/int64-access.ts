@@ -16,7 +16,7 @@ const buffer = AtomicBuffer.allocate(4096);
 const { bigInt64, float64, int32, view } = buffer;
 let sum = 0;
 
-/** Runs over 16 fields, each a cache line of its own. */
+/** Runs over 16 fields, each in a separate cache line. */
 function overFields(operation: (offset: number, i: number) => void): (count: number) => void {
   return (count) => {
     for (let i = 0; i < count; i++) {

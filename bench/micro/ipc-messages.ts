@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What a message costs from offer to handler through the client's own classes, apart from waiting: batches are sent and
- * read by turns in one thread, the terms cleaned in between as the driver does.
+ * read alternately in one thread, the terms cleaned in between as the driver does.
  *
  *     npx --no-install tsx bench/micro/ipc-messages.ts [CASE]
  */
@@ -109,7 +109,7 @@ function onFragment(): void {
   fragmentsReceived++;
 }
 
-/** Processor time, which other processes disturb less than the time of a clock. */
+/** CPU time, which other processes disturb less than wall-clock time. */
 function cpuNs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) * 1000;
@@ -141,7 +141,7 @@ function measure(kind: Kind, name: string, send: Send, length: number): void {
       while (cleaner.position < publication.position) {
         cleaner.clean(publication.position - cleaner.position);
       }
-      subscription.poll(onFragment, 10); // padding at the end of a term is a poll of its own
+      subscription.poll(onFragment, 10); // padding at the end of a term takes a separate poll
     }
     best = {
       send: Math.min(best.send, sendNs / (BATCHES * count)),

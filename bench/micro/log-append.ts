@@ -29,7 +29,7 @@ function newLog(): PublicationLog {
   return log;
 }
 
-/** The driver's part: zero what is behind, a term at a time. */
+/** The driver's part: zero the consumed data, a term at a time. */
 function cleanUpTo(cleaner: TermCleaner, position: number): void {
   if (position - cleaner.position > TERM_LENGTH) {
     cleaner.clean(position - cleaner.position);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What it costs to bring one 32-byte message to the application in the styles of the event loop, in ns: async iteration
- * over views and copies, handler polling, a Node stream. One process, no writer, CPU time.
+ * What it costs to bring one 32-byte message to the application with each event loop API, in ns: async iteration over
+ * views and copies, handler polling, a Node stream. One process, no writer, CPU time.
  *
  *     npx --no-install tsx bench/micro/message-iteration.ts
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the boundary to the operating system costs: clock, mapping by each provider, filling mapped memory, and dgram.
- * See ADR 2.
+ * The cost of calls into the operating system: clock, mapping by each provider, filling mapped memory, and dgram. See
+ * ADR 2.
  *
  *     npx --no-install tsx bench/micro/native-boundary.ts [path of mmap-io]
  */
@@ -19,7 +19,7 @@ const MIB = 1024 * 1024;
 const LOG_LENGTH = 64 * MIB;
 const MAPPINGS = 200;
 const DATAGRAMS = 100_000;
-const BURST = 32; // libuv reads so many datagrams in one turn of the loop
+const BURST = 32; // libuv reads this many datagrams in one loop iteration
 const BIND = { family: 'IPv4', address: '127.0.0.1', port: 0 } as const;
 
 function cpuUs(before: NodeJS.CpuUsage): number {
@@ -27,7 +27,7 @@ function cpuUs(before: NodeJS.CpuUsage): number {
   return user + system;
 }
 
-/** CPU time, since other work on the machine shows in the time of day. */
+/** CPU time, since other work on the machine shows in wall-clock time. */
 function time(name: string, unit: string, count: number, work: () => void): void {
   const before = process.cpuUsage();
   work();

@@ -119,7 +119,7 @@ function imageMoving(): (count: number) => void {
   };
 }
 
-/** Of 40 frames every tenth is missing for 16 passes; then comes another term. */
+/** Of 40 frames, every tenth is missing for 16 passes. Then the next term starts. */
 function imageLosing(): (count: number) => void {
   const term = AtomicBuffer.allocate(TERM_LENGTH);
   for (let frame = 0; frame < 40; frame++) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A pass of the sender over one publication and a pass of the receiver over one image, without what the system calls
- * cost: term scan, dispatch, rebuild, the frames that go back.
+ * A pass of the sender over one publication and a pass of the receiver over one image, without the cost of system
+ * calls: term scan, dispatch, rebuild, feedback frames.
  */
 import { busyReceiver, PACKET_COUNT } from '../../packages/driver/src/testing/busy-receiver.ts';
 import { busySender } from '../../packages/driver/src/testing/busy-sender.ts';

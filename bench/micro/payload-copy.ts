@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copying a message into a term, by length and by what the message lies in. Behind
+ * Copying a message into a term, by length and by the kind of memory that holds it. Basis for
  * packages/codecs/src/logbuffer/payload-copy.ts.
  */
 import { AtomicBuffer } from '@aeron/core/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The cost of a datagram on the loopback through node:dgram alone, without code of this project. The transport `dgram`
- * can't be faster. One thread sends so many at a time, then lets the event loop take them in.
+ * can't be faster. One thread sends a burst, then lets the event loop receive it.
  *
  *     npx --no-install tsx bench/micro/plain-dgram.ts
  */
@@ -9,7 +9,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 
 const LENGTHS = [64, 1408] as const;
-/** Sent before the loop has its turn: few enough for the receive buffer. */
+/** Sent before the loop runs: few enough for the receive buffer. */
 const BURST = 32;
 const DATAGRAMS = 64_000;
 const TURNS_MAX = 100;
@@ -20,7 +20,7 @@ type Send = (socket: Socket, payload: Uint8Array, port: number) => void;
 
 const done = (): void => undefined;
 
-/** @returns best of the rounds, ns of processor time: of a call of `send`, and of a datagram all in all. */
+/** @returns best of the rounds, ns of processor time: of a call of `send`, and of a datagram in total. */
 async function measure(isConnected: boolean, length: number, send: Send): Promise<[sendNs: number, bothNs: number]> {
   const receiver = createSocket('udp4');
   await eventOf(receiver, 'listening', () => receiver.bind(0, '127.0.0.1'));
@@ -47,7 +47,7 @@ async function measure(isConnected: boolean, length: number, send: Send): Promis
         send(sender, payload, port);
       }
       sendingUs += microseconds(process.cpuUsage(before));
-      // dgram sends in the next tick, so the first turn has all of them sent; a lost one is not waited for.
+      // dgram sends in the next tick, so all are sent in the first iteration. A lost datagram is not awaited.
       for (let turn = 0; turn < TURNS_MAX && received < goal; turn++) {
         await yieldToEventLoop();
       }

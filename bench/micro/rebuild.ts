@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a receiver does to a term: inserting packets, looking for gaps, going over blocks. */
+/** What a receiver does to a term: inserting packets, scanning for gaps and blocks. */
 import { insertFrames, scanTermBlock, TermGapScanner } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { putTestFrame } from '../../packages/codecs/src/testing/test-log.ts';

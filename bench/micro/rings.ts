@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A 32-byte message through each kind of ring and through counters, one thread, both ends. Behind the choices in
+ * A 32-byte message through each kind of ring and through counters, one thread, both ends. Basis for the choices in
  * packages/core/src/concurrent.
  *
  *     node --predictable --import tsx bench/micro/rings.ts

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writing and reading SBE messages: the header that the cluster puts in front of every message, and the car of the SBE
- * project's example, with groups and text.
+ * project's example, with groups and strings.
  *
  *     npx --no-install tsx bench/micro/sbe-messages.ts
  */

@@ -18,7 +18,7 @@ export function countFunctionCalls(isCounted = (url: string) => OUR_CODE.test(ur
   session.post('Profiler.startPreciseCoverage', { callCount: true });
   return () => {
     let scripts: Profiler.ScriptCoverage[] = [];
-    // A session of this thread answers before `post` returns.
+    // A session of this thread responds before `post` returns.
     session.post('Profiler.takePreciseCoverage', (_error, { result }) => {
       scripts = result;
     });

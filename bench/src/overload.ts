@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `npm run bench -- --overload`: offers a typed service from half to ten times the calls that it can answer, and
- * measures what it answers, and how long the calls of another client take meanwhile.
+ * `npm run bench -- --overload`: offers a typed service from half to ten times the calls that it can serve. Measures
+ * its throughput, and the latency of another client's calls in the meantime.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,8 @@ import { namedValue } from './workloads/workload.ts';
 
 const LOADS = [0.5, 0.75, 1, 1.5, 2, 5, 10];
 /**
- * One member is enough, because the service is what limits. The port is below the range from which the system chooses.
+ * One member is enough, because the service is the bottleneck. The port is below the range from which the system
+ * chooses.
  */
 const PEER = 'localhost:19340';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `npm run bench -- --restart`: the longest call while a member restarts after SIGTERM. See
+ * `npm run bench -- --restart`: the maximum call latency while a member restarts after SIGTERM. See
  * docs/internals/consensus.md#leadership-transfer.
  */
 import { ours } from './contenders/contender.ts';

@@ -74,9 +74,9 @@ export async function runAll({ workloads, scale, java, withPeers }: RunPlan, sam
 }
 
 /**
- * Writes and frees memory, so that all contenders start alike. A virtual machine gives unused pages back to its host,
- * and the next write to them is about four times as slow. Without this, only the contender that runs first would pay
- * for that.
+ * Writes and frees memory, so that all contenders start alike. A virtual machine returns unused pages to its host, and
+ * the next write to them is about four times as slow. Without this, only the contender that runs first would pay for
+ * that.
  */
 export function touchMemory(length: number): void {
   if (length > 0) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `npm run bench -- --sweep`: looks for cliffs. It measures each way of sending and reading over all lengths of
+ * `npm run bench -- --sweep`: looks for performance cliffs. It measures each send and read mode over all lengths of
  * messages and numbers of streams that the default settings allow.
  */
 import { ours } from './contenders/contender.ts';
@@ -14,7 +14,7 @@ const LENGTHS = [32, 128, 512, 2 * KIB, 8 * KIB, 32 * KIB, 128 * KIB, 512 * KIB,
 const STREAM_COUNTS = [1, 3, 10, 30, 100, 300, 1000];
 /** The length of the messages while the number of streams changes. */
 const SHORT_LENGTH = 128;
-/** Requests and cluster messages have a header, which counts towards the longest message. */
+/** Requests and cluster messages have a header, which counts towards the maximum message length. */
 const HEADER_BYTES = 64;
 const CLIFF_FACTOR = 3;
 /** The time that is planned for each stream of a point. Opening the streams takes far longer than measuring them. */
@@ -53,14 +53,14 @@ const UNITS = { length: 'MiB/s', streams: 'k messages/s' } as const;
 
 type Axis = keyof typeof UNITS;
 
-/** The rates of one way along one axis, in the unit of that axis. */
+/** The throughput of one mode along one axis, in the unit of that axis. */
 export interface Curve {
   readonly way: string;
   readonly axis: Axis;
   readonly points: readonly (readonly [x: number, rate: number])[];
 }
 
-/** @returns the exit status. A cliff is not a failure, because a busy machine makes them too. */
+/** @returns the exit status. A cliff is not a failure, because a busy machine causes cliffs too. */
 export async function sweep({ isQuick, only }: Options): Promise<number> {
   console.log(describeMachine());
   for (const modeId of Object.keys(SWEEP_TARGETS) as SweepModeId[]) {

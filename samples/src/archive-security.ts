@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides who may connect to an archive, and what they may do. Not a program: the archive loads it.
+ * Decides who may connect to an archive, and what they may do. This is not a standalone program: the archive loads it.
  *
  *     aeron-archive -Daeron.archive.authenticator.supplier=./archive-security.js \
  *       -Daeron.archive.authorisation.service.supplier=./archive-security.js
@@ -31,7 +31,7 @@ const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 const OPERATOR = encode('operator');
 const READER = encode('reader');
 
-/** The archive calls this once. In earnest, read passwords from a file. */
+/** The archive calls this once. In production, read passwords from a file. */
 export function createAuthenticator(): Authenticator {
   return new SimpleAuthenticator([
     { encodedPrincipal: OPERATOR, encodedCredentials: encode('operator:secret') },

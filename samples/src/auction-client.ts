@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bids in the auction of a cluster with the auction-service, and prints what happens there. Start several.
+ * Places bids in a cluster that runs the auction-service, and prints the auction's events. Start several instances.
  *
  * @source aeron-samples/tutorial.cluster.BasicAuctionClusterClient
  */

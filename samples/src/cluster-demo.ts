@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shows that a cluster survives its leader: starts three nodes, counts through them, kills the leader half-way, and
- * checks that every number was counted once. Then it damages the log of the killed node, which repairs it.
- * `npm start -- cluster` runs it. The exit status is 1 if a number is missing or came twice.
+ * Shows that a cluster survives the loss of its leader: starts three nodes, counts through them, kills the leader
+ * half-way, and checks that every number was counted once. Then it corrupts the log of the killed node, and the node
+ * repairs it. `npm start -- cluster` runs it. The exit status is 1 if a number is missing or duplicated.
  */
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends a greeting a second to a cluster with the echo-service, and prints the answers. Kill the leader meanwhile to
- * see that another member takes over.
+ * Sends a greeting every second to a cluster that runs the echo-service, and prints the responses. Kill the leader
+ * while it runs to see another member take over.
  *
  * @source aeron-samples/EchoClient
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Driver, archive and publisher in one process: how many messages a second are recorded.
+ * Driver, archive and publisher in one process: measures how many messages per second are recorded.
  *
  * @source aeron-samples/EmbeddedRecordingThroughput
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Driver, archive and subscriber in one process: how many messages a second are replayed.
+ * Driver, archive and subscriber in one process: measures how many messages per second are replayed.
  *
  * @source aeron-samples/EmbeddedReplayThroughput
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Something to watch: the operator opens two accounts, and trades between them at random. */
+/** Generates demo traffic: the operator opens two accounts, and trades between them at random. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@aeron/typed';
 import { program } from 'commander';

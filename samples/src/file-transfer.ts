@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends a file to another process through a media driver, over shared memory and then over UDP, and verifies that it
- * arrived. Then an archive records it, and replays it to a subscriber that comes late. `npm start -- FILE` sends
- * another file than the running Node executable.
+ * arrived. Then an archive records it, and replays it to a subscriber that joins late. `npm start -- FILE` sends that
+ * file instead of the running Node executable.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -30,7 +30,7 @@ import { describeFailure } from './support/program.ts';
 const USAGE = 'usage: npm start -- [FILE]';
 const FAILED = 1;
 const BAD_USAGE = 2;
-/** Exit status of shells for a program that was stopped with Ctrl-C. */
+/** The exit code that shells use for a process stopped with Ctrl-C. */
 const INTERRUPTED = 130;
 const MEBIBYTE = 1024 * 1024;
 /** Digits of a checksum that are printed. */
@@ -153,7 +153,7 @@ async function transfer(job: Job, route: Route): Promise<boolean> {
   return isIntact;
 }
 
-/** @returns whether the subscriber has got the same. */
+/** @returns whether the subscriber received the same content. */
 async function replayToLateSubscriber(job: Job): Promise<boolean> {
   console.log(
     '\nArchive: recording the same file, and replaying it to a subscriber that joins after the publisher closed. The throughput includes both steps',

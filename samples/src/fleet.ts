@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One program of the fleet. Start `aeron-topics serve --gateway-origins http://localhost:8080` first, and then as many
- * of each as you like.
+ * Runs one of the fleet's processes. Start `aeron-topics serve --gateway-origins http://localhost:8080` first, and then
+ * any number of each process.
  */
 import { once } from 'node:events';
 import { connect } from '@aeron/thin-client';

@@ -9,7 +9,7 @@ import { connect } from './support/connect.ts';
 import { connectArchive } from './support/connect-archive.ts';
 import { runProgram } from './support/program.ts';
 
-/** An entry of the index for so many messages. */
+/** The number of messages per index entry. */
 const INDEX_INTERVAL = 100;
 const PRINTED_COUNT = 5;
 

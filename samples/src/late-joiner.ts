@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes changes of prices. A subscriber joins late, and gets a snapshot first and then each later update. */
+/** Publishes price changes. A subscriber joins late, and gets a snapshot first and then each later update. */
 import { setTimeout } from 'node:timers/promises';
 import { Aeron } from '@aeron/client';
 import type { Change } from './late-joiner/sessions.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures the round-trip time of messages to another program. Start pong first.
+ * Measures the round-trip time of messages to another process. Start pong first.
  *
  * @source aeron-samples/Ping
  */

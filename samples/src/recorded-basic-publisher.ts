@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publishes a greeting a second and records them. Read them with replayed-basic-subscriber, also later. Needs an
- * archive.
+ * Publishes and records a greeting every second. Read the greetings with replayed-basic-subscriber, now or later. Needs
+ * an archive.
  *
  * @source aeron-samples/RecordedBasicPublisher, aeron-samples/RecordingSignalCapture
  */

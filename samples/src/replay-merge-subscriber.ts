@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the messages of a recording and merges with the live stream. Start this publisher first, which sends to all
- * who ask for it:
+ * Counts the messages of a recording and merges with the live stream. Start this publisher first, which sends to every
+ * subscriber that requests the stream:
  *
  *     recorded-basic-publisher -c 'aeron:udp?control=localhost:20127|control-mode=dynamic'
  *

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The programs of a bank on several clusters: a member, the relays and a client. See samples/src/shards/README.md.
+ * The processes of a bank that spans several clusters: a member, the relays and a client. See
+ * samples/src/shards/README.md.
  */
 import { connect, serve } from '@aeron/typed';
 import { program } from 'commander';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The fleet in a few seconds: three members, three taxis, a journal, two billing workers and a live page. It kills the
- * leader half-way. `npm start -- topics` runs it. The exit status is 1 if a trip is missing, twice there, or out of
+ * leader half-way. `npm start -- topics` runs it. The exit status is 1 if a trip is missing, duplicated, or out of
  * order.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -60,9 +60,9 @@ function startMember(self: string, shared: string[], directory: string, failure:
   const options = ['--self', self, ...shared, '--directory', directory, `-Daeron.dir=${directory}-driver`];
   const member = spawn(process.execPath, [PROGRAM, 'serve', ...options], {
     stdio: ['ignore', 'ignore', 'pipe'],
-    detached: true, // Ctrl-C ends only this program
+    detached: true, // Ctrl-C stops only this process
     windowsHide: true,
-    env: { ...process.env, npm_command: 'exec' }, // such a server also ends when its parent was killed
+    env: { ...process.env, npm_command: 'exec' }, // such a server also exits when its parent is killed
   });
   let output = '';
   member.stderr?.on('data', (text) => (output += text));

@@ -53,7 +53,7 @@ function extractReports() {
   const reports = new Map();
   for (const [index, config] of configs.entries()) {
     const { report } = entries[index];
-    // Its notes on each new file are of no interest.
+    // Its notes on each new file are irrelevant.
     const messageCallback = (message) => {
       message.handled = message.category === 'console';
     };

@@ -60,7 +60,7 @@ export function ensureDeclared(root) {
   }
 }
 
-/** @returns `count` lists of folders with about the same length of sources. */
+/** @returns `count` lists of folders with about the same source size. */
 function divide(directories, count) {
   const shares = Array.from({ length: count }, () => ({ directories: [], length: 0 }));
   for (const { directory, length } of directories.toSorted((a, b) => b.length - a.length)) {

@@ -2,7 +2,7 @@
 // Bundles the simulations. A bundle starts and runs faster than modules that are compiled one by one.
 import { join } from 'node:path';
 
-/** Leaves the packages that the simulation of whole nodes imports to Node, which finds the built ones. */
+/** Keeps the packages imported by the simulation of whole nodes external, so Node loads the built ones. */
 const builtPackages = {
   name: 'built-packages',
   setup(build) {

@@ -7,13 +7,13 @@ import { ensureBundled, ensureDeclared } from './build.mjs';
 import { npmCommand } from './npm-command.mjs';
 import { readPackages } from './packages.cjs';
 
-/** It brings client, driver, archive, cluster and typed services with it. */
+/** It installs client, driver, archive, cluster and typed services with it. */
 const DEFAULT_PACKAGE = 'topics';
 /** The project's manifest refers to the tarballs, so they stay in this folder of it. */
 const VENDOR = 'vendor/aeron';
 /**
- * These would ask the public registry for the sister packages, and install whatever has their names there. `override`
- * prevents that.
+ * These would query the public registry for the sibling packages, and install whatever has their names there.
+ * `override` prevents that.
  */
 const OTHER_MANAGERS = [
   { name: 'pnpm', lockFile: 'pnpm-lock.yaml', override: overrideInPnpm },

@@ -6,7 +6,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { npmCommand } from './npm-command.mjs';
 
-/** What is installed for whom. Each level includes those before it. The last one is a plain `npm install`. */
+/**
+ * What is installed for each kind of user. Each level includes those before it. The last one is a plain `npm install`.
+ */
 const LEVELS = {
   demo: ['tools/build', 'packages', 'samples'],
   tests: ['tools/build', 'packages', 'samples', 'tests'],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the programs of the packages available to npx in a clone. npm links programs during the installation, but here
+// Makes the commands of the packages available to npx in a clone. npm links commands during the installation, but here
 // they are built later.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -14,7 +14,7 @@ const PACKAGE_NAMES = {
 };
 
 /**
- * Makes all programs that this process starts by the name `node` or `npm` run on the main version of Node, or on the
+ * Makes all processes that this process starts by the name `node` or `npm` run on the main version of Node, or on the
  * major version in AERON_NODE_MAJOR. It installs that version below `.build`, unless this process already runs it.
  *
  * @returns the path of that Node.
@@ -34,7 +34,7 @@ function installNode(root, major) {
   const machine = `${process.platform}-${process.arch}`;
   const name = PACKAGE_NAMES[machine] ?? `node-${machine}`;
   const directory = join(root, '.build', `node-${major}`);
-  // npm writes the lock file last, so an interrupted installation is repeated.
+  // npm writes the lock file last, so an interrupted installation is retried.
   if (!existsSync(join(directory, 'package-lock.json'))) {
     console.log(`Installing Node ${major} …`);
     mkdirSync(directory, { recursive: true });

@@ -7,7 +7,7 @@ const { join } = require('node:path');
 const SCOPE = '@aeron/';
 
 /**
- * All packages, each after its dependencies. `imports` holds the names of its sister packages, `entryPoints` its entry
+ * All packages, each after its dependencies. `imports` holds the names of its sibling packages, `entryPoints` its entry
  * points.
  */
 function readPackages(root) {

@@ -6,9 +6,9 @@ export interface PackageInfo {
   readonly directory: string;
   /** Not published. */
   readonly isPrivate: boolean;
-  /** Sister packages that its package.json lists as dependencies. */
+  /** Sibling packages that its package.json lists as dependencies. */
   readonly imports: readonly string[];
-  /** Source files that `exports` opens, without folder and ending: `index`, `internal`, … */
+  /** Source files that `exports` exposes, without directory and extension: `index`, `internal`, … */
   readonly entryPoints: readonly string[];
   /** Those whose name does not begin with `internal`. Each has an API report. */
   readonly publicEntryPoints: readonly string[];

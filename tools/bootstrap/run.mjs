@@ -53,7 +53,7 @@ const [level, run] = tasks[task];
 ensureInstalled(root, level);
 process.exitCode = await run();
 
-/** `npm start -- cluster` and `npm start -- topics` run those demos; otherwise a file travels. */
+/** `npm start -- cluster` and `npm start -- topics` run those demos; otherwise the file transfer demo runs. */
 async function demo() {
   await ensureBundled(root, ['samples']);
   const [name, ...rest] = args;
@@ -68,7 +68,7 @@ async function build() {
   return 0;
 }
 
-/** Only the demo does without mmap-io, because compiling it takes longer than the demo. */
+/** Only the demo skips mmap-io, because compiling it takes longer than the demo. */
 function bundle(others, options) {
   return Promise.all([compileMmapIo(root), ensureBundled(root, others, options)]);
 }
@@ -83,7 +83,7 @@ async function test() {
 }
 
 /**
- * Passes `--tier=…` to tools/jest/tiers.cjs through the environment, because jest refuses unknown options.
+ * Passes `--tier=…` to tools/jest/tiers.cjs through the environment, because jest rejects unknown options.
  *
  * @returns the other arguments.
  */

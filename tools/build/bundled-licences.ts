@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Libraries whose code becomes part of a build require that their licences go with it. */
+/** Libraries whose code becomes part of a build require that their licences are shipped with it. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Metafile } from 'esbuild';

@@ -18,17 +18,17 @@ const REQUIRE_BY_NAME = `(async (name) => {
 
 const forNode: Plugin = {
   name: 'for-node',
-  // Rollup would ask `document` for the URL, which a test in jsdom has too.
+  // Rollup would query `document` for the URL, which a test in jsdom has too.
   resolveImportMeta: (property) => (property === 'url' ? OWN_URL : null),
   // Only a name that is computed at run time has no target.
   renderDynamicImport: ({ targetModuleId, customResolution }) =>
     (targetModuleId ?? customResolution) === null ? { left: `${REQUIRE_BY_NAME}(`, right: ')' } : null,
 };
 
-/** The files repeat the ES modules, so they are made compact. Stack traces still show the names of functions. */
+/** The files duplicate the ES modules, so they are made compact. Stack traces still show the names of functions. */
 const compact: Plugin = {
   name: 'compact',
-  // Without a format, esbuild takes the file for a script, and renames nothing at its top level.
+  // Without a format, esbuild treats the file as a script, and renames nothing at its top level.
   renderChunk: async (code) => (await transform(code, { minify: true, lineLimit: LINE_LENGTH, charset: 'utf8' })).code,
 };
 

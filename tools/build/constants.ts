@@ -19,7 +19,9 @@ const ts = createRequire(`${process.cwd()}/`)('typescript') as typeof Syntax;
 
 const EXPORTED = '$';
 const IMPORTED = '$';
-/** These export no variables that change, and import each other without cycles. So a copy of an import stays right. */
+/**
+ * These export no variables that change, and import each other without cycles. So a copy of an import stays correct.
+ */
 const OWN_MODULE = /^(@aeron\/|\.)/;
 const EQUALS = ' = ';
 

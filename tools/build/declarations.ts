@@ -32,7 +32,7 @@ for (const [name] of entries) {
 
 /**
  * The native compiler does this ten times as fast as the one that tsup would use. `npm run check` checks the types: the
- * built sister packages lack their internal members.
+ * built sibling packages omit their internal members.
  */
 function emitForEachFile(): void {
   rmSync(work, { recursive: true, force: true });

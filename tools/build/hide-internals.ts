@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes the members that only our own packages use out of a declaration file, so that no editor offers them (ADR 249).
- * The compiler's `stripInternal` would leave a class without its constructor, and so with a public one that takes
+ * Removes the members that only this project's packages use from a declaration file, so that no editor offers them (ADR
+ * 249). The compiler's `stripInternal` would leave a class without its constructor, and so with a public one that takes
  * nothing.
  */
 import ts from 'typescript';
@@ -17,7 +17,7 @@ export function withoutInternals(declarations: string): string {
     } else if (ts.isParameter(node) && isInternal) {
       cuts.push({ node, text: '' }); // it is the last one, and optional
     } else if (ts.isHeritageClause(node) && node.token === ts.SyntaxKind.ImplementsKeyword) {
-      cuts.push({ node, text: '' }); // the interface may ask for a member that is gone
+      cuts.push({ node, text: '' }); // the interface may require a member that is gone
     } else {
       ts.forEachChild(node, visit);
     }

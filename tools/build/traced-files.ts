@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tells file tracers which files a package loads at run time: native modules, and the scripts of threads with all that
- * those import. A bundler must not see these files as imports, and a tracer must find them all the same. So they are
+ * those import. A bundler must not see these files as imports, and a tracer must find them nevertheless. So they are
  * named in a function that never runs (ADR 247).
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-/** In place of any text in a pattern. */
+/** A wildcard in a pattern. */
 const ANY = '*';
 
 interface NativeModule {
-  /** What nft must be told. */
+  /** The hints for nft. */
   readonly requests: readonly string[];
-  /** What Turbopack must be told: all files, relative to a folder `node_modules`. */
+  /** The hints for Turbopack: all files, relative to a folder `node_modules`. */
   readonly patterns: readonly string[];
 }
 
 /**
- * The packages with the binaries of koffi; `loadKoffi` says why koffi itself is left out. On Linux they compute the
+ * The packages with the binaries of koffi; `loadKoffi` explains why koffi itself is left out. On Linux they compute the
  * name of their binary.
  */
 const KOFFI_BINARIES = ['x64', 'arm64'].flatMap((cpu) => [
@@ -33,7 +33,7 @@ const NATIVE_MODULES: Readonly<Record<string, NativeModule>> = {
 };
 
 /**
- * Where a dependency can lie, seen from `dist`: inside the package, beside it, or among the packages that pnpm shares.
+ * Where a dependency can be, seen from `dist`: inside the package, beside it, or among the packages that pnpm shares.
  */
 const DEPENDENCY_DIRECTORIES = ['../node_modules', '../../..', '../../../../../node_modules'];
 
@@ -55,7 +55,7 @@ export function leadBack() {
 /** No bundler knows that this is never true, so none removes the call. */
 const CALL = 'if (globalThis.AERON_NEVER_SET) nameTracedFiles(globalThis.AERON_NEVER_SET);';
 
-/** @returns whether a built ES module can load other files at run time. For that, it must ask for its own URL. */
+/** @returns whether a built ES module can load other files at run time. For that, it must read its own URL. */
 export function loadsFiles(path: string, code: string): boolean {
   return basename(dirname(path)) === 'dist' && code.includes('import.meta.url');
 }
@@ -132,7 +132,7 @@ function closureOf(directory: string): string[] {
   return [...new Set(dependenciesOf(directory).flatMap(withOwn))];
 }
 
-/** Threads run ES modules. Only programs use the other libraries. */
+/** Threads run ES modules. Only commands use the other libraries. */
 function filesOf(name: string): readonly string[] {
   return isWorkspacePackage(name)
     ? [`${name}/package.json`, `${name}/dist/*.js`]

@@ -13,7 +13,7 @@ import { withConstants } from './constants.ts';
 import { loadsFiles, nameModuleOfEntries, writeTracedFiles } from './traced-files.ts';
 
 /**
- * The options for a folder of programs that nobody imports, such as the samples.
+ * The options for a folder of programs that are never imported, such as the samples.
  *
  * @param entry output name → source file.
  */
@@ -33,7 +33,7 @@ export function programBuild(entry: Record<string, string>): Options {
 }
 
 /**
- * The options for a package. Its declarations are a step of their own: declarations.ts.
+ * The options for a package. Its declarations are a separate step: declarations.ts.
  *
  * @param entry output name → source file.
  */
@@ -93,8 +93,8 @@ const licences: NonNullable<Options['esbuildPlugins']>[number] = {
 };
 
 /**
- * Programs and the scripts of threads always run as ES modules, and nobody imports them. So they need no CommonJS and
- * no declarations.
+ * Commands and thread scripts always run as ES modules, and are never imported. So they need no CommonJS and no
+ * declarations.
  */
 export function withoutPrograms(entry: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(entry).filter(([name]) => !/^bin\/|-thread$/.test(name)));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Installs those of the named programs that the machine lacks, from Debian's packages. Fails if one stays missing. */
+/** Installs the named programs that are missing on the machine, from Debian's packages. Fails if one stays missing. */
 import { spawnSync } from 'node:child_process';
 import { findChromium } from './chromium.cjs';
 

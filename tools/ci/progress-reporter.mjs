@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Jest reporter for CI. Keeps a list of the running tests in the file AERON_CI_RUNNING_TESTS, so that CI can say what a
- * step was doing when it is stopped, and prints the slowest test files and the failed tests at the end.
+ * Jest reporter for CI. Keeps a list of the running tests in the file AERON_CI_RUNNING_TESTS, so that CI can report
+ * what a step was doing when it is stopped, and prints the slowest test files and the failed tests at the end.
  */
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';

@@ -12,7 +12,7 @@ const CLEAN_UP_MS = 10_000;
 const BACKGROUND_NICENESS = 10;
 /** Enough for the summary that jest prints at the end, whatever follows it. */
 const TAIL_LENGTH = 64 * 1024;
-/** Printed by `progress-reporter.mjs`. These lines are repeated at the end, because long logs are cut. */
+/** Printed by `progress-reporter.mjs`. These lines are repeated at the end, because long logs are truncated. */
 const FAILED_TEST = /^failed: .*$/gm;
 
 /** The process groups of the running steps. */
@@ -121,7 +121,7 @@ async function runStep({ name, command, limitMs, isBackground }, cwd, logPath) {
     cwd,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, AERON_CI_RUNNING_TESTS: runningTests },
-    detached: true, // a process group of its own, which can be stopped as a whole
+    detached: true, // a separate process group, which can be stopped as a whole
   });
   child.once('spawn', () => {
     runningPids.add(child.pid);

@@ -27,7 +27,7 @@ const LONG_SCENARIOS = [
 const SHORT_SCENARIOS = `npm run sim -- --except ${LONG_SCENARIOS}`;
 const SEARCH = 'npm run script -- tests/sim/consensus/search/main.ts';
 const INSTALL = 'node tools/ci/install-programs.mjs';
-/** Machines differ by a factor of three, so a step is stopped only after three times what it may take. */
+/** Machines differ by a factor of three, so a step is stopped only after three times its time budget. */
 const SLOW_MACHINE_FACTOR = 3;
 /** The longest step of the weekly run, apart from `hour`. Divide one that grows beyond this. */
 const WEEKLY_STEP_MINUTES = 30;
@@ -36,7 +36,7 @@ const WEEKLY_STEP_MINUTES = 30;
 export const PROGRAMS_STEP = step('programs', `${INSTALL} chromium ip nft mkfs.ext4 nginx openssl strace`, 4);
 
 /**
- * The first three steps give a first verdict, and leave everything installed and bundled. Then the steps that only
+ * The first three steps give a first result, and leave everything installed and bundled. Then the steps that only
  * compute run in the background, while the tests with real processes and real timeouts wait.
  */
 export const CI_STEPS = [
@@ -49,7 +49,7 @@ export const CI_STEPS = [
   // Fixed seeds give the same result on each run. New ones belong to the exploration.
   background('simulation', `${SHORT_SCENARIOS} --seeds 1`),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 1'),
-  // This comes last, because it can use both cores when the other queue has ended.
+  // This comes last, because it can use both cores when the other queue has finished.
   background('sim-tests', `${SLOW_TESTS} sim`),
 
   // The declarations are written mostly on one core, so the background has the other one.
@@ -65,8 +65,8 @@ export const CI_STEPS = [
 
 /**
  * It runs each script that the workflows and the README name, but only one step each of `explore` and `weekly`. All
- * seeds are fixed, but for some seconds of fuzzing, and no step fails for a speed target. Together the steps may take
- * 90 minutes on two cores.
+ * seeds are fixed, except for some seconds of fuzzing, and no step fails for a speed target. Together the steps may
+ * take 90 minutes on two cores.
  */
 export const RELEASE_STEPS = [
   ...CI_STEPS,
@@ -125,13 +125,13 @@ export function explorationSteps(totalMinutes, names) {
   });
 }
 
-/** All tests in all variants, old versions of Java Aeron, other people's tools, long runs and benchmarks. */
+/** All tests in all variants, old versions of Java Aeron, third-party tools, long runs and benchmarks. */
 export const WEEKLY_STEPS = [
   ['all-unit', `${ALL_VARIANTS} AERON_SIM_SEED=${randomInt(2 ** 30)} npm test -- --selectProjects unit`],
   ...inParts(3, 'all-sim', `${ALL_VARIANTS} npm test -- --selectProjects sim`),
   ['allocation', 'npm test -- --selectProjects allocation'],
   ...inParts(2, 'all-system', `${ALL_VARIANTS} npm test -- --selectProjects system`),
-  // Some of these tests measure a rate, or load both cores with the shipped timeouts. So each file runs alone.
+  // Some of these tests measure throughput, or load both cores with the shipped timeouts. So each file runs alone.
   ...inParts(3, 'cluster', `${ALL_VARIANTS} npm test -- --selectProjects cluster --runInBand`),
   ['packaging', `${ALL_VARIANTS} npm test -- --selectProjects packaging`],
   ['browser', `${ALL_VARIANTS} npm test -- --selectProjects browser`],

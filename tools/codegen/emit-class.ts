@@ -152,8 +152,8 @@ function tailPrefixAt(layout: MessageLayout, index: number, helpers: Helpers): s
   if (previous === undefined) {
     return at(layout.blockLength);
   }
-  // The block and each prefix before it are multiples of 4 long (checked by the emitter), so padding the data alone
-  // will do.
+  // The block and each prefix before it are multiples of 4 long (checked by the emitter), so padding the data alone is
+  // enough.
   helpers.add('align4');
   return `this.${previous.name}Offset + align4(this.${previous.name}Length)`;
 }

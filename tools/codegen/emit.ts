@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Emits one source file per layout: offset constants, flyweight, dissector, and the layout as a table row. Pure: text
- * out.
+ * Emits one source file per layout: offset constants, flyweight, dissector, and the layout as a table row. It only
+ * returns source text.
  */
 
 import { capitalized, upperSnake } from '../../packages/sbe/src/model/names.ts';

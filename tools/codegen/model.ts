@@ -23,7 +23,7 @@ export interface FlagBit {
   readonly mask: number;
 }
 
-/** A field at a fixed place. */
+/** A field at a fixed offset. */
 export interface FixedField {
   readonly name: string;
   /** `bytes` are raw bytes. `reserved` bytes are not read. */
@@ -35,8 +35,8 @@ export interface FixedField {
   readonly doc: string;
   readonly flags: readonly FlagBit[];
   /**
-   * How to detect an optional field at the end of the block: by the received length of the message, or by
-   * from another field that holds the length.
+   * How to detect an optional field at the end of the block: by the received length of the message, or from another
+   * field that holds the length.
    */
   readonly presence: 'always' | 'receivedLength' | { readonly lengthField: string };
 }
@@ -64,7 +64,7 @@ export interface MessageLayout {
   readonly tail: readonly TailField[];
   /** Bytes of the fixed block, optional fields included. */
   readonly blockLength: number;
-  /** Consecutive messages of this kind start at multiples of it. 1 if the protocol does not say. */
+  /** Consecutive messages of this kind start at multiples of it. 1 if the protocol does not specify it. */
   readonly alignment: number;
 }
 

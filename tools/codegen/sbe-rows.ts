@@ -19,7 +19,7 @@ import {
   STANDARD_HEADER,
 } from '../../packages/sbe/src/model/model.ts';
 
-/** What a getter returns for a field that an older sender does not have, if the row does not say otherwise. */
+/** What a getter returns for a field that an older sender does not have, if the row specifies no other value. */
 const NO_ABSENT_VALUE = '';
 
 /** What every kind of row can state. */
@@ -39,7 +39,7 @@ const NO_INFO: RowInfo = {
   isOptional: false,
 };
 
-/** What stands for no value on the wire, unless a schema says otherwise. */
+/** The null values on the wire, unless a schema specifies others. */
 const NULL_VALUES: Readonly<Partial<Record<Encoding, string>>> = {
   u8: '255',
   i32: '-2147483648',
@@ -56,7 +56,7 @@ class Row<T> {
     this.info = info;
   }
 
-  /** States the offset in bytes from the start of the block. Generation fails if the rows before it say otherwise. */
+  /** States the offset in bytes from the start of the block. Generation fails if the rows before it contradict it. */
   at(statedOffset: number): Row<T> {
     return new Row(this.type, { ...this.info, statedOffset });
   }
@@ -97,7 +97,7 @@ interface GroupRow {
   readonly rows: Rows;
 }
 
-/** A field whose type has an encoding of its own. */
+/** A field whose type has its own encoding. */
 type Number = Extract<FieldType, { readonly kind: 'number' | 'bigint' | 'boolean' | 'enum' }> & {
   readonly encoding: Encoding;
 };
@@ -124,7 +124,7 @@ export const opaque64 = new Row<Number>({ kind: 'bigint', encoding: 'i64', withN
 export const boolean32 = new Row<Number>({ kind: 'boolean', encoding: 'i32' });
 /** ASCII text after its length. */
 export const ascii = new Row<DataRow>({ kind: 'data', encoding: 'ascii' });
-/** Bytes behind their length. */
+/** Bytes after their length. */
 export const varBytes = new Row<DataRow>({ kind: 'data', encoding: 'bytes' });
 /** `length` unused bytes. */
 export const gap = (length: number): Row<Gap> => new Row<Gap>({ kind: 'gap', length });
@@ -139,7 +139,7 @@ export interface AboutSchema {
   readonly version: number;
   readonly doc: string;
   readonly source: string;
-  /** Bytes; more than 8 if the header has fields behind the four standard ones. */
+  /** Bytes; more than 8 if the header has fields after the four standard ones. */
   readonly headerLength?: number;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Generated docstrings contain names of any length. This keeps them within the width that tidy demands. */
+/** Generated docstrings contain names of any length. This keeps them within the width that tidy requires. */
 
 const MAX_COLUMNS = 120;
 

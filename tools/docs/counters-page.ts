@@ -78,7 +78,7 @@ A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for eac
 the counters of [limits](LIMITS.md), and those of the cluster, except the sessions.
 Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. The endpoint of a member or an archive also has \`aeron_disk_free_bytes\`.`;
 
-/** What a row says about its key. The introduction names the usual one. */
+/** How a row describes its key. The introduction names the usual one. */
 const ARCHIVE_KEYS: Readonly<Record<ArchiveCounterKeyKind, string>> = {
   archive: '',
   agent: '',

@@ -26,7 +26,7 @@ const KINDS: Readonly<Record<Exclude<FieldKind, 'i64'>, string>> = {
   sbe: 'SBE message',
 };
 
-/** The introduction says this once. */
+/** The introduction states this once. */
 const REQUEST = /^client request: /;
 
 export function eventsPage(): string {

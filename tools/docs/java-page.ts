@@ -44,7 +44,7 @@ function packageSection({ title, same, other }: PackageMap): string {
 
 function classSection({ java, ours, same, other, differences = [] }: ClassMap): string {
   const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'replacement' : `has ${codeList(same)}`}.`;
-  // Most classes have only a few such members, which need no table with a header of its own.
+  // Most classes have only a few such members, which need no table with its own header.
   const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice)}`).join('\n');
   const list =
     differences.length > 0

@@ -11,7 +11,7 @@ export function markdownTable(columns: readonly string[], rows: readonly (readon
   return [line(columns), `|${' --- |'.repeat(columns.length)}`, ...rows.map(line)].join('\n');
 }
 
-/** Lets a page say once what several items have in common. The groups are in the order of their first items. */
+/** Lets a page state once what several items have in common. The groups are in the order of their first items. */
 export function groupedBy<Item>(items: readonly Item[], textOf: (item: Item) => string): [string, Item[]][] {
   return Array.from(new Set(items.map(textOf)), (text) => [text, items.filter((item) => textOf(item) === text)]);
 }

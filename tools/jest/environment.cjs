@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a test file in the realm of its worker, as the product runs in a program, and not in a sandbox of its own
+ * Runs a test file in the realm of its worker, as the product runs in an application, and not in its own sandbox
  * (docs/internals/testing.md#tiers). Only then can test files share modules: see runtime.cjs.
  */
 const { readFileSync } = require('node:fs');
@@ -49,7 +49,7 @@ class SharedEnvironment {
   }
 }
 
-/** They are removed and not skipped, so that a skipped test still means that the machine lacks something. */
+/** They are removed and not skipped, so that a skipped test still means that the machine is missing something. */
 function removeWeeklyTests(block) {
   block.children = block.children.filter(
     (child) => !child.name.endsWith(' @weekly') && (child.type === 'test' || removeWeeklyTests(child).length > 0),

@@ -16,7 +16,9 @@ const TRANSFORM_OPTIONS = { collectCoverage: false, collectCoverageFrom: [], sup
 /** jest-circus keeps the state of a test file in globals with these symbols. */
 const CIRCUS_GLOBALS = ['JEST_STATE_SYMBOL', 'EVENT_HANDLERS', 'TEST_TIMEOUT_SYMBOL'];
 
-/** Name mapping → path → module. The mapping of a project says whether `@aeron/…` means the sources or the build. */
+/**
+ * Name mapping → path → module. The mapping of a project determines whether `@aeron/…` means the sources or the build.
+ */
 const sharedModules = new Map();
 /** Path → path of its source map. */
 const sourceMaps = new Map();
@@ -57,7 +59,7 @@ class SharedRuntime {
     };
   }
 
-  /** Loads jest-circus, which must start anew for each file. */
+  /** Loads jest-circus, which must be reloaded for each file. */
   requireInternalModule(path) {
     delete require.cache[path];
     return createRequire(path)(path);

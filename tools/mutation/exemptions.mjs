@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The mutants that no test can or should kill, by file. `npm run mutation` prints `within`, `from` and `to` for each
- * survivor. Excuse one only if it behaves as the code does, or differs only in timing or in wording.
+ * survivor. Exempt one only if it behaves as the code does, or differs only in timing or in wording.
  */
 
 const NO_ROW = 'At the index NONE, a typed array ignores a write and reads undefined, which has the same result.';

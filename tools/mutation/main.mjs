@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Mutates the code that targets.mjs lists. It fails if a mutant survives without an excuse, or if an excuse has no
- * survivor. The arguments choose groups or files by their names, such as `consensus` or `guard.ts`.
+ * Mutates the code that targets.mjs lists. It fails if a mutant survives without an exemption, or if an exemption has
+ * no survivor. The arguments choose groups or files by their names, such as `consensus` or `guard.ts`.
  */
 import { basename, join } from 'node:path';
 import { Stryker } from '@stryker-mutator/core';
@@ -74,7 +74,7 @@ async function mutateCode(group, sources) {
     });
 }
 
-/** Stryker would only replace a right by an empty text. A real mistake replaces it by another right. */
+/** Stryker would only replace a permission by an empty string. A real mistake replaces it by another permission. */
 async function mutatePermissions(group) {
   const { tests, table } = await loadPassingSuite(group);
   const mutants = [];
@@ -90,7 +90,7 @@ async function mutatePermissions(group) {
   return mutants;
 }
 
-/** Prints the problems of one file. Each excuse covers one survivor. @returns the row of the summary. */
+/** Prints the problems of one file. Each exemption covers one survivor. @returns the row of the summary. */
 function evaluate(file, mutants) {
   const excuses = new Set(EXEMPTIONS[file]);
   const row = { killed: 0, exempted: 0, survived: 0 };

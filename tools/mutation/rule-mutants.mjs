@@ -56,7 +56,7 @@ function replacementsOf(node) {
   return [];
 }
 
-/** Puts all mutants into the text at once, as Stryker does, so that the tests are bundled only once. */
+/** Puts all mutants into the source together, as Stryker does, so that the tests are bundled only once. */
 function instrument(source, mutants) {
   const characters = source.syntax.text.split('');
   for (const { id, node, to } of mutants.filter((mutant) => mutant.source === source).reverse()) {

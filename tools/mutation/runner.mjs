@@ -8,7 +8,7 @@ import { compileSuite, firstFailureOf } from './suite.mjs';
 class BundleRunner {
   static inject = [commonTokens.options];
   #group;
-  /** The instrumented code reads the active mutant here, and notes what each test covers. */
+  /** The instrumented code reads the active mutant here, and records what each test covers. */
   #shared = {};
   #load;
   #tests;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The file of one target: which of its lines are mutated, and how an excuse names a mutant in it. */
+/** The file of one target: which of its lines are mutated, and how an exemption names a mutant in it. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import ts from 'typescript';
@@ -69,7 +69,7 @@ function isConstant(node) {
   return ts.isVariableDeclaration(node) && ts.isSourceFile(node.parent.parent.parent);
 }
 
-/** An excuse must outlast a change of comments, or of line breaks. */
+/** An exemption must survive a change of comments, or of line breaks. */
 function oneLine(code) {
   return code
     .replace(/(^|\s)\/\/ .*|\/\*[\s\S]*?\*\//g, '')

@@ -36,7 +36,7 @@ export async function compileSuite({ testPaths, tablePath }, plugins = []) {
   };
 }
 
-/** Loads the tests for mutants of our own. A test that fails anyway would seem to kill them all. */
+/** Loads the tests for custom mutants. A test that fails anyway would seem to kill them all. */
 export async function loadPassingSuite(group, plugins) {
   const suite = (await compileSuite(group, plugins))();
   const failure = await firstFailureOf(suite.tests);

@@ -6,7 +6,7 @@
  * - `testPaths`: these may use `describe`, `it`, their `each`, and `expect`. The quickest come first.
  * - `excludedMutations`: the mutators of Stryker that are left out.
  * - `hasRuleMutants`: whether the targets also get the mutants of rule-mutants.mjs.
- * - `tablePath`: a table of calls, whose rows are each tried with each other right.
+ * - `tablePath`: a table of calls, whose rows are each tried with each other permission.
  */
 
 const RULES = 'packages/cluster/src/consensus';
@@ -161,7 +161,7 @@ const topics = {
   tablePath: `${PROTOCOL}/wire/built-in-calls.ts`,
 };
 
-/** In the groups below, a changed text is only other wording, or a mutant that the compiler refuses. */
+/** In the groups below, a changed string is only other wording, or a mutant that the compiler refuses. */
 const WORDING = ['StringLiteral', 'OptionalChaining'];
 
 /** A group of one file, which has its tests beside it. */
@@ -169,10 +169,10 @@ function withOwnTests(target, suffix = 'test.ts') {
   return { targets: [target], testPaths: [target.path.replace(/ts$/, suffix)], excludedMutations: WORDING };
 }
 
-/** What the archive calls durable. */
+/** What the archive reports as durable. */
 const durability = withOwnTests({ path: 'packages/archive/src/server/base/durability.ts' });
 
-/** Which messages a resuming publication counts as confirmed, which it keeps, and which recording it continues. */
+/** Which messages a recovering publication counts as acknowledged, which it keeps, and which recording it continues. */
 const resuming = withOwnTests({ path: 'packages/archive/src/client/recording/recovery-rules.ts' });
 
 /** The order in which a member writes the two copies of its record. */
@@ -232,10 +232,10 @@ const tokens = withOwnTests({
   ],
 });
 
-/** Which claims of a resuming publication have not reached the log. */
+/** Which claims of a recovering publication have not reached the log. */
 const claims = withOwnTests({ path: 'packages/archive/src/client/recording/open-claims.ts' });
 
-/** Which failed batches a producer sends again. */
+/** Which failed batches a producer retries. */
 const producing = withOwnTests({ path: `${SERVICES}/topics/producer.ts`, only: ['#onError'] });
 
 /** Whether the source of a replication still has the end of the copy. */

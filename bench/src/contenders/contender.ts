@@ -55,7 +55,7 @@ export interface Contender {
   /** @param hasEventLog whether the driver's process loads the event log. Properties select the events. */
   driver(directory: string, properties: DriverProperties, hasEventLog: boolean): Command;
   program(name: ProgramName, args: ProgramArguments, properties: DriverProperties): Command;
-  /** A whole member of a cluster, with a service that sends each message back. */
+  /** A complete cluster member, with a service that echoes each message. */
   clusterNode(properties: DriverProperties, service?: 'typed-service'): Command;
 }
 
@@ -108,7 +108,7 @@ export function javaContender(java: JavaPrograms): Contender | undefined {
   };
 }
 
-/** The only default that differs: our driver is SHARED unless configured otherwise. */
+/** The only default that differs: this driver is SHARED unless configured otherwise. */
 const THREADS: DriverProperties = { 'aeron.threading.mode': 'SHARED' };
 
 /** Java Aeron, with one program replaced by ours. */

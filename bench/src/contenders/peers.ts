@@ -21,7 +21,7 @@ export interface PeerRun {
   values(result: Values): Values;
 }
 
-/** The floor is a bare Node program that does the work of a cluster request, and nothing else. */
+/** The floor (the lower bound) is a bare Node program that does the work of a cluster request, and nothing else. */
 export const PEERS = ['dgram', 'MessageChannel', 'zeromq.js', 'NATS', 'floor'] as const;
 
 export type PeerName = (typeof PEERS)[number];

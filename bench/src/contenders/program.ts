@@ -76,7 +76,7 @@ export class Program {
   /** The exit status and the start of its standard error. */
   errorOutput(): string {
     const end = this.#child.process.signalCode ?? this.#child.process.exitCode;
-    // Without the directory, because the text is stored in results for other people.
+    // Without the directory, because the message is stored in results for other people.
     const words = this.#child.process.spawnargs
       .filter((word) => !word.startsWith('directory='))
       .slice(-WORDS_SHOWN)

@@ -2,7 +2,7 @@
 /** The committed counts, and the rule by which new counts are compared with them. */
 
 export const BASELINE_PATH = 'bench/results/counts.json';
-/** A count fails if it has risen by this share. */
+/** A count fails if it has risen by this fraction. */
 const MAX_RISE = 0.05;
 
 export interface Counts {
@@ -20,7 +20,7 @@ export interface ComparisonResult {
 
 /**
  * All releases of one major version of Node have the same compiler, so their counts are compared. Those of another
- * major version or architecture say nothing about our code.
+ * major version or architecture are not meaningful for our code.
  */
 export function compare(counts: Counts, baseline: Counts): ComparisonResult {
   const origins = `this run has Node ${originOf(counts)}, and ${BASELINE_PATH} has Node ${originOf(baseline)}`;

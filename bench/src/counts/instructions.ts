@@ -18,7 +18,7 @@ const CALLGRIND_OPTIONS = [
   '--compress-strings=no',
 ];
 
-/** With these, V8 works on one thread, and decides nothing by the time or by chance. */
+/** With these, V8 works on one thread, and makes no decision based on time or randomness. */
 const DETERMINISTIC_FLAGS = [
   '--predictable',
   '--hash-seed=1',
@@ -68,7 +68,7 @@ export function countCalls(kind: CallKind): Profile {
   });
 }
 
-/** @returns all instructions from the start of Node until a single member has answered its first call. */
+/** @returns all instructions from the start of Node until a single member has responded to its first call. */
 export function countStart(): number {
   return inDirectory((directory) => totalOf(run(directory, 'start', [], []).dump));
 }

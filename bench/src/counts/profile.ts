@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Divides the instructions that callgrind has counted among JavaScript functions. Callgrind knows compiled JavaScript
- * only by its addresses, and V8's map for perf has their names. A function pays for the native code that it calls.
+ * Attributes the instructions that callgrind has counted to JavaScript functions. Callgrind knows compiled JavaScript
+ * only by its addresses, and V8's map for perf has their names. A function is charged for the native code that it
+ * calls.
  */
 
-/** What a count leaves out. The collector is among them, because most garbage is simulated datagrams and files. */
+/**
+ * What a count excludes. That includes the garbage collector, because most garbage is simulated datagrams and files.
+ */
 export const EXCLUDED = ['simulation', 'collector', 'compiler'] as const;
 
 export interface Profile extends Record<(typeof EXCLUDED)[number], number> {
@@ -13,11 +16,11 @@ export interface Profile extends Record<(typeof EXCLUDED)[number], number> {
   readonly functions: ReadonlyMap<string, number>;
 }
 
-/** Callgrind must add the callers to the name of this function, so that its cost can be taken from them. */
+/** Callgrind must add the callers to the name of this function, so that its cost can be subtracted from them. */
 export const COLLECTOR = 'v8::internal::Heap::CollectGarbage(';
 const COMPILER =
   /Runtime_(Optimize(Turbofan|Maglev)|Compile|BytecodeBudgetInterrupt|InstallBaseline|NotifyDeoptimized)/;
-/** These call JavaScript, which pays for itself. */
+/** These call JavaScript, which is counted separately. */
 const CALLS_BACK = /^Builtins_|Microtask|ModuleWrap::Evaluate|ContextifyScript::RunInContext/;
 const SIMULATION = /\/dist\/(internal-)?testing\.js| node:internal\/timers| node:timers/;
 const OTHER_CODE = 'event loop and promise jobs';
@@ -101,7 +104,7 @@ function namesOf(perfMap: string): (address: string) => string | undefined {
     }),
   );
   const find = (address: number): string | undefined => {
-    // V8 uses the memory of dead code again, so the latest entry applies.
+    // V8 reuses the memory of dead code, so the latest entry applies.
     const name = entries.findLast(({ start, length }) => address >= start && address < start + length)?.name;
     return /^JS:\W'?(.*)/.exec(name ?? '')?.[1]?.replace(/file:\/\/.*\/(packages|node_modules|bench)\//, '');
   };

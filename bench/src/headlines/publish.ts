@@ -63,7 +63,7 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
   };
 }
 
-/** The sentences give figures and no verdict, so they are true whichever side is ahead. */
+/** The sentences give figures and no judgement, so they are true whichever side is ahead. */
 function headlineText(record: readonly Measurement[]): string {
   const times = (figure: Figure): string => `${rounded(compare(record, figure).ratio.median, 2)} times`;
   const time = (figure: Figure, side: 'ours' | 'peer' = 'ours'): string =>

@@ -9,7 +9,7 @@ import { Latencies } from './latencies.ts';
 import { YIELD_INTERVAL_MS, yieldToEventLoop } from './window.ts';
 
 const CHANNEL = 'aeron:ipc';
-/** Short terms, so that most bursts meet no page faults. */
+/** Short terms, so that most bursts cause no page faults. */
 const BURST_CHANNEL = 'aeron:ipc?term-length=4m';
 const BURST_BYTES = 256 * 1024;
 const BURSTS = 600;
@@ -100,7 +100,9 @@ export class ArchiveProbe {
     return ((performance.now() - startMs) * NS_PER_MS) / received;
   }
 
-  /** A plain and a recorded publication take turns. @returns for each the median time of a burst of offers, in ns. */
+  /**
+   * An unrecorded and a recorded publication take turns. @returns the median time of a burst of offers for each, in ns.
+   */
   async measureBursts(): Promise<{ plainBurstNs: number; recordedBurstNs: number }> {
     const aeron = this.#aeron;
     const { publication, counterId } = await addRecordedStream(aeron, this.#archive, BURST_CHANNEL);

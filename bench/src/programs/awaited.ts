@@ -17,7 +17,7 @@ import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, publishWhile, rateOf } from '
 
 const WARM_UP_RATE = 2000;
 const WARM_UP_CALLERS = 20;
-/** Less than the time after which the benchmark kills this program, which would leave the servers running. */
+/** Less than the timeout after which the benchmark kills this program, which would leave the servers running. */
 const LIMIT_MS = 115_000;
 
 const warmUpMs = integer('replicatedWarmUpMs');

@@ -32,7 +32,7 @@ async function typedCalls() {
   return { call: (id: number): Promise<unknown> => client.add({ id: id % ROW_COUNT, amount: 1 }), close: client.close };
 }
 
-/** @returns answers per second. */
+/** @returns responses per second. */
 async function measure(durationMs: number): Promise<number> {
   const firstId = nextId;
   const startMs = performance.now();

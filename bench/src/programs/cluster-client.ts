@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of an echoing cluster. Measures throughput, and then those of round trips and the outage after a kill that
- * `parts` names.
+ * A client of an echoing cluster. Measures throughput, and then round trips and the outage after a kill, as selected by
+ * `parts`.
  */
 import { AeronCluster } from '@aeron/cluster/low-level';
 import { AtomicBuffer } from '@aeron/core';
@@ -50,7 +50,7 @@ function awaitResponses(): void {
   }
 }
 
-/** @returns answers per second. */
+/** @returns responses per second. */
 function stream(durationMs: number): number {
   const window = integer('window');
   const before = received;

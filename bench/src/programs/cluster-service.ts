@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The service of the cluster's workloads: it sends each message back. */
+/** The service of the cluster's workloads: it echoes each message. */
 import type { ClusteredService } from '@aeron/cluster';
 
 export function createService(): ClusteredService {

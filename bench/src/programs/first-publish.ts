@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A short-lived program: it loads a client, connects, and waits for one confirmed publish. */
+/** A short-lived program: it loads a client, connects, and waits for one acknowledged publish. */
 import type { Values } from '../contenders/program.ts';
 
 // arguments.ts would load the client of the media driver.

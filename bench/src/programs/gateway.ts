@@ -84,7 +84,7 @@ async function measureBundleSize(): Promise<Values> {
   return { length: gzipSync(buildSync({ entryPoints, ...options }).outputFiles[0]?.contents ?? '').length / 1024 };
 }
 
-/** The two transports take turns on one cluster, so that both meet the same members. */
+/** The two transports take turns on one cluster, so that both use the same members. */
 async function compareRates(environment: JobEnvironment): Promise<Values> {
   startMembers(environment, PEERS.length);
   const udp = environment.own(await connect({ members: PEERS, connectTimeoutMs: '90s' }));
@@ -140,7 +140,7 @@ async function follow(environment: JobEnvironment): Promise<Values> {
   return { memory, reads: ((await readCount()) - readsBefore) / FOLLOWED_COUNT, time };
 }
 
-/** The reads that the service has got, by its own count. */
+/** The number of reads, as counted by the service. */
 async function readCount(): Promise<number> {
   await sleep(METRICS_DELAY_MS);
   const metrics = await (await fetch(`http://${HEALTH}/metrics`)).text();

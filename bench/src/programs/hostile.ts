@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Attacks real members: `npm run hostile -- --minutes 10 --seed 1`. It first compares the costs at each entrance, which
- * is all that `--minutes 0` does. Each further round prints a `--plan` that repeats it. The benchmark runs single
- * attacks with the same program.
+ * Attacks real members: `npm run hostile -- --minutes 10 --seed 1`. It first compares the costs at each input path,
+ * which is all that `--minutes 0` does. Each further round prints a `--plan` that reproduces it. The benchmark runs
+ * single attacks with the same program.
  */
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts what three real members ask of the kernel for a typed call of 2 KiB. The calls are made one after the other,
+ * Counts the kernel work of three real members for a typed call of 2 KiB. The calls are made one after the other,
  * because strace slows the members down, and concurrent calls would then share more of their work.
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ async function measure(): Promise<Record<string, number>> {
   );
 }
 
-/** A thread that has given up its core by itself runs again only when it is woken. */
+/** A thread that has voluntarily yielded its core runs again only when it is woken. */
 function wakeUpCount(): number {
   return environment.pids
     .flatMap((pid) =>

@@ -12,7 +12,10 @@ import { freeEndpoint } from './everyday/our-jobs.ts';
 import { PEERS } from './topics/logs.ts';
 
 const PAUSE_MS = 10;
-/** The callers of JetStream and etcd give up an attempt after this time, and try again. Ours does that by itself. */
+/**
+ * The callers of JetStream and etcd abandon an attempt after this time, and retry. This implementation's client does
+ * that automatically.
+ */
 const ATTEMPT_MS = 250;
 const TIMEOUT_MS = 60_000;
 const WARM_UP_MS = 2000;
@@ -51,7 +54,7 @@ export async function measureLifeCycle(environment: JobEnvironment, { commands, 
   return { firstResponseMs, startCpuMs, restartGapMs, killGapMs };
 }
 
-/** @returns the longest time between two answers, up to the first write that begins after the event. */
+/** @returns the longest time between two responses, up to the first write that begins after the event. */
 async function maxGapMs(caller: Caller, event: Promise<void>): Promise<number> {
   let hasEnded = false;
   const ended = event.finally(() => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One client starts costly calls at a fixed rate, whether or not they are answered. Another one times cheap calls. */
+/** One client starts costly calls at a fixed rate, whether or not they get responses. Another one times cheap calls. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@aeron/typed';
 import { integer, text } from './arguments.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures one archive: its recording rate, the delay until a message is recorded, its replay rate, and how much it
- * slows a publisher.
+ * Measures one archive: its recording throughput, the delay until a message is recorded, its replay throughput, and how
+ * much it slows a publisher.
  */
 import { REPLAY_ALL_AND_STOP } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';

@@ -35,7 +35,7 @@ process.once('SIGTERM', () => {
   setTimeout(() => socket.close(), LINGER_MS);
 });
 
-/** The sender has stored its part before it reads an answer, so one answer makes a majority. */
+/** The sender has stored its part before it reads a response, so one response makes a majority. */
 function onMessage(message: FloorMessage, port: number): void {
   const { kind } = message;
   clientPort = kind === 'call' ? port : (message.clientPort ?? clientPort);

@@ -14,7 +14,7 @@ import { type CallKind, LOADS } from '../counts/loads.ts';
 import { text } from './arguments.ts';
 import { createService } from './cluster-service.ts';
 
-/** As many datagrams as a real socket sends or receives at once. */
+/** As many datagrams as a real socket sends or receives in one batch. */
 const RUN_LIMIT = 64;
 const MAX_CALL_MS = 20;
 
@@ -76,7 +76,7 @@ const RUNS = {
 await RUNS[text('kind') as keyof typeof RUNS]();
 
 /**
- * The calls begin at a fixed rate of virtual time, whether or not earlier ones are answered.
+ * The calls begin at a fixed rate of virtual time, whether or not earlier ones have completed.
  *
  * @param call returns false under back pressure.
  */
@@ -103,7 +103,7 @@ async function measure(
   beginCount();
   await callFor(windowMs);
   endCount();
-  // A count must not fall because calls were lost, or have not been answered yet.
+  // A count must not fall because calls were lost, or are still pending.
   const waitingCount = callCount - responseCount;
   if (waitingCount > callsPerMs * MAX_CALL_MS) {
     throw new Error(`the members fall behind the calls: waitingCount=${waitingCount}`);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Has a cluster take snapshots, as an operator does. It works with Java members too. */
+/** Makes a cluster take snapshots, as an operator does. It works with Java members too. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterTool } from '@aeron/cluster';
 
@@ -26,7 +26,7 @@ export class Snapshots {
     throw new Error('no member leads');
   }
 
-  /** Ends when all members have stored it. */
+  /** Resolves when all members have stored it. */
   async take(leader: ClusterTool): Promise<void> {
     const last = Math.max(0, ...leader.recordingLog().map(({ logPosition }) => logPosition));
     const endMs = performance.now() + TIMEOUT_MS;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Measures one way of sending and reading at several points. It starts its own servers, with default settings. */
+/** Measures one send and read mode at several points. It starts its own servers, with default settings. */
 import { once, setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread, type MessagePort, parentPort, Worker } from 'node:worker_threads';
@@ -114,7 +114,7 @@ async function timeRate({ arrived, length, streamIds }: Order, signal: AbortSign
   return (1000 * (arrivedCount() - before)) / durationMs;
 }
 
-/** Runs one side of a point. Whatever it throws after the end of the point comes from that end. */
+/** Runs one side of a point. Errors after the point has ended are caused by that shutdown. */
 async function run(side: (point: Point) => Promise<unknown>, order: Order, signal: AbortSignal, call?: Call) {
   const aeron = await Aeron.connect({ aeronDirectoryName: order.aeronDirectoryName });
   const point = { ...order, aeron, message: Buffer.alloc(order.length, 1), signal, call };
@@ -126,7 +126,7 @@ async function run(side: (point: Point) => Promise<unknown>, order: Order, signa
   }
 }
 
-/** An order begins a point, and undefined ends it. The answer is the failure of the point, if any. */
+/** A command starts a point, and undefined ends it. The response is the failure of the point, if any. */
 function serve(port: MessagePort): void {
   let controller = new AbortController();
   port.on('message', (order: Order | undefined) => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member of a typed service of the benchmark, with default settings. It ends with its input. */
+/** A member of a typed service of the benchmark, with default settings. It exits when its input ends. */
 import { once } from 'node:events';
 import { type Definition, serve } from '@aeron/typed';
 import { text } from './arguments.ts';

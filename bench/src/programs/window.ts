@@ -61,7 +61,7 @@ export function yieldToEventLoop(): Promise<void> {
 }
 
 /**
- * The event loop turns after round trips of this total time, so that the client sends its heartbeats. A count would not
+ * The event loop runs after round trips of this total time, so that the client sends its heartbeats. A count would not
  * do, because a round trip takes milliseconds if both ends share a core.
  */
 export const YIELD_INTERVAL_MS = 10;

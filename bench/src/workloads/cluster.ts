@@ -16,7 +16,7 @@ import { latencyMetrics, latencyValues, namedValue, type Stage, type Workload } 
 
 const MEMBER_IDS = [0, 1, 2];
 const ENDPOINTS_PER_MEMBER = 5;
-/** Messages that may be unanswered while throughput is measured. */
+/** Messages that may be pending while throughput is measured. */
 const WINDOW = 1000;
 /** Five processes compile their code on the same cores. */
 const WARM_UP_FACTOR = 5;
@@ -25,7 +25,7 @@ const ROUND_TRIP_TARGETS = [{ '': { ratio: 1.5 } }, { '': { ratio: 0.67 } }];
 /** For both contenders. Terms are short, so that all their pages have been touched after the warm-up. */
 const TERMS = { 'aeron.term.buffer.length': '1m' };
 const SETTINGS = { ...TERMS, 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' };
-/** On a disk, the rate varies more from second to second. */
+/** On a disk, throughput varies more from second to second. */
 const DISK_WINDOW_FACTOR = 3;
 const AS_FAST = { '': { ratio: 1 } };
 
@@ -89,7 +89,7 @@ async function callRate(stage: Stage, kind: 'raw' | 'typed'): Promise<number> {
   );
 }
 
-/** How the members run. Whatever it leaves out has its default. */
+/** How the members run. Omitted settings have their defaults. */
 interface Setup {
   /** Then the files of the members are in the directory for temporary files, which must be on a real disk. */
   readonly isOnDisk: boolean;
@@ -142,7 +142,7 @@ interface Times {
   readonly windowMs: number;
 }
 
-/** @returns thousands of answers a second, and the median round trip, of members that sync to a disk. */
+/** @returns thousands of responses a second, and the median round trip, of members that sync to a disk. */
 export async function syncedCluster(stage: Stage, times: Times): Promise<Values> {
   const result = await runClient(stage, { isOnDisk: true, properties: syncLevel(1) }, 'rate,trips', times);
   return { rate: namedValue(result, 'rate') / 1e3, tripMs: namedValue(result, 'p50') / 1e6 };

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The cost of the event log: rates without it, with it loaded but off, with the events of a quiet driver (`admin`: all
- * but frames), and with all events. Each measurement alternates several times, because the cost of a disabled event log
- * must be smaller than the variation of rates. Lines are written to the null device, so that no disk is involved.
+ * The cost of the event log: throughput without it, with it loaded but off, with the events of an idle driver (`admin`:
+ * all but frames), and with all events. Each measurement alternates several times, because the cost of a disabled event
+ * log must be smaller than the variation in throughput. Lines are written to the null device, so that no disk is
+ * involved.
  */
 import type { DriverProperties } from '../contenders/contender.ts';
 import { udpRate } from './udp-runs.ts';

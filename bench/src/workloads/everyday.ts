@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a program gets that uses `await` and default settings, beside NATS doing the same job. */
+/** The performance of an application that uses `await` and default settings, compared with NATS doing the same job. */
 import { Agent, get } from 'node:http';
 import { freePort } from '../../../tests/support/ports.ts';
 import { ours } from '../contenders/contender.ts';
@@ -15,7 +15,7 @@ const SUBSCRIPTIONS = 1000;
 const HTTP_WARM_UP = 2;
 const HTTP_DURATION = 20;
 
-/** The targets are ours divided by NATS. */
+/** The targets are ratios of this implementation to NATS. */
 const EVERYDAY_JOBS = [
   { job: 'ipc', name: 'request over IPC', targets: { single: 0.2, paced: 0.6, cpu: 1.5, rate: 10 } },
   { job: 'udp', name: 'request over UDP', targets: { single: 1, paced: 1.25, cpu: 1.5, rate: 5 } },
@@ -103,7 +103,7 @@ async function measureIdle(driver: RunningDriver, { settleMs, idleMs, windowMs }
   }
 }
 
-/** @returns the p99 of the second server divided by that of the first. Chance picks the server for each request. */
+/** @returns the p99 of the second server divided by that of the first. Each request goes to a random server. */
 async function compareP99(
   first: () => Promise<void>,
   second: () => Promise<void>,

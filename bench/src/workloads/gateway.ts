@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The thin client and the gateway: the start beside nats.js, the bundle, rates beside UDP, and many followers. */
+/**
+ * The thin client and the gateway: startup compared with nats.js, the bundle, throughput compared with UDP, and many
+ * followers.
+ */
 import { ours } from '../contenders/contender.ts';
 import { Program, type Values } from '../contenders/program.ts';
 import type { Scale } from './scale.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One publication to several receivers: multi-destination-cast and multicast. The result is the rate of the slowest
- * receiver.
+ * One publication to several receivers: multi-destination-cast and multicast. The result is the throughput of the
+ * slowest receiver.
  */
 
 import { freePort } from '../../../tests/support/ports.ts';

@@ -81,7 +81,7 @@ function rateOfPeer(peer: PeerName, length: number, values: PeerRun['values']): 
   return { peer, mode: 'rate', length, transport: 'ipc', values };
 }
 
-/** Each subscriber receives everything, so the result is the rate of the slowest. */
+/** Each subscriber receives everything, so the result is the throughput of the slowest. */
 function rateOf(
   stage: Stage,
   row: Required<Pick<Row, 'kind' | 'length' | 'publishers' | 'subscribers' | 'reading'>>,

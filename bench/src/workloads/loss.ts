@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The driver's sending endpoints drop datagrams on purpose, in the same way on both sides. Measures the remaining rate,
- * and its share of the rate without loss.
+ * The driver's sending endpoints drop datagrams on purpose, in the same way on both sides. Measures the remaining
+ * throughput, and its share of the throughput without loss.
  */
 
 import { freePort } from '../../../tests/support/ports.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The presets in the driver's package, measured one after the other in one run: rates and round trips,
- * also relative to the defaults. Java Aeron has the same settings.
+ * The presets in the driver's package, measured one after the other in one run: throughput and round trips, also
+ * relative to the defaults. Java Aeron has the same settings.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Topics beside JetStream, each with three members that sync every write. */
+/** Topics compared with JetStream, each with three members that sync every write. */
 import { ours } from '../contenders/contender.ts';
 import { Program, type Values } from '../contenders/program.ts';
 import type { Scale } from './scale.ts';
 import type { Workload } from './workload.ts';
 
-/** The targets are ours divided by JetStream. */
+/** The targets are ratios of this implementation to JetStream. */
 const TOPIC_MEASURES = [
   { key: 'publish', name: 'publishing, 1,000 in flight', unit: 'k messages/s', isHigherBetter: true, target: 6 },
   { key: 'read', name: 'reading a backlog', unit: 'k messages/s', isHigherBetter: true, target: 5 },

@@ -8,7 +8,7 @@ import { type Command, Program } from '../contenders/program.ts';
 import { totalOf } from '../function-calls.ts';
 import { namedValue, type Workload } from './workload.ts';
 
-/** Each member needs six ports in a row. These are below the range from which the system chooses. */
+/** Each member needs six consecutive ports. These are below the range from which the system chooses. */
 const PEERS = ['localhost:19310', 'localhost:19320', 'localhost:19330'];
 const peers = PEERS.join();
 

@@ -35,7 +35,8 @@ export interface Variant {
   readonly name: string;
   readonly properties: DriverProperties;
   /**
-   * Only this program is ours. The driver and the other programs are Java Aeron's, so they don't affect the ratio.
+   * Only this program is from this implementation. The driver and the other programs are Java Aeron's, so they don't
+   * affect the ratio.
    */
   readonly ourProgram?: ProgramName;
 }

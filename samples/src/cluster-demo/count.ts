@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Counts through a cluster with the counting-service. */
+/** Sends consecutive numbers to a cluster that runs the counting-service. */
 import type { ClusterClient } from '@aeron/cluster/client';
 import type { CountRequest, CountResponse } from '../cluster/counting-service.ts';
 
-/** Numbers that are on their way at the same time. */
+/** The maximum count of numbers in flight. */
 const WINDOW = 50;
 
 export interface CountOptions {
   readonly total: number;
   readonly signal: AbortSignal;
-  /** Called once, when half of the numbers are answered. Others are on their way. */
+  /** Called once, when half of the numbers are acknowledged. Others are still in flight. */
   readonly onHalf: () => void;
 }
 
-/** How it went. */
+/** The result of a run. */
 export interface CountReport extends Pick<CountResponse, 'counted' | 'duplicates'> {
-  /** Messages that the client has sent again, because the leader had not answered them. */
+  /** Messages that the client retried, because the leader did not respond. */
   readonly repeated: number;
-  /** The longest time without an answer. */
+  /** The longest time without a response. */
   readonly outageMs: number;
 }
 
 /**
- * Sends the numbers from 1 to `total`. What a leader has not answered is sent again to the next one: the client can't
- * know whether it is in the log.
+ * Sends the numbers from 1 to `total`. A number without a response is retried with the next leader, because the client
+ * can't know whether it is in the log.
  *
  * @throws the reason of the signal; Error if the client is closed.
  */
 export async function count(client: ClusterClient, { total, signal, onHalf }: CountOptions): Promise<CountReport> {
-  /** The last attempt of each number that is not answered. */
+  /** The last attempt of each pending number. */
   const pending = new Map<number, number>();
   let next = 1;
   let responses = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds ports for a cluster, so that the demo also works beside another one. */
+/** Finds ports for a cluster, so that the demo also works while another cluster is running. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 
@@ -7,7 +7,7 @@ import { once } from 'node:events';
 const FIRST_BASE_PORT = 10_000;
 const LAST_BASE_PORT = 20_000;
 const PORTS_PER_NODE = 100;
-/** A node uses the ports behind the first of its hundred. */
+/** A node uses the ports after the first port in its block of 100. */
 const USED_PORTS = [1, 2, 3, 4, 5];
 
 /** @returns the base port for `aeron-cluster dev`. */

@@ -13,11 +13,11 @@ const NODES = 3;
 const PROGRAM = fileURLToPath(new URL('./bin/aeron-cluster.js', import.meta.resolve('@aeron/cluster')));
 /** Printed with a failure. */
 const LAST_LINES = 10;
-/** Of a byte in the first entry of the log. */
+/** The offset of a byte in the first log entry. */
 const CORRUPT_OFFSET = 50;
 
 export class LocalCluster implements AsyncDisposable {
-  /** Aborted if a node ends by itself. The reason is an error with the last output of the nodes. */
+  /** Aborted if a node exits unexpectedly. The reason is an error with the last output of the nodes. */
   readonly failed: AbortSignal;
   readonly directory: string;
   readonly #launcher: ChildProcess;
@@ -52,10 +52,10 @@ export class LocalCluster implements AsyncDisposable {
     const options = ['--nodes', `${NODES}`, '--base-port', `${basePort}`, '--directory', directory, ...defines];
     const launcher = spawn(process.execPath, [PROGRAM, 'dev', ...options, service], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      // Ctrl-C ends only this program, which then ends the nodes in order.
+      // Ctrl-C stops only this process, which then shuts the nodes down gracefully.
       detached: true,
       windowsHide: true,
-      // Servers that npx has started also end when their parent was killed.
+      // Servers started by npx also exit when their parent is killed.
       env: { ...process.env, npm_command: 'exec' },
     });
     return new LocalCluster(directory, launcher);
@@ -97,10 +97,10 @@ export class LocalCluster implements AsyncDisposable {
     return pid;
   }
 
-  /** Ends the nodes, and deletes their files. */
+  /** Stops the nodes, and deletes their files. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#launcher.exitCode === null && this.#launcher.signalCode === null) {
-      this.#launcher.send('close', () => undefined); // fails only if it is ending already
+      this.#launcher.send('close', () => undefined); // fails only if it is already exiting
       await once(this.#launcher, 'exit');
     }
     await rm(this.directory, { recursive: true, force: true });
@@ -119,7 +119,7 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   #fail(reason: string): void {
-    // A stack would crowd out the message of its error.
+    // A stack trace would hide the error message.
     const lastLines = this.#output.filter((line) => !/ {4}at /.test(line)).slice(-LAST_LINES);
     this.#failure.abort(new Error([`${reason}. Last output:`, ...lastLines].join('\n')));
   }

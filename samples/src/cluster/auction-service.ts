@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An auction that survives the loss of a machine. The highest bid wins if nobody outbids it in time. Run three nodes of
- * it on this machine:
+ * An auction that survives the loss of a machine. The highest bid wins if nobody outbids it in time. Run it on three
+ * nodes on this machine:
  *
  *     npx --no-install aeron-cluster dev --nodes 3 samples/dist/auction-service.js
  *
@@ -19,7 +19,7 @@ class AuctionService implements ClusteredService {
   #cluster: Cluster | undefined;
   #highest: Bid | undefined;
 
-  /** After a restart, the state comes from the last snapshot. The messages behind it follow. */
+  /** After a restart, the state comes from the last snapshot. The later messages are then replayed. */
   async onStart(cluster: Cluster, snapshot: SnapshotMessages | undefined): Promise<void> {
     this.#cluster = cluster;
     for await (const message of snapshot ?? []) {
@@ -52,7 +52,7 @@ class AuctionService implements ClusteredService {
     }
     this.#highest = bid;
     this.#broadcast({ event: 'bid', highest: bid });
-    // The time of the message is the same on all members; that of a clock is not. A timer with the same id is moved.
+    // The message timestamp is the same on all members, unlike a local clock. A timer with the same id is rescheduled.
     this.#cluster?.scheduleTimer(AUCTION_END_TIMER, timestamp + TIME_TO_OUTBID_MS);
   }
 

@@ -9,7 +9,7 @@ import type { AtomicBuffer } from '@aeron/core';
 /** What the client sends, as JSON. */
 export interface CountRequest {
   readonly number: number;
-  /** 1 at first. If a leader dies before it has answered, the client sends the number again, as the next attempt. */
+  /** Starts at 1. If a leader dies before it responds, the client retries the number with the next attempt. */
   readonly attempt: number;
 }
 
@@ -18,7 +18,7 @@ export interface CountResponse {
   readonly number: number;
   /** How many different numbers have arrived. */
   readonly counted: number;
-  /** How many messages have arrived more often than the client has sent them. */
+  /** How many messages arrived more often than the client sent them. */
   readonly duplicates: number;
 }
 

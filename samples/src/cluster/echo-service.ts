@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The smallest replicated service: it sends each message back. Run three nodes of it on this machine:
+ * The smallest replicated service: it echoes each message. Run it on three nodes on this machine:
  *
  *     npx --no-install aeron-cluster dev --nodes 3 samples/dist/echo-service.js
  *

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the embedded throughput samples of the archive have in common: driver, archive and client in one process, and a
- * recording.
+ * Common code of the archive's embedded throughput samples: driver, archive and client in one process, and a recording.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -50,7 +49,7 @@ export function runArchiveThroughput(name: string, description: string, measure:
   });
 }
 
-/** Publishes so many messages as the options say, and waits until all are recorded. */
+/** Publishes the configured number of messages, and waits until all are recorded. */
 export async function recordMessages(
   archive: ArchiveClient,
   { settings }: SampleOptions,
@@ -78,7 +77,7 @@ export async function recordMessages(
   return recorded;
 }
 
-/** Prints how many messages and bytes a second that was. */
+/** Prints the throughput in messages and bytes per second. */
 export function printRate(what: string, { settings }: SampleOptions, startMs: number): void {
   const seconds = (performance.now() - startMs) / 1000;
   const { messages, messageLength } = settings;

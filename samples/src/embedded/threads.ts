@@ -16,7 +16,7 @@ export interface ThreadedProgram {
   /** Module that each thread runs: `import.meta.url`. */
   readonly module: string;
   readonly parse: () => SampleOptions;
-  /** They run at the same time. The program ends when all have returned. */
+  /** They run at the same time. The program exits when all have returned. */
   readonly parts: Readonly<Record<string, Part>>;
 }
 

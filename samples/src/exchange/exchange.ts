@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The rules of an exchange: order books with price-time priority, orders that expire, and accounts with permissions.
- * Callers are the names of keys. Version 2 adds orders that never rest, and lists the orders of an account.
+ * Callers are identified by key name. Version 2 adds orders that never rest in the book, and lists the orders of an
+ * account.
  */
 import { type ContextOf, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
@@ -41,7 +42,7 @@ const base = defineService({
     levels: table<v.InferOutput<typeof Level>>().index('book', ['symbol', 'side', 'price']),
     /** The callers that may trade for an account. */
     traders: table<string[]>(),
-    /** What an account has of an asset, without what its orders hold. */
+    /** An account's balance of an asset, excluding the amount reserved by its orders. */
     balances: table<number>(),
     lastIds: table<number>(),
   },
@@ -63,7 +64,7 @@ function credit({ state, fail }: Context, account: string, asset: string, amount
   state.balances.set(`${account} ${asset}`, available + amount);
 }
 
-/** Gives back what an order holds for a quantity, or takes it if that is negative. */
+/** Releases the amount that an order reserves for a quantity, or reserves it if the quantity is negative. */
 function release(context: Context, side: Side, { account, symbol, price }: Resting, quantity: number): void {
   credit(context, account, side === 'bids' ? CASH : symbol, side === 'bids' ? price * quantity : quantity);
 }
@@ -97,7 +98,7 @@ function withdraw(context: Context, { side, id }: v.InferOutput<typeof OrderId>)
 
 const timed = base.timer('expire', OrderId, withdraw);
 
-/** Trades at the prices of the resting orders. A failure undoes all of it. */
+/** Trades at the prices of the resting orders. A failure rolls back all changes. */
 function place(context: ContextOf<typeof timed>, order: Order, mayRest: boolean): { id: number; filled: number } {
   const { state, emit, after } = context;
   const { account, symbol, side, price, ttlMs } = order;

@@ -5,8 +5,8 @@ import Database from 'libsql';
 import type { v2 } from './exchange.ts';
 
 /**
- * Each row has its checkpoint, so the table gets each trade once, whenever this process is killed. The name makes the
- * cluster keep the trades while it is away.
+ * Each row has its checkpoint, so the table gets each trade exactly once, even if this process is killed. The consumer
+ * name makes the cluster retain the trades while the process is down.
  */
 export async function recordTrades(exchange: ClientOf<typeof v2>, path = 'trades.db'): Promise<void> {
   const database = new Database(path);

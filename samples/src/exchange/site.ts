@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The live book in the browser. A page gets the book, and then each change from exactly there. */
+/** The live book in the browser. A page gets the book, and then every change after that state. */
 import { CallError, type ClientOf } from '@aeron/typed';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
@@ -22,7 +22,7 @@ export function serveSite(exchange: ClientOf<typeof v1>, address: string): void 
             await (data.symbol === symbol && stream.writeSSE({ event: name, data: JSON.stringify(data) }));
           }
         } catch (error) {
-          // The browser connects again by itself, and gets a new book.
+          // The browser reconnects automatically, and gets a new book.
           if (!(error instanceof CallError || gone.signal.aborted)) {
             throw error;
           }

@@ -45,5 +45,5 @@ export interface FileReport {
 /** Length of a ping, bytes. An empty ping ends the measurement. */
 export const PING_LENGTH = 32;
 
-/** Time after which each side gives up waiting for the other. */
+/** Time after which each side stops waiting for the other. */
 export const PEER_TIMEOUT_MS = 20_000;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes a file to nobody but an archive, which then replays it to a subscriber that comes late. */
+/** Publishes a file with only an archive subscribed, which then replays it to a subscriber that joins late. */
 import { createHash } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { type FileToSend, sendFile } from './send-file.ts';
 
 export interface ReplayReport {
   readonly sentSha256: string;
-  /** What the late subscriber has got. */
+  /** What the late subscriber received. */
   readonly replayed: FileReport;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A fleet of taxis. Vehicles publish their trips, a journal keeps each trip once in SQLite, and workers share the
- * billing. The lines that know of Aeron are marked. All others are the application. See docs/guides/topics.
+ * billing. The lines that use Aeron are marked. All others are application logic. See docs/guides/topics.
  */
 import { setTimeout } from 'node:timers/promises';
 import type { Topic, TopicCalls } from '@aeron/thin-client';
@@ -16,10 +16,10 @@ export function openTrips(client: TopicCalls): Promise<Trips> {
   return client.topic('trips', { schema: Trip, maxAge: '7d', maxBytes: '10g' }); // Aeron
 }
 
-/** A vehicle that starts again sends its trips again, and their ids remove those that the topic has. */
+/** A restarted vehicle sends its trips again. The topic deduplicates them by id. */
 export async function drive(trips: Trips, vehicle: string, tripCount: number, pauseMs: number): Promise<void> {
   for (let number = 0; number < tripCount; number++) {
-    // One passenger of the first taxi has closed his account.
+    // One passenger of the first taxi has closed their account.
     const account = vehicle === 'taxi-1' && number === 7 ? 'closed' : `account-${number % 20}`;
     const trip = { id: `${vehicle}/${number}`, vehicle, km: 1 + (number % 9), account };
     await trips.publish(trip, { id: trip.id, key: vehicle }); // Aeron
@@ -35,7 +35,10 @@ export function openDatabase(path: string): Database.Database {
   return database;
 }
 
-/** Each row has its checkpoint, so the journal gets each trip once. Its key shuts out an instance that was replaced. */
+/**
+ * Each row has its checkpoint, so the journal gets each trip exactly once. Its key fences off an instance that was
+ * replaced.
+ */
 export async function keepJournal(trips: Trips, database: Database.Database, signal: AbortSignal): Promise<void> {
   const insert = database.prepare(
     'INSERT OR IGNORE INTO journal VALUES (:offset, :checkpoint, :id, :vehicle, :km, :account)',
@@ -48,7 +51,7 @@ export async function keepJournal(trips: Trips, database: Database.Database, sig
   }
 }
 
-/** Any number of processes can run this. A trip can come twice, so its id is the key of the invoice. */
+/** Any number of processes can run this. A trip can be delivered twice, so its id is the key of the invoice. */
 export function bill(trips: Trips, database: Database.Database, signal: AbortSignal): Promise<void> {
   const insert = database.prepare('INSERT OR IGNORE INTO invoices VALUES (:id, :account, :cents)');
   const charge = ({ id, account, km }: Trip): void => {

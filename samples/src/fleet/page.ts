@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The trips in the browser, as they happen. After an outage, the page goes on behind its last trip. */
+/** The trips in the browser, as they happen. After an outage, the page resumes after its last trip. */
 import { type ConnectionChange, connect } from '@aeron/thin-client';
 import type { Trips } from './fleet.ts';
 import { Trip } from './trip.ts';

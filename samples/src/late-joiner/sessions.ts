@@ -8,11 +8,11 @@
 import type { Message } from '@aeron/client';
 
 /**
- * The most memory, in bytes, for the updates that all sessions hold while they wait for a snapshot. Beyond this limit,
- * the session that holds the most drops its updates, and waits for a snapshot that contains them.
+ * The maximum memory, in bytes, for the updates that all sessions buffer while they wait for a snapshot. Beyond this
+ * limit, the session with the largest buffer drops its updates, and waits for a snapshot that contains them.
  */
 export const MAX_BUFFERED_BYTES = 32 * 1024 * 1024;
-/** The memory overhead in bytes of a held update, and of a buffer. */
+/** The memory overhead in bytes of a buffered update, and of a buffer. */
 const MESSAGE_BYTES = 320;
 const BUFFER_BYTES = 256;
 
@@ -32,7 +32,8 @@ interface Session {
   readonly image: UpdateImage;
   isSynchronised: boolean;
   /**
-   * The subscriber needs all updates after this position. They are held until a snapshot arrives, and then passed on.
+   * The subscriber needs all updates after this position. They are buffered until a snapshot arrives, and then
+   * delivered.
    */
   startPosition: number;
   readonly held: Message[];
@@ -72,8 +73,8 @@ export class Sessions {
   }
 
   /**
-   * Handles a snapshot. If the session is waiting for one, and no later update is missing, the snapshot and the held
-   * updates are passed on.
+   * Handles a snapshot. If the session is waiting for one, and no later update is missing, the snapshot and the
+   * buffered updates are delivered.
    *
    * @param image the image of the update stream that has the snapshot's session id.
    * @param position the position of the last update that the snapshot contains.
@@ -91,7 +92,7 @@ export class Sessions {
     }
   }
 
-  /** Forgets the session, unless a new image has taken its place. */
+  /** Removes the session, unless a new image has replaced it. */
   remove(image: UpdateImage): void {
     const session = this.#sessions.get(image.sessionId);
     if (session?.image === image) {
@@ -107,7 +108,7 @@ export class Sessions {
   }
 
   /**
-   * Finds or creates the session of an image. If a known session has a new image, it starts anew, because updates were
+   * Finds or creates the session of an image. If a known session has a new image, it starts over, because updates were
    * missed.
    */
   #sessionOf(image: UpdateImage): Session {

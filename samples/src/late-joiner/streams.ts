@@ -33,9 +33,9 @@ export async function addPublications(aeron: Aeron, { channel, updateStreamId, s
 }
 
 /**
- * Passes on a snapshot first, and then every update that follows it. After a loss, another snapshot comes first.
+ * Delivers a snapshot first, and then every update that follows it. After a loss, another snapshot comes first.
  *
- * @param signal ends the reading, which then rejects with its reason.
+ * @param signal stops the read, which then rejects with its reason.
  */
 export async function readChanges(
   aeron: Aeron,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The HTTP API of the ledger. Amounts are decimal strings. A POST with the header `Idempotency-Key` can be repeated at
+ * The HTTP API of the ledger. Amounts are decimal strings. A POST with the header `Idempotency-Key` can be retried at
  * any member.
  */
 import { CallError } from '@aeron/typed';
@@ -43,7 +43,7 @@ export function createApi(ledger: Ledger): Hono {
           }
         } catch (error) {
           if (error instanceof CallError && ['INCARNATION_CHANGED', 'MESSAGES_DELETED'].includes(error.code)) {
-            // The browser would ask for the same checkpoint for ever, so it is told to start again.
+            // The browser would request the same checkpoint for ever, so tell it to start over.
             await stream.writeSSE({ event: 'gap', data: toJson({ code: error.code, message: error.message }) });
           } else if (!gone.signal.aborted) {
             throw error;

@@ -11,12 +11,12 @@ export function toJson(value: unknown): string {
 }
 
 /**
- * The file itself says where to go on. So it gets each event once, whenever this process is killed.
- * If the ledger was restored to an earlier time, it fails with INCARNATION_CHANGED. Begin a new file then.
+ * The file itself records where to resume. So it gets each event exactly once, even if this process is killed. If the
+ * ledger was restored to an earlier time, it fails with INCARNATION_CHANGED. In that case, start a new file.
  */
 export async function keepJournal(ledger: Ledger, path: string): Promise<void> {
   const content = await readFile(path, { flag: 'a+' });
-  await truncate(path, content.lastIndexOf('\n') + 1); // a line that a crash has cut off
+  await truncate(path, content.lastIndexOf('\n') + 1); // a line truncated by a crash
   const lastLine = content.toString().split('\n').at(-2);
   const from = lastLine === undefined ? 'start' : JSON.parse(lastLine).checkpoint;
   for await (const event of ledger.events.read({ from })) {

@@ -33,7 +33,7 @@ const base = defineService({
 });
 type Context = ContextOf<typeof base>;
 
-/** A failure undoes the whole command, so the order of the changes does not matter. */
+/** A failure rolls back the whole command, so the order of the changes does not matter. */
 function change({ state, fail }: Context, name: string, amount: bigint, heldAmount = 0n): void {
   const { balance, held } = state.accounts.get(name) ?? fail('NO_ACCOUNT', name);
   if (balance + amount < held + heldAmount) {
@@ -83,7 +83,7 @@ export const v1 = base
   .query('balance', Name, ({ state, fail }, name) => state.accounts.get(name) ?? fail('NO_ACCOUNT', name))
   .query('balances', v.void(), ({ state }) => Array.from(state.accounts, ([account, row]) => ({ account, ...row })));
 
-/** The payer of a transfer pays 1 % more, rounded up. Holds stay free. */
+/** The payer of a transfer pays 1 % more, rounded up. Holds have no fee. */
 export const v2 = v1.upgrade({ version: 2 }).command('transfer', Transfer, (context, transfer) => {
   const fee = (transfer.amount + 99n) / 100n;
   const { accounts } = context.state;

@@ -76,7 +76,7 @@ export function parseOptions(program: Program): SampleOptions {
     ...(operand !== undefined && { arguments: [operand] }),
   });
   const settings = commandLine.resolve();
-  // The clients read the environment by themselves, and it overrides their `properties`. But `-D` must override it.
+  // The clients read the environment directly, and it overrides their `properties`. But `-D` must override it.
   for (const [variable, value] of Object.entries(commandLine.sources.environment)) {
     if (value === undefined) {
       delete process.env[variable];

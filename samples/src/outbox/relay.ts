@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Carries the sales from the service's outbox to a recorded feed, each once and in order. See README.md. */
+/** Relays the sales from the service's outbox to a recorded feed, exactly once and in order. See README.md. */
 import type { ArchiveClient } from '@aeron/archive/client';
 import type { ClusterClient } from '@aeron/cluster/client';
 import { BatchFlyweight, FetchFlyweight, SaleFlyweight } from './generated/index.ts';
@@ -17,7 +17,7 @@ export async function* relay(cluster: ClusterClient, archive: ArchiveClient): As
   const { publication, recording } = await archive.addRecordedPublication('aeron:ipc', FEED_STREAM_ID, options);
   const { recordingId } = recording;
   try {
-    // The feed itself says how far an earlier relay came, so there is no checkpoint that could disagree with it.
+    // The feed itself shows how far an earlier relay got, so there is no checkpoint that could disagree with it.
     let { position } = recording;
     let durableSequence = 0;
     for await (const { data } of archive.replay(recordingId, { end: position })) {

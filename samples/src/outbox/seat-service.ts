@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A service that sells seats, recognises repeated requests, and keeps each sale until a feed has it. See README.md. */
+/**
+ * A service that sells seats, deduplicates retried requests, and keeps each sale until a feed has it. See README.md.
+ */
 import type { ClientSession, ClusteredService } from '@aeron/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import {
@@ -15,7 +17,7 @@ import {
   SoldSeatFlyweight,
 } from './generated/index.ts';
 
-/** How long an answer is remembered. A request's deadline may be at most this far ahead. */
+/** How long a response is cached. A request's deadline may be at most this far ahead. */
 export const DEDUPLICATION_WINDOW_MS = 120_000;
 const MAX_BATCH_COUNT = 100;
 
@@ -47,7 +49,7 @@ export function createService(): ClusteredService {
       responses.delete(id);
     }
     const timeMs = BigInt(nowMs);
-    // When an answer is forgotten, the deadline of its request has passed. So a late copy can't be handled again.
+    // When a response is evicted, the deadline of its request has passed. So a late duplicate can't be handled again.
     if (!responses.has(requestId) && deadlineMs >= nowMs && deadlineMs <= nowMs + DEDUPLICATION_WINDOW_MS) {
       responses.set(requestId, { requestId, timeMs, result: sell(seat) });
     }
@@ -57,7 +59,7 @@ export function createService(): ClusteredService {
   }
 
   function fetch({ requestId, durableSequence }: FetchFlyweight, { session }: Call): void {
-    // A feed that is ahead of this service has sales that the service does not know, and confirms nothing.
+    // A feed that is ahead of this service has sales that the service does not know, and acknowledges nothing.
     if (durableSequence <= sold.size) {
       outbox = outbox.filter(({ sequence }) => sequence > durableSequence);
     }

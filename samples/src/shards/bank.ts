@@ -9,7 +9,7 @@ import * as v from 'valibot';
 const Account = v.pipe(v.string(), v.regex(/^[\w-]{1,64}$/));
 const Amount = v.pipe(v.bigint(), v.minValue(1n));
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-/** `sequence` counts the payments from one shard to another, from 1 on. */
+/** `sequence` counts the payments from one shard to another, starting at 1. */
 const Payment = v.object({ source: Count, target: Count, sequence: Count, to: Account, amount: Amount });
 
 /** FNV-1a. It must never change, because it decides where the rows are. */
@@ -27,7 +27,7 @@ const base = defineService({
     balances: table<bigint>(),
     /** By target shard: the last sequence number. */
     sent: table<number, number>(),
-    /** By source shard: the last payment, and the place of its event. */
+    /** By source shard: the last payment, and the cursor of its event. */
     received: table<{ sequence: number; checkpoint: string }, number>(),
   },
   events: { sent: Payment },
@@ -70,7 +70,7 @@ export function defineShard(shard: number, shardCount: number) {
       if (sequence > expected) {
         context.fail('GAP', { expected });
       }
-      // A lower number is a copy, however late it comes.
+      // A lower number is a duplicate, however late it arrives.
       if (sequence === expected) {
         change(context, to, amount);
         context.state.received.set(source, { sequence, checkpoint });
@@ -85,15 +85,15 @@ export function defineShard(shard: number, shardCount: number) {
 export type Shard = ClientOf<ReturnType<typeof defineShard>>;
 
 /**
- * Carries the payments of one shard to another, until the signal fires. It has no state, so it may be killed at any
- * time, and several may run at once. It waits through failovers.
+ * Relays the payments of one shard to another, until the signal fires. It has no state, so it may be killed at any
+ * time, and several may run concurrently. It waits through failovers.
  *
  * @throws CallError INCARNATION_CHANGED if the source has lost payments that were delivered; GAP if the target has.
  */
 export async function relay(shards: readonly Shard[], source: number, target: number, signal?: AbortSignal) {
   const [sender, receiver] = [shards[source], shards[target]] as [Shard, Shard];
   const wait = { signal, timeoutMs: Number.POSITIVE_INFINITY };
-  // The name makes the source keep the events. The checkpoint of the target says where to go on.
+  // The consumer name makes the source retain the events. The target's checkpoint determines where to resume.
   const lastReceived = async () => (await receiver.lastReceived(source, wait))?.checkpoint;
   for await (const { data, checkpoint } of sender.events.consume(`shard-${target}`, {
     checkpoint: lastReceived,

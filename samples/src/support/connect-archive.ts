@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Connects a sample to the archive, which it shares the media driver with unless options say otherwise. */
+/** Connects a sample to the archive. They share a media driver, unless options specify otherwise. */
 import { ArchiveClient } from '@aeron/archive/client';
 import type { SampleOptions } from '../options/parse-options.ts';
 import type { Session } from './connect.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Connects a sample to a cluster, and prints what happens to its session. */
+/** Connects a sample to a cluster, and prints its session events. */
 import { ClusterClient } from '@aeron/cluster/client';
 import type { SampleOptions } from '../options/parse-options.ts';
 import type { Session } from './connect.ts';

@@ -7,7 +7,7 @@ import type { SampleOptions } from '../options/parse-options.ts';
 /** A client, and its embedded driver if there is one. */
 export interface Session extends AsyncDisposable {
   readonly aeron: Aeron;
-  /** Aborted when the program must stop. The reason is an error if the client has lost its driver. */
+  /** Aborted when the sample must stop. The reason is an error if the client has lost its driver. */
   readonly stopping: AbortSignal;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Describes the result of an offer with the texts of the Java samples. */
+/** Describes the result of an offer with the messages of the Java samples. */
 import { ADMIN_ACTION, BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
 
 const FAILURES: Readonly<Record<number, string>> = {
@@ -10,7 +10,7 @@ const FAILURES: Readonly<Record<number, string>> = {
   [MAX_POSITION_EXCEEDED]: 'Offer failed due to publication reaching its max position',
 };
 
-/** @param success text for a successful offer. */
+/** @param success message for a successful offer. */
 export function describeOffer(result: number, success: string): string {
   return FAILURES[result] ?? success;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Waiting that ends early when the program is stopped. */
+/** Waits that end early when the sample is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SampleSettings } from '../options/sample-settings.ts';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The form of the tables that map Java's API to ours. A list of names is one string, separated by white space.
- * Advice puts our names in braces, so that a test can look them up: `{client:Aeron.connect}` is a member of an export
- * of `@aeron/client`, and `{close}` is a member of the class that the row belongs to.
+ * The form of the tables that map Java's API to this implementation's API. A list of names is one string, separated by
+ * white space. Advice puts our names in braces, so that a test can look them up: `{client:Aeron.connect}` is a member
+ * of an export of `@aeron/client`, and `{close}` is a member of the class that the row belongs to.
  */
 
 /** Names that we don't have, or have with other arguments, and what to do instead. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Who may import whom: the table of the architecture as data. */
+/** Which package may import which: the table of the architecture as data. */
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readPackages } from '../../bootstrap/packages.cjs';
 import { type Finding, importsOf, lineOf, type Rule, type SourceFile } from '../source-files.ts';
 
 const PACKAGES = readPackages(fileURLToPath(new URL('../../..', import.meta.url)));
-/** Package → sister packages that it may import: the dependencies that its package.json lists. */
+/** Package → sibling packages that it may import: the dependencies that its package.json lists. */
 const ALLOWED = new Map(PACKAGES.map(({ name, imports }) => [name, imports]));
 /** The entry points of all packages. */
 const ENTRY_POINTS = new Set(
@@ -19,7 +19,7 @@ const ENTRY_POINTS = new Set(
 const UPPER_LAYER = /^(service-protocol|thin-client|typed|topics)$/;
 
 /**
- * Only launchers and test stages start a driver; all else of a package works with any driver, Java Aeron's included.
+ * Only launchers and test fixtures start a driver; the rest of a package works with any driver, Java Aeron's included.
  */
 const LAUNCHER = /^packages\/[a-z-]+\/src\/(bin|launcher|testing)\//;
 
@@ -57,7 +57,7 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/driver\/src\/tools\/issue-token\.ts$/,
   // Defines services for tests, with their schemas.
   /^packages\/typed\/src\/service\/fixtures\/permissions-table\.ts$/,
-  // Parse XML and format code, where users build their programs.
+  // Parse XML and format code, where users build their applications.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];
 

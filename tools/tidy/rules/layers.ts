@@ -59,7 +59,7 @@ function upwardImports(owner: Package, file: SourceFile): Finding[] {
   });
 }
 
-/** The list and the package must have the same folders, and only entry points lie outside of them. */
+/** The list and the package must have the same folders, and only entry points are outside of them. */
 function misplaced(owner: Package, files: readonly SourceFile[]): Finding[] {
   const finding = (path: string, message: string): Finding => ({ path, line: 1, rule: 'layers', message });
   const found = new Set(files.map(({ path }) => directoryOf(owner, path)));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Refuses a regular expression of the product that can backtrack, so that its time grows faster than its text. The rule
- * has no exceptions, because the texts of peers reach logs, labels and tools by ways that are hard to see.
+ * Refuses a regular expression of the product that can backtrack, so that its time grows faster than its input. The
+ * rule has no exceptions, because strings from peers reach logs, labels and tools on paths that are hard to see.
  */
 import { analyse } from 'scslre';
 import ts from 'typescript';
@@ -45,7 +45,7 @@ function patternOf(file: SourceFile, node: ts.Node): { source: string; flags: st
   return undefined;
 }
 
-/** Evaluates texts, templates and the constants of the file. */
+/** Evaluates strings, templates and the constants of the file. */
 function textOf(file: SourceFile, node: ts.Expression, isRaw = false): string {
   const partOf = ({ text, rawText = text }: ts.TemplateLiteralLikeNode): string => (isRaw ? rawText : text);
   if (ts.isStringLiteralLike(node)) {

@@ -92,7 +92,7 @@ function isStatWithoutBigint(node: ts.Node): boolean {
   );
 }
 
-/** Programs and gateways have processes or threads of their own, as the page of aeron-view has. */
+/** Commands and gateways have dedicated processes or threads, as the page of aeron-view has. */
 const OWN_THREAD = /\/(bin|gateway|testing|conformance)\/|^packages\/view\/|\/(health-server|real-time)\.ts$/;
 const GLOBAL_TIMER = /^(globalThis\.)?((set|clear)(Timeout|Interval|Immediate)|queueMicrotask)$/;
 const GLOBAL_CLOCK = /^(Date\.now|performance\.(now|timeOrigin)|process\.(hrtime|nextTick))$/;

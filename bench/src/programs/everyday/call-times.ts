@@ -11,7 +11,7 @@ export interface CallTimes {
 
 let nextId = 0;
 
-/** It begins with a number that no other has. */
+/** It starts with a unique number. */
 export function nextMessage(length: number): Buffer {
   const message = Buffer.alloc(length);
   message.writeUInt32LE(nextId++);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A bare cluster of three Node processes, which shows how fast ours could be at best. Member 0 sends each request to
- * the others over TCP, and answers when two members have synced it to disk. There are no elections, sessions, checksums
- * or snapshots, and the leader keeps what is published in memory.
+ * A bare cluster of three Node processes, which shows the upper bound for this implementation's speed. Member 0 sends
+ * each request to the others over TCP, and answers when two members have synced it to disk. There are no elections,
+ * sessions, checksums or snapshots, and the leader keeps what is published in memory.
  */
 import { once } from 'node:events';
 import { fdatasync, openSync, writevSync } from 'node:fs';
@@ -20,7 +20,7 @@ const NOTHING = Buffer.alloc(0);
 /** `read` and `take` have the index of a published batch as their body. All requests but `read` go through the log. */
 export const KINDS = { echo: 0, publish: 1, read: 2, take: 3 } as const;
 
-/** The answers of one connection come in the order of its requests. */
+/** The responses on one connection arrive in the order of its requests. */
 export type Request = (kind: number, body: Buffer) => Promise<Buffer>;
 
 /** Starts the members. @returns a function that connects a client. */

@@ -12,11 +12,11 @@ import { type Command, Program } from '../../contenders/program.ts';
 const START_ATTEMPTS = 180;
 const START_PAUSE_MS = 100;
 
-/** Sends the bytes, and waits until the job is done with them. They begin with a number that no other call has. */
+/** Sends the bytes, and waits until the job is done with them. They start with a number that is unique to the call. */
 export type Call = (message: Buffer) => Promise<unknown>;
 
 export class JobEnvironment {
-  /** For data that is meant to last. */
+  /** For persistent data. */
   readonly disk = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
   readonly memory = newDirectory('everyday');
   readonly #programs: Program[] = [];
@@ -61,7 +61,7 @@ export class JobEnvironment {
     );
   }
 
-  /** If the job fails, this prints the last words of each server, which often have the cause. */
+  /** If the job fails, this prints the last output of each server, which often shows the cause. */
   async closeAfter<Result>(job: Promise<Result>): Promise<Result> {
     try {
       return await job;
@@ -84,7 +84,7 @@ export class JobEnvironment {
   }
 }
 
-/** Repeats a call until the servers have started. */
+/** Retries a call until the servers have started. */
 export async function onceStarted<T>(attempt: () => Promise<T>): Promise<T> {
   for (let left = START_ATTEMPTS; left > 0; left--) {
     try {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The sockets of an attacker. It writes HTTP and WebSocket frames by hand, so that it can break their rules. */
+/** The sockets of an attacker. It writes HTTP and WebSocket frames manually, so that it can break their rules. */
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely, createSecureContext } from 'node:tls';
 import {
@@ -54,7 +54,7 @@ export class Attacker {
     this.#target = target;
   }
 
-  /** The user `forged` gets a token with the signature of another text, which anybody can make. */
+  /** The user `forged` gets a token with the signature of another payload, which anyone can create. */
   token(name: string): string {
     const token = this.#tokens.get(name) ?? tokenOf(this.#target, name);
     this.#tokens.set(name, token);
@@ -69,7 +69,7 @@ export class Attacker {
     return this.head(`POST ${path}`, name, `content-type: application/json\r\ncontent-length: ${length}\r\n`);
   }
 
-  /** It also resolves if the gateway ends the connection, which an attacker must expect at any time. */
+  /** It also resolves if the gateway closes the connection, which an attacker must expect at any time. */
   connect(hasTls = this.#target.hasTls, port = this.#target.port): Promise<Socket> {
     const options = {
       host: '127.0.0.1',
@@ -90,14 +90,14 @@ export class Attacker {
     return this.connect(false, this.#target.healthPort);
   }
 
-  /** Asks `/ready` on a new connection. Its bytes do not count as sent. */
+  /** Requests `/ready` on a new connection. Its bytes do not count as sent. */
   async awaitReady(): Promise<void> {
     const socket = await this.connect();
     socket.write('GET /ready HTTP/1.1\r\nhost: a\r\n\r\n');
     await completed(socket);
   }
 
-  /** Ends all its connections. */
+  /** Closes all its connections. */
   close(): void {
     this.#sockets.forEach((socket) => void socket.destroy());
   }
@@ -112,7 +112,7 @@ export class Attacker {
     return socket;
   }
 
-  /** Opens a session. Its calls take encoded inputs, and resolve with undefined after the connection has ended. */
+  /** Opens a session. Its calls take encoded inputs, and resolve with undefined after the connection closes. */
   async session(name: string) {
     const socket = this.write(await this.connect(), UPGRADE);
     await completed(socket);

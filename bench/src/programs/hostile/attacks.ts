@@ -148,7 +148,10 @@ export const ATTACKS = {
     },
   ),
 
-  /** One user after the other sends bodies that lack their last byte. After a refusal, it goes on with shorter ones. */
+  /**
+   * One user after the other sends bodies that are missing their last byte. After a refusal, it goes on with shorter
+   * ones.
+   */
   bodies: attack(
     { nameCount: [10, 2, 40], firstLength: [1_000_000, 60_000] },
     async (attacker, { nameCount, firstLength }) => {

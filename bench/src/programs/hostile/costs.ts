@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures for each entrance what a hostile input costs against an honest one of the same length: processor time,
- * memory that is kept, and lines of log. An honest caller must be served during each attack and after it.
+ * For each input path, compares the cost of a hostile input with that of an honest one of the same length: processor
+ * time, retained memory, and log lines. An honest caller must be served during each attack and after it.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../../../../tests/support/proc.ts';
@@ -20,7 +20,7 @@ import { HonestCaller } from './round.ts';
 import { GATEWAY_MEMORY, planMembers, RoleProcess, type Target } from './victim.ts';
 
 /**
- * An honest text is only copied, so an input with many parts can cost far more and still be linear. The time is
+ * An honest string is only copied, so an input with many parts can cost far more and still be linear. The time is
  * therefore a fault only if both limits are exceeded.
  */
 const MAX_TIME_RATIO = 20;
@@ -31,10 +31,10 @@ const MAX_MEMORY_RATIO = 2;
  * the time of its own threads.
  */
 const MAX_SCHEMA_LIMIT_RATIO = 5;
-/** An attack may begin and end some states, such as a pause of the service. But no input gets a line of its own. */
+/** An attack may begin and end some states, such as a pause of the service. But no input gets its own log line. */
 const MAX_MORE_LINES = 10;
 const PHASE_TIMEOUT_MS = 60_000;
-/** The longest channel. */
+/** The maximum channel length. */
 const TEXT_LENGTH = 4095;
 const TEXT_COUNT = 50;
 
@@ -54,7 +54,7 @@ interface AttackFixture {
   readonly alice: HonestCaller;
 }
 
-/** Prints one line for each entrance. @returns whether none has a fault. */
+/** Prints one line for each input path. @returns whether none has a fault. */
 export async function compareCosts(): Promise<boolean> {
   const textResults = Object.entries(TEXT_READERS).map(([name, reader]) => {
     const costOf = (unit: string): Cost => readingCostOf(reader, textOf(reader, unit, TEXT_LENGTH));
@@ -86,7 +86,7 @@ function readingCostOf(reader: TextReader, text: string): Cost {
   return { length: text.length, cpuNs: Math.min(measure(), measure()), lineCount: 0 };
 }
 
-/** Tries entrances on a new member, until one of them stops it. @returns for each whether it has no fault. */
+/** Tries input paths on a new member, until one of them stops it. @returns for each whether it has no fault. */
 async function attackMember(
   environment: JobEnvironment,
   inputPaths: readonly [string, InputPath][],
@@ -119,7 +119,7 @@ async function attackMember(
   return results;
 }
 
-/** @throws Error if the member does not serve the honest caller, or does not get through the inputs. */
+/** @throws Error if the member does not serve the honest caller, or does not finish processing the inputs. */
 async function costOf(
   { member, target, alice }: AttackFixture,
   inputPath: InputPath,
@@ -139,7 +139,7 @@ async function costOf(
       await sent;
     }
     await during;
-    // New connections are served in their order, so the gateway has now read all that wait.
+    // New connections are served in their order, so the gateway has now read all waiting inputs.
     await attacker.awaitReady();
     const cpuTimeMs = processFootprint(member.pid).cpuMs - startMs;
     const cost = {
@@ -167,7 +167,7 @@ async function costOf(
 function report(name: string, honest: Cost, hostile: Cost, schemaLimitMs = 0): boolean {
   const timeRatio = hostile.cpuNs / honest.cpuNs;
   const nsPerByte = hostile.cpuNs / hostile.length;
-  // A request that is refused at once keeps nothing, so the honest one counts with at least its length.
+  // A request that is refused at once retains nothing, so the honest one counts with at least its length.
   const memoryRatio = Math.max(0, hostile.keptBytes ?? 0) / Math.max(honest.keptBytes ?? 0, honest.length);
   const maxNsPerByte = Math.ceil(
     Math.max(MAX_NS_PER_BYTE, (MAX_SCHEMA_LIMIT_RATIO * 1e6 * schemaLimitMs) / hostile.length),

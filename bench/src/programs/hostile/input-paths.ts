@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The ways on which outside input reaches a member. Each has an honest and a hostile input of the same length. */
+/** The paths on which outside input reaches a member. Each has an honest and a hostile input of the same length. */
 import { encode } from '@aeron/service-protocol/internal';
 import { type Attacker, completed, frame, UPGRADE } from './attacker.ts';
 
-/** Sends one input, and resolves when it is answered. An input that makes its request wait is only sent. */
+/** Sends one input, and resolves when the response arrives. An input that makes its request wait is only sent. */
 type Send = () => Promise<unknown>;
 
 export interface InputPath {
   /** How often the input is sent for one measurement. */
   readonly count: number;
-  /** Whether its requests wait until their connections end. The memory that they keep is measured then. */
+  /** Whether its requests wait until their connections close. The memory that they retain is measured then. */
   readonly waits?: boolean;
   /** The time limit of the schema for this input, if the hostile one uses it up. */
   readonly schemaLimitMs?: number;
@@ -19,14 +19,14 @@ export interface InputPath {
 const HEAD_LENGTH = 15_000;
 const HEALTH_LENGTH = 8150;
 const INPUT_LENGTH = 480_000;
-/** The time limits of a schema for a text of that length, and for the most values. */
+/** The time limits of a schema for a string of that length, and for the most values. */
 const [TEXT_LIMIT_MS, VALUES_LIMIT_MS] = [570, 415];
 const HELD_BODY = 'content-type: application/json\r\ncontent-length: 4\r\n';
 const fill = (unit: string, length = HEAD_LENGTH): string => ''.padEnd(length, unit);
 
 type Make<Input> = (attacker: Attacker, isHostile: boolean) => Input;
 
-/** Each input is one request on a connection of its own. */
+/** Each input is one request on a separate connection. */
 function request(make: Make<string>, { count = 100, waits = false, isForHealth = false } = {}): InputPath {
   return {
     count,

@@ -27,7 +27,7 @@ export interface RoundPlan {
   readonly hasFailover?: boolean;
 }
 
-/** Runs in the process of the attacker. It answers `launchAttack` when it sends its first byte. */
+/** Runs in the process of the attacker. It responds to `launchAttack` when it sends its first byte. */
 export async function runAttacker({
   attack,
   choices,
@@ -114,7 +114,7 @@ export class HonestCaller {
     const type = body === undefined ? { accept: 'text/event-stream' } : { 'content-type': 'application/json' };
     const headers = { authorization: `Bearer ${this.#token}`, ...type };
     const options = { host: '127.0.0.1', port, path, headers, method: body ? 'POST' : 'GET', agent: this.#agent };
-    const request = (hasTls ? https : http).request(options).on('error', () => undefined); // the answer reports it
+    const request = (hasTls ? https : http).request(options).on('error', () => undefined); // the response reports it
     const [response] = await once(request.end(body), 'response');
     if (response.statusCode !== 200) {
       throw new Error(`status=${response.statusCode} ${(await response.toArray()).join('')}`);
@@ -166,7 +166,7 @@ async function measure(environment: JobEnvironment, plan: RoundPlan, windowMs: n
   await attacker.close();
   const faults = alice.failures.slice(0, 1).map((text) => `${alice.failures.length} honest calls have failed: ${text}`);
   if (plan.hasFailover) {
-    // The gateway answers a command only after the thread of its own member has checked it.
+    // The gateway responds to a command only after the thread of its own member has checked it.
     members[leaderId] = start(at(leaderId));
     await new HonestCaller(at(leaderId).target).follow().catch((error) => faults.push(`after a restart: ${error}`));
   }

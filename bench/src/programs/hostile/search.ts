@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Searches for the attacks that cost a member the most time and memory for each byte that is sent. It begins with the
- * known attacks. Then it draws new ones, and varies the most costly ones.
+ * known attacks. Then it generates random ones, and varies the most costly ones.
  */
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { ATTACKS, type AttackName } from './attacks.ts';
@@ -37,7 +37,7 @@ export async function evaluate(plan: RoundPlan) {
   return { plan, isFault: faults.length > 0, impactPerMiB: impact / (1 + sentBytes / 1024 ** 2) };
 }
 
-/** @returns whether no attack has done harm. */
+/** @returns whether no attack had a harmful effect. */
 export async function search(seed: number, minutes: number): Promise<boolean> {
   console.log(`seed=${seed}`);
   const seeds = new SeededRandom(seed);

@@ -14,7 +14,7 @@ import type { JobEnvironment } from '../everyday/job-environment.ts';
 const FIRST_PORT = 19_600;
 const ISSUER = 'https://login.example.com/';
 export const ROOM_COUNT = 1000;
-/** The question for the memory that the thread of a member's gateway keeps. */
+/** The query for the memory retained by a member's gateway thread. */
 export const GATEWAY_MEMORY = 'gatewayMemory';
 
 const Line = v.object(Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`field${index}`, v.string()])));
@@ -24,7 +24,7 @@ const ThoroughOrder: Schema = { '~standard': { version: 1, validate: Order['~sta
 const Filter: v.GenericSchema = v.nullable(
   v.union(['and', 'or'].map((kind) => v.object({ lines: v.lazy(() => Filter), kind: v.literal(kind) }))),
 );
-/** A widespread pattern, whose time grows with the square of a text's length. */
+/** A widespread pattern, whose time grows with the square of a string's length. */
 const Invitation = v.object({ email: v.pipe(v.string(), v.regex(/^[^\s@]+@[^\s@]+\.[^\s@]+$/)) });
 const service = defineService({ version: 1, topics: true })
   .command('ping', v.null(), () => 'pong')
@@ -58,7 +58,7 @@ export function times<Result>(count: number, make: (index: number) => Promise<Re
   return Promise.all(Array.from({ length: count }, (_, index) => make(index)));
 }
 
-/** Runs in the process of a member. When its parent asks, it prepares the topics, and names the leader. */
+/** Runs in the process of a member. On request of its parent, it prepares the topics, and reports the leader. */
 export async function runMember(options: ServeOptions): Promise<void> {
   const asked = once(process, 'message');
   const member = await serve(service, options);

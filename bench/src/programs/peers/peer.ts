@@ -20,7 +20,7 @@ const KINDS: Readonly<Record<string, LinkKind>> = {
   'zeromq.js': zeroMqLink,
 };
 const SAMPLES_MAX = 2_000_000;
-/** The other side repeats it until there is a reply. Shorter than any message. */
+/** The other side resends it until there is a reply. Shorter than any message. */
 const HELLO = new Uint8Array(1);
 const FIRST_PING_RETRY_MS = 100;
 const CLOCK_READ_MS = 20;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Each way of sending and reading, as an ordinary program uses it. A way runs until its signal aborts. */
+/** The send and read modes, as an ordinary application uses them. A mode runs until its signal aborts. */
 import { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
@@ -17,7 +17,7 @@ import {
 import type { SweepModeId } from '../../sweep.ts';
 import type { Call } from '../everyday/job-environment.ts';
 
-/** The bytes that may be on their way at a time. Without a limit, 1,000 streams could fill 1,000 logs. */
+/** The bytes that may be in flight at a time. Without a limit, 1,000 streams could fill 1,000 logs. */
 const WINDOW_LENGTH = 4 << 20;
 /** The time for opening the streams of a point. It is not measured. */
 export const SET_UP_MS = 120_000;
@@ -45,7 +45,7 @@ export interface Point {
 interface SweepMode {
   /** Runs in the measuring thread, and counts what arrives. */
   readonly near: (point: Point) => Promise<unknown>;
-  /** Runs in another thread, with a client of its own. */
+  /** Runs in another thread, with its own client. */
   readonly far?: (point: Point) => Promise<unknown>;
   /** With several streams, a window lasts for at least this many messages. */
   readonly roundCount?: number;
@@ -168,7 +168,7 @@ async function forEachPublication<T>(point: Point, use: (publication: Publicatio
 /** Tries to send. A promise stands for one message. */
 type Send = () => Promise<unknown> | boolean | { readonly count: number };
 
-/** One loop sends on all streams in turn. */
+/** One loop sends on all streams round-robin. */
 function sending(prepare: (publication: Publication, point: Point) => Send): SweepMode['near'] {
   return async (point) => {
     const { arrived, message, signal } = point;
@@ -186,7 +186,7 @@ function sending(prepare: (publication: Publication, point: Point) => Send): Swe
   };
 }
 
-/** A source that never ends, and keeps to its share of the window. */
+/** A source that never ends, and stays within its share of the window. */
 async function* messages({ arrived, message, streamIds }: Point): AsyncGenerator<Buffer> {
   for (let sentLength = 0; ; sentLength += message.length * streamIds.length) {
     while (sentLength - (arrived[0] as number) > WINDOW_LENGTH) {
@@ -219,7 +219,7 @@ async function request(point: Point): Promise<void> {
   const { aeron, message, streamIds } = point;
   const requesters = await Promise.all(streamIds.map((id) => aeron.addRequester(requestChannels(point, id))));
   // The first request opens the stream for the responses. A driver opens streams one after the other, and a responder
-  // gives up after `sendTimeoutMs`. So the first requests are sent in groups.
+  // times out after `sendTimeoutMs`. So the first requests are sent in groups.
   for (let i = 0; i < requesters.length; i += MAX_CONCURRENT_OPENS) {
     const group = requesters.slice(i, i + MAX_CONCURRENT_OPENS);
     await Promise.all(group.map((each) => each.request(message, { timeoutMs: SET_UP_MS })));
@@ -248,7 +248,7 @@ interface Recorded {
   readonly round: number;
 }
 
-/** Records some messages on each stream, and then reads all streams at a time, again and again. */
+/** Records some messages on each stream, and then reads all streams concurrently, in a loop. */
 function rereading(
   open: (archive: ArchiveClient, recorded: Recorded, point: Point) => AsyncIterable<{ readonly length: number }>,
 ): SweepMode['near'] {

@@ -8,10 +8,10 @@ import { startMembers } from '../everyday/our-jobs.ts';
 import { CALL_LENGTH } from './offered-rates.ts';
 
 const POLL_MS = 50;
-/** Ours sync by default. */
+/** This implementation's members sync by default. */
 const SYNCED = { 'aeron.archive.file.sync.level': 1, 'aeron.archive.catalog.file.sync.level': 1 };
 
-/** @returns a function that calls at a rate, and gives the time of each call in ms. */
+/** @returns a function that calls at a rate, and returns the latency of each call in ms. */
 export async function startJavaCalls(environment: JobEnvironment, java: Contender) {
   const directory = environment.startDriver('near', java);
   const timesFile = `${environment.memory}/times`;

@@ -5,11 +5,11 @@ import type { Values } from '../../contenders/program.ts';
 /** In calls a second. */
 export const OFFERED_RATES = [200, 1000, 2000, 4000, 8000, 16_000] as const;
 export const CALL_LENGTH = 2048;
-/** A call that is answered within this time has found no backlog. */
+/** A call that completes within this time met no backlog. */
 const CAUGHT_UP_MS = 50;
 
 export interface PacedSystem {
-  /** Calls at this rate for a while. @returns the time of each call in ms, in the order of the schedule. */
+  /** Calls at this rate for a while. @returns the latency of each call in ms, in the order of the schedule. */
   timeCalls(perSecond: number): Promise<Float64Array>;
   memoryBytes(): number;
 }
@@ -21,8 +21,8 @@ export function nameAtRate(value: TailValue, perSecond: number): string {
 }
 
 /**
- * @returns `sustainedRate`, and each `TailValue` for the rates up to it. A higher rate has no values, because its times
- * would only tell for how long the backlog has grown.
+ * @returns `sustainedRate`, and each `TailValue` for the rates up to it. A higher rate has no values, because its
+ * latencies would only show how long the backlog has grown.
  */
 export async function measureTail(system: PacedSystem): Promise<Values> {
   const values: Record<string, number> = {};

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A replicated log with three synced members and default settings: a topic of ours, a stream of JetStream, or the
- * floor.
+ * A replicated log with three synced members and default settings: an Aeron topic, a JetStream stream, or the floor.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as topics from '@aeron/topics';
@@ -15,18 +14,18 @@ import { startServers } from '../everyday/nats-jobs.ts';
 /** `serve` also uses the ports after its own, so these can't be chosen by the system. */
 export const PEERS = ['localhost:19370', 'localhost:19380', 'localhost:19390'];
 const WORKER_COUNT = 4;
-/** JetStream has no order for each key, so this is work that only ours does. */
+/** JetStream has no per-key order, so only this implementation does this work. */
 const KEYS = Array.from({ length: 1000 }, (_, index) => `key-${index}`);
 const POLL_MS = 2;
 /** Ten times the default of the NATS client, which makes it faster. */
 const PULL = { max_messages: 1000 };
-/** About 64 KiB, as in ours. */
+/** About 64 KiB, as in this implementation. */
 const BARE_BATCH_COUNT = 250;
 const BARE_READS_AHEAD = 3;
 
 export interface Log {
   publish(message: Buffer): Promise<unknown>;
-  /** Reads with `for await` through a connection of its own, until `onMessage` returns false. */
+  /** Reads with `for await` through a dedicated connection, until `onMessage` returns false. */
   read(from: 'start' | 'now', onMessage: (message: Uint8Array) => boolean): Promise<void>;
   /** Four workers with a connection each handle all messages. It ends when the server has all acknowledgements. */
   work(name: string): Promise<void>;
@@ -76,7 +75,7 @@ export async function startOurs(environment: JobEnvironment): Promise<OpenLog> {
 
 export async function startJetStream(environment: JobEnvironment): Promise<OpenLog> {
   const first = await startServers(environment, 3);
-  // Servers without a leader may not answer. A long timeout would count towards the time of their start.
+  // Servers without a leader may not respond. A long timeout would count towards the time of their start.
   const starter = await onceStarted(() => jetstreamManager(first, { timeout: 250 }));
   const manager = await jetstreamManager(first, { timeout: 20_000, checkAPI: false });
   const open = async () =>
@@ -112,9 +111,7 @@ export async function startJetStream(environment: JobEnvironment): Promise<OpenL
   };
 }
 
-/**
- * The floor has one log, so only the first that is opened can be read from its start. It keeps no order for each key.
- */
+/** The floor has one log, so only the first that is opened can be read from its start. It keeps no per-key order. */
 export async function startBareLog(environment: JobEnvironment): Promise<OpenLog> {
   const connectClient = await startFloor(environment);
   const [producer, workers] = [await connectClient(), await each(WORKER_COUNT, connectClient)];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The load with which rates of topics are measured. */
+/** The load with which topic throughput is measured. */
 import type { Log } from './logs.ts';
 
 export const MESSAGE_LENGTH = 256;
