@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules that keep a skewed clock from pruning a fresh point, and from shortening a restore. */
+/** Protects against clock skew, which could otherwise prune a recent point or end a restore too early. */
 import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { MAX_SKEW_MS } from '../state/cluster-clock.ts';
 import { type RestorePoint, timeText } from './manifest.ts';
@@ -9,7 +9,7 @@ const TRUSTED_INTERVAL_MS = 60_000;
 
 type PointTimes = Pick<RestorePoint, 'takenAtMs' | 'timeMs'>;
 
-/** The age of each point when the last one was taken, by cluster time or by the backup's clock, whichever is less. */
+/** Returns each point's age relative to the last point: the smaller of its ages by cluster time and by backup time. */
 export function agesMsOf(points: readonly PointTimes[]): number[] {
   const byCluster = agesByOneClock(points.map(({ timeMs }) => timeMs));
   const byBackup = agesByOneClock(points.map(({ takenAtMs, timeMs }) => takenAtMs ?? timeMs));
@@ -17,8 +17,8 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
 }
 
 /**
- * Adds up the intervals between the points. The longest is capped at the trusted length, because it may be a clock
- * jump. If the backup runs on the machine of a single member, both clocks make the same jump.
+ * Adds up the intervals between the points. The largest interval is capped at `TRUSTED_INTERVAL_MS`, because it may be
+ * a clock jump. If the backup runs on the machine of a single member, both clocks make the same jump.
  */
 function agesByOneClock(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
@@ -39,8 +39,8 @@ function agesByOneClock(timesMs: readonly number[]): number[] {
  *
  * @param restored the point, ending with the last entry that is to be restored.
  * @param nextTimeMs the time of the first entry that is omitted.
- * @param nowMs the clock of this machine, which may be the first correct one that sees the point.
- * @returns a warning if cluster time has probably jumped only later, or if the other clock may be the skewed one.
+ * @param nowMs the local time, used as a reference in case the backup's clock was ahead too.
+ * @returns a warning if the jump probably came after the target, or if the reference clock may be the skewed one.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkClusterTime(
@@ -74,7 +74,7 @@ export function checkClusterTime(
     ],
     '. ',
   );
-  // A jump leaves a gap between the times of two entries. Half of it is enough, since a clock may jump more than once.
+  // A jump leaves a gap between entry timestamps. Half the skew counts as a jump, because there may be several.
   const hasJumpedLater = nextTimeMs - restored.timeMs < aheadMs / 2 && witness.timeMs - first.timeMs >= aheadMs / 2;
   if (trusted !== undefined && !hasJumpedLater) {
     throw new AeronError(
@@ -85,7 +85,7 @@ export function checkClusterTime(
   return withFields`warning: cluster time was found ahead of another clock, so ${text}`;
 }
 
-/** Whether cluster time is ahead of the backup's clock, which has not gone backwards since the two last agreed. */
+/** Whether cluster time is ahead of the backup's clock, and that clock has not gone back since they last agreed. */
 function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoint): boolean {
   if (!isAheadOfBackup(point)) {
     return false;

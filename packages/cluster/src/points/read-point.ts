@@ -27,11 +27,11 @@ export class SnapshotAndLogReader {
   readonly fileLists: FileLists;
   /** Oldest first. */
   readonly terms: Omit<NewTerm, 'recordingId'>[] = [];
-  /** The version with which services can load the snapshots and apply the log. */
+  /** The application version that services need to load the snapshots and apply the log. */
   appVersion = 1;
-  /** Whether the data that was read is that of a typed service. */
+  /** Whether the data belongs to a typed service. */
   isTyped = false;
-  /** The end of the last entry that was read, and its time. */
+  /** The end position of the last entry that was read. `timeMs` is its timestamp. */
   logPosition = 0;
   timeMs = 0;
   startTimeMs = 0;
@@ -94,7 +94,7 @@ export class SnapshotAndLogReader {
         );
       }
       if (!this.#hasEntry) {
-        // A follower that lags gives its snapshot a later time than the leader gave the entries after it.
+        // The snapshot of a lagging follower can have a later timestamp than the log entries that follow it.
         this.startTimeMs = Math.min(this.startTimeMs || timeMs, timeMs);
       } else if (timeMs < this.timeMs) {
         this.clockRegressions.push({ position, timeMs });
@@ -111,8 +111,7 @@ export class SnapshotAndLogReader {
 
   #readSnapshot(snapshot: StoredSnapshot, index: number): ListedFile[] {
     const { label, entries, body } = readStoredSnapshot(snapshot.recording, ownerAt(index));
-    // The position in the label is not checked for a snapshot at position 0. Such a snapshot comes from an earlier log,
-    // so its label may name any position.
+    // Skips the position check at position 0: such a snapshot comes from an earlier log and may have any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const details = withFields`serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
       throw new AeronError('SNAPSHOT_UNUSABLE', withFields`a snapshot does not belong to its set: ${details}`);

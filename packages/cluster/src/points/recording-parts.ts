@@ -46,7 +46,6 @@ export class RecordingWriter {
     this.#wholePosition = position;
   }
 
-  /** Adds the next frame. */
   add(source: AtomicBuffer, offset: number): void {
     const frameLength = source.getInt32(offset);
     const isPadding = isPaddingFrame(source, offset);

@@ -47,7 +47,7 @@ export class ReplayCopy {
     }
     this.position += length;
     if (this.position >= this.#stopPosition) {
-      this.close(); // closed immediately, because the member can't purge a recording while it is replayed
+      this.close(); // an active replay prevents the member from purging the recording
     } else if (length === 0 && (image.isClosed || image.isEndOfStream)) {
       throw new AeronError('CLUSTER', 'the member stopped sending: it is down or in an election');
     }
@@ -78,7 +78,7 @@ export class ReplayCopy {
         this.#onFrame(buffer, at);
       }
     } catch (error) {
-      // Stored for later: if it were thrown here, it would go to the error handler of the Aeron client.
+      // Rethrown by `poll`, because an error thrown here would go to the Aeron client's error handler.
       this.#failure = toError(error);
     }
   };

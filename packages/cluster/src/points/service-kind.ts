@@ -5,7 +5,7 @@
  */
 import { FORMATS, skipPackedValues } from '@aeron/core/internal';
 
-/** The MessagePack marker of an array with the seven fields of a first version. */
+/** The MessagePack marker of a 7-element array, which starts a typed service's first version message. */
 const FIRST_VERSION_MARKER = 0x97;
 const MAGIC_END_MAX = 32;
 
@@ -14,7 +14,7 @@ export function isTypedSnapshot(message: Uint8Array): boolean {
   return Buffer.from(message.subarray(0, MAGIC_END_MAX)).includes(FORMATS.typedSnapshot.magic);
 }
 
-/** Whether a message of a service is the one with which a typed service begins its log. */
+/** Whether this is the version message that a typed service appends at the start of its log. */
 export function isFirstVersion(message: Uint8Array): boolean {
   return message[0] === FIRST_VERSION_MARKER && skipPackedValues(message, 0, message.length, 1) === message.length;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes points from one member, until something fails. See docs/internals/recovery.md#backups.
+ * Creates restore points from one member, until an error occurs. See docs/internals/recovery.md#backups.
  *
  *     query ─▶ snapshots ─▶ log ─▶ files ─▶ older snapshots and log ─▶ check ─▶ manifest
  *
@@ -30,20 +30,11 @@ import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
 
-/**
- * How long a backup in follow mode waits for a response from its member, which it queries about once a second. An
- * election takes less than this.
- */
+/** The response timeout in follow mode, which queries the member about once a second. It exceeds an election. */
 const STALL_TIMEOUT_NS = 3e9;
-/**
- * The maximum number of replaced point ids that a manifest keeps. That covers more than an hour of a backup in follow
- * mode.
- */
+/** Maximum number of replaced point ids in a manifest. It covers more than an hour in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
-/**
- * After this many failed attempts to copy the part of the log that lies between two points, the next attempt omits that
- * part. The member's log may be corrupt there, and both points can be restored without that part.
- */
+/** Maximum failed attempts to copy the log between two points, which may be corrupt. Neither point requires it. */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
 export interface TakerDependencies extends CopyDependencies {
@@ -56,16 +47,12 @@ export interface TakerDependencies extends CopyDependencies {
 export interface RetryState {
   /** The id of the newest point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
-  /**
-   * How many attempts since the point `pointId` have failed while they copied the log between that point and the
-   * member's snapshot.
-   */
+  /** The number of attempts since `pointId` that failed while copying the log between that point and the snapshot. */
   failedBridgeCount: number;
-  /** Whether any attempt has failed since that point. A point then matters more than its older log. */
+  /** Whether an attempt failed since `pointId`. If so, a failure to copy the older log no longer fails the point. */
   hasFailed: boolean;
 }
 
-/** A set of snapshots with its files. */
 interface BaseSnapshots {
   readonly snapshots: readonly PointSnapshot[];
   readonly files: readonly PointFile[];
@@ -95,7 +82,7 @@ export class RestorePointTaker {
     this.#memory = memory;
   }
 
-  /** Call it between the steps of each task. */
+  /** Polls the archive session and the running copies. Call it between task steps. */
   poll(): void {
     const { backup, progress } = this.#dependencies;
     this.#archive?.poll();
@@ -135,11 +122,7 @@ export class RestorePointTaker {
     return point;
   }
 
-  /**
-   * Takes the next restore point, and returns the newest point.
-   *
-   * @param asks whether to look for a newer snapshot, and for missing parts.
-   */
+  /** Takes the next point, and returns the newest. @param refresh whether to check for new snapshots and lost parts. */
   *takeNext(asks: boolean): Task<RestorePoint> {
     if (asks) {
       const { endpoint, response: before } = this.#source;
@@ -170,7 +153,6 @@ export class RestorePointTaker {
     return this.#source?.endpoint;
   }
 
-  /** The incarnation that the points get. */
   get #incarnation(): string {
     return this.#lineage.incarnation;
   }
@@ -179,10 +161,7 @@ export class RestorePointTaker {
     return snapshotPositionOf(this.#source);
   }
 
-  /**
-   * Identifies the incarnation of the cluster. A cluster with Java members has no incarnation id, so the initial term
-   * id of its log is used instead.
-   */
+  /** The cluster's incarnation id. A cluster with Java members has none, so the log's initial term id is used. */
   get #memberIncarnation(): string {
     const { incarnationId = NO_INCARNATION } = this.#source.origin ?? {};
     return incarnationId === NO_INCARNATION
@@ -205,10 +184,7 @@ export class RestorePointTaker {
     this.#targetPosition = Math.max(position, this.#snapshotPosition);
   }
 
-  /**
-   * Returns the newest point if the member's log continues it. Equal positions don't prove that two logs are equal, so
-   * the last entry is compared, which includes its term and time.
-   */
+  /** Returns the newest point if the member's log continues it, which is verified by comparing the last entry. */
   *#continuedPoint(comparison: LogComparison): Task<RestorePoint | undefined> {
     const { backup } = this.#dependencies;
     const { endpoint } = this.#source;
@@ -243,8 +219,7 @@ export class RestorePointTaker {
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
     this.#writer.splitPositions.add(this.#snapshotPosition);
-    // The log is split at the same positions as in the newest point. If a corrupt range is copied again, that gives the
-    // same parts as before, which repairs the older points.
+    // Splits at the same positions as the newest point, so that re-copied parts repair corrupt ones in older points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
       this.#writer.splitPositions.add(endPosition);
@@ -288,8 +263,8 @@ export class RestorePointTaker {
 
   *#withOlder(base: BaseSnapshots): Task<BaseSnapshots> {
     const previous = this.#previous;
-    // The points of a run in follow mode are contiguous, so only the first needs the older log. If the members never
-    // purge, each further manifest would otherwise list all the small parts that the run has ever written.
+    // Only the first point in follow mode copies the older log, because later points are contiguous with it. Otherwise,
+    // without purging, each manifest would list every part that the run has written.
     if (previous !== undefined && previous.id === this.#memory.pointId) {
       return { ...base, older: previous.log.startPosition === this.#snapshotPosition ? previous.older : undefined };
     }
@@ -349,11 +324,7 @@ export class RestorePointTaker {
     return this.#previous;
   }
 
-  /**
-   * Stores the point, or replaces this run's previous point with it.
-   *
-   * @param isDue whether to store the point even if its log has not grown.
-   */
+  /** Stores the point, or replaces this run's previous one. @param force store it even if the log has not grown. */
   #store(point: RestorePoint, isDue: boolean): RestorePoint {
     const { backup } = this.#dependencies;
     const previous = this.#previous;

@@ -22,10 +22,7 @@ const BLOCK_LENGTH = 4096;
 /** The extra disk space for the catalog, the commit files and the member record. */
 const SPARE_LENGTH = 128 * 1024;
 const MAX_PENDING_COUNT = 8;
-/**
- * A large file is synced each time that this many bytes have been written, so that the disk works while the rest is
- * copied.
- */
+/** Bytes written between syncs of a large file, so that disk writes overlap with copying. */
 const SYNC_LENGTH = 32 * 1024 * 1024;
 
 export interface PointTarget {
@@ -65,12 +62,7 @@ function recordingsLength({ log, snapshots }: RestorePoint): number {
   return [log, ...snapshots].reduce((sum, { startPosition, stopPosition }) => sum + stopPosition - startPosition, 0);
 }
 
-/**
- * Writes the data of a restore point to the target directories. The task completes when all of that data is on the
- * disk.
- *
- * @throws AeronError FILE_ACCESS if a part is corrupt.
- */
+/** Durably writes a restore point to the target. @throws AeronError FILE_ACCESS if a part is corrupt. */
 export function* writePoint(
   store: PartStore,
   point: RestorePoint,

@@ -1,38 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The buffers that application code gets in a member. Each covers exactly one message, and none is the memory of a
- * stream. So no write can corrupt a log, even if it is out of bounds or happens after the call returns.
+ * The buffers that a member passes to application code. Each covers exactly one message, and never aliases a log
+ * buffer. So no write can corrupt a log, even if it is out of bounds or happens after the call returns.
  */
 import { Header } from '@aeron/client/internal';
 import { computeMaxMessageLength, DATA_HEADER_BLOCK_LENGTH, TERM_MAX_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer, copyLongs, Expect } from '@aeron/core/internal';
 
-/**
- * The buffers up to this length are kept, so that small messages allocate nothing. For a larger message, a new view
- * costs little compared with the work on its bytes.
- */
+/** Buffer views up to this length are cached, so that small messages cause no allocation. */
 const MAX_KEPT_LENGTH = 2048;
 
 /** The message lengths that a stream accepts. */
 export const CLAIM_LENGTH = Expect.integer(0, computeMaxMessageLength(TERM_MAX_LENGTH));
 
-/** All buffers of one instance share their memory, so each is valid until the next one is taken. */
+/** The returned buffers share memory, so each is valid only until the next one is requested. */
 export class BoundedBuffers {
   #memory = new Uint8Array(MAX_KEPT_LENGTH);
-  /** The buffer that was taken last. Messages often have the same length. */
+  /** The most recently returned buffer, cached because messages often have the same length. */
   #last = new AtomicBuffer(this.#memory);
   readonly #byLength = new Map<number, AtomicBuffer>();
   readonly #header = new Header(0, 0);
   #headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
 
-  /** Returns a buffer of `length` zeros. */
   zeros(length: number): AtomicBuffer {
     const buffer = this.#take(length);
     buffer.bytes.fill(0);
     return buffer;
   }
 
-  /** Returns a buffer with a copy of the range. */
   copyRange(source: AtomicBuffer, offset: number, length: number): AtomicBuffer {
     const buffer = this.#take(length);
     buffer.putBytes(0, source, offset, length);
@@ -42,7 +37,7 @@ export class BoundedBuffers {
   /** Returns a header with the same values, which references neither the term nor the image. */
   copyHeader(header: Header): Header {
     if (this.#headerBuffer.bytes.length === 0) {
-      this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // see `#take`
+      this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // the application transferred the old buffer to another thread
     }
     copyLongs(this.#headerBuffer, 0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
     const copy = this.#header;

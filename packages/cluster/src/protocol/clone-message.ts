@@ -6,7 +6,7 @@ import type { PayloadSource } from '@aeron/codecs/internal';
 import { checkMessageRange } from '@aeron/codecs/internal';
 import { AtomicBuffer, checkDuplicatePackage, throwInvalidArgument } from '@aeron/core/internal';
 
-/** Copies a message that has to wait, because its owner may change the bytes in the meantime. */
+/** Copies a message before it is queued, because the caller may reuse its buffer. */
 export function cloneMessage(message: MessageBytes | MessageParts, offset = 0, length?: number): Uint8Array {
   const bytes = messageView(message);
   checkMessageRange(bytes, offset, length ?? bytes.length - offset);
@@ -14,11 +14,7 @@ export function cloneMessage(message: MessageBytes | MessageParts, offset = 0, l
   return new Uint8Array(bytes.subarray(offset, length === undefined ? undefined : offset + length));
 }
 
-/**
- * The bytes of a message in one array, without a copy if possible.
- *
- * @throws AeronError INVALID_ARGUMENT if the argument is not a valid message.
- */
+/** Returns a message as one array, without a copy if possible. @throws AeronError INVALID_ARGUMENT. */
 export function messageView(message: MessageBytes | MessageParts): Uint8Array {
   return Array.isArray(message)
     ? Buffer.concat((message as MessageParts).map(partToBytes))

@@ -17,8 +17,7 @@ export function addConcurrentPublication(
 }
 
 /**
- * A new leader requests this many publications to clients at a time. The media driver runs commands in order, so
- * without a limit the commands of the election could wait behind a thousand such requests. The same limit applies to
- * the connecting clients of one identity.
+ * Maximum concurrent requests for egress publications, by a new leader or for the connecting clients of one identity.
+ * The driver runs commands in order, so a thousand such requests would delay the election's commands.
  */
 export const MAX_CONCURRENT_EGRESS_ADDS = 16;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/**
- * @returns a function that finds the name of an enumeration value. That function returns undefined for a value that
- * only newer versions know.
- */
+/** Returns a function that maps an enum value to its name, or to undefined if the value is unknown. */
 export function enumNames<E extends Readonly<Record<string, number>>>(
   enumeration: E,
 ): (value: number) => keyof E | undefined {

@@ -16,7 +16,7 @@ const MAX_REQUEST_LENGTH = 3000;
 const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove', 'find', 'withdraw'] as const;
 
 /**
- * A request to list or change the members. It names a goal, so it is safe to retry.
+ * A request to list or change the members. It describes the desired state, so it is idempotent.
  *
  * The leader does not store requests, so it can't distinguish a completed removal from a mistyped name. A sender that
  * removes a member therefore first looks up the member's id with `find`. A tool cancels its request with `withdraw`.
@@ -33,7 +33,7 @@ export interface MemberRequest {
 export const RESPONSE_CODES = ['DONE', 'RETRY', 'REFUSED', 'STARTED'] as const;
 
 export interface MemberResult {
-  /** BEGUN is like RETRY, except that the change can now happen even without another request. */
+  /** STARTED is like RETRY, except that the change may now complete without another request. */
   readonly code: (typeof RESPONSE_CODES)[number];
   readonly text: string;
   /** The id of the member that the request is about. It is set when the request is done. */
@@ -80,7 +80,7 @@ export interface ClusterMemberInfo extends MemberState {
   readonly role: MemberRole;
 }
 
-/** What a client gets when its request is done. */
+/** The result of a completed membership request. */
 export interface MemberReport {
   readonly members: readonly ClusterMemberInfo[];
   readonly memberId?: number | undefined;

@@ -17,7 +17,7 @@ export type ClusterMessageFields<Name extends ClusterMessageName> = Parameters<
 
 /** Enough bytes for any message, not counting its groups and variable-length fields. */
 const FIXED_LENGTH = 256;
-/** The space for one element of a group, in bytes. */
+/** The bytes reserved for each element of a repeating group. */
 const ELEMENT_LENGTH = 64;
 const INITIAL_LENGTH = 2048;
 /** The number of attempts for an offer. An offer fails once when the publication rotates to its next term. */
@@ -32,7 +32,7 @@ export class MessageWriter {
     this.#trailer = trailer;
   }
 
-  /** The message that was encoded last. */
+  /** The buffer that holds the last encoded message. */
   get buffer(): AtomicBuffer {
     return this.#buffer;
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A running service can't load a snapshot. So a member replaces its state by restarting module and services. */
+/** A running service cannot load a snapshot, so a member replaces its state by restarting its module and services. */
 import { AeronError, AgentTerminationError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
 
 /** Returns the error that the agent of the module or of a service throws to restart. See `startRestartable`. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Accepts two kinds of request that applications written for Java Aeron send incomplete: the last field is missing, and
- * so is its length. A Java member reads zeros beyond the end of such a message, and so treats the field as empty.
+ * Accepts two requests that Java Aeron applications send without their last field and its length prefix. A Java member
+ * reads zeros beyond the end of such a message, and so treats the field as empty.
  */
 
 import { checkMessageNotNewer } from '@aeron/codecs/internal';
@@ -32,11 +32,7 @@ export function routeRequest<Context>(
   }
 }
 
-/**
- * Completes a request that lacks its last field.
- *
- * @returns a copy with an empty last field; undefined if anything else is wrong with the message.
- */
+/** Returns a copy of the request with an empty last field appended, or undefined if it is still invalid. */
 function withLastField(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer | undefined {
   const templateId = length < header.length ? undefined : header.templateId(buffer, offset);
   const row = [messages.AdminRequest, messages.BackupQuery].find((each) => each.templateId === templateId);

@@ -10,7 +10,7 @@ import { SESSION_HEADER_LENGTH } from './session-header.ts';
 /** A batch copies each payload twice. For a larger payload, that costs more than a separate offer. */
 export const MAX_BATCHED_LENGTH = 512;
 const MAX_MESSAGE_LENGTH = SESSION_HEADER_LENGTH + MAX_BATCHED_LENGTH;
-/** Messages begin at multiples of 8, so that they are copied by words. */
+/** Messages are 8-byte aligned, so that they can be copied word by word. */
 const WORD_MASK = 7;
 
 /** Returns a reader for consecutive messages that have the same session header, and fit into one `SessionBatch`. */
@@ -40,7 +40,7 @@ export class SessionBatch {
     return this.messages.push(vector) < MAX_BATCH_MESSAGES;
   }
 
-  /** @returns how many of the messages, from the first on, the publication accepted. */
+  /** Offers the batch. @returns the number of leading messages that the publication accepted. */
   offerTo(publication: Publication): number {
     const count = Math.max(publication.offerBatch(this.messages), 0);
     // An offer also stops at the end of a term. The next term usually has space.

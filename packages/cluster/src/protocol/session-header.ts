@@ -14,8 +14,8 @@ export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.compu
 export const ENTRY_OVERHEAD_LENGTH: number = DATA_HEADER_BLOCK_LENGTH + SESSION_HEADER_LENGTH;
 
 /**
- * The timestamp by which a client marks a session message as a query. Every leader overwrites the timestamp of an
- * ingress message, so a leader that does not know the mark just appends an ordinary message.
+ * The timestamp value that marks a session message as a query. Leaders overwrite ingress timestamps, so a leader
+ * without query support appends the query as an ordinary message.
  */
 export const QUERY_MARK = -0x51_55_45_52_59;
 
@@ -28,7 +28,6 @@ export function isSessionMessage(buffer: AtomicBuffer, offset: number, length: n
   return length >= SESSION_HEADER_LENGTH && buffer.view.getInt32(offset + IDS_OFFSET, true) === SESSION_MESSAGE_IDS;
 }
 
-/** Allocates a header with its own buffer. */
 export function newSessionHeader(): SessionMessageHeaderFlyweight {
   return new SessionMessageHeaderFlyweight()
     .wrapAndApplyHeader(AtomicBuffer.allocate(SESSION_HEADER_LENGTH), 0)

@@ -32,8 +32,7 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
 export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {
-    // A Java archive ignores the first request, but responds to this second one. So that response shows whether the
-    // first request is supported.
+    // Detects support: a Java archive ignores DurablePositionRequest, but responds to this later request.
     yield* settled('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
     return request.isDone ? (yield* settled('ASK_DURABLE', request)).relevantId : undefined;
   } finally {
@@ -70,10 +69,7 @@ export function* makeSnapshotDurable(archive: ArchiveSession, recordingId: numbe
   yield* makeDurable(archive, recordingId, yield* snapshotLength(archive, recordingId));
 }
 
-/**
- * Returns the length of a snapshot. Its recording may still be active, because it stops only some time after the last
- * message.
- */
+/** Returns the length of a snapshot, whose recording may stay active for a while after the last message. */
 export function* snapshotLength(archive: ArchiveSession, recordingId: number): Task<number> {
   return activePosition(archive, recordingId) ?? (yield* stoppedPosition(archive, recordingId));
 }
@@ -100,7 +96,6 @@ export function* stopRecording(archive: ArchiveSession, recordingId: number): Ta
   return yield* stoppedPosition(archive, recordingId);
 }
 
-/** Truncates a stopped recording. */
 export function* truncateRecording(archive: ArchiveSession, recordingId: number, position: number): Task<void> {
   yield* settled('TRUNCATE_RECORDING', archive.request('TruncateRecordingRequest', { recordingId, position }));
 }

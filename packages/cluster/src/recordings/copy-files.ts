@@ -47,10 +47,7 @@ interface Target {
 export class FileCopier {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
   readonly #clusterDirectory: string;
-  /**
-   * By path, the prefix of each file that is known to be durable on the disk. With it, the work of a failed attempt is
-   * not repeated.
-   */
+  /** The durable prefix of each file, by path, so that a retry does not repeat the work of a failed attempt. */
   readonly #known = new Map<string, FilePrefix>();
 
   /**
@@ -85,7 +82,7 @@ export class FileCopier {
     }
   }
 
-  /** Like `copy`, but it does not throw if no source has some blocks. The result lists those blocks instead. */
+  /** Like `copy`, but lists the blocks that no source has in the result instead of throwing. */
   *copyAvailable(wanted: FileLists, pool: SourcePool): Task<CopiedFiles> {
     const { files } = this.#platform;
     const targets = this.#targetsOf(wanted);
@@ -119,7 +116,7 @@ export class FileCopier {
     });
   }
 
-  /** @returns undefined if the file is known to be complete. */
+  /** Verifies and repairs one file. @returns undefined if the file is already known to be complete. */
   *#complete(target: Target, pool: SourcePool): Task<RepairResult | undefined> {
     const { files } = this.#platform;
     const { directory, file } = target;
@@ -130,8 +127,7 @@ export class FileCopier {
     }
     const { corrupt } = yield* inspectFile(files, directory, file, neededBlockRanges(file, trusted));
     if (corrupt.length > 0 && pool.sources.length > 0) {
-      // The file is marked as unverified before the repair. Otherwise a crash could leave a file of the right length
-      // with holes, which only the scrub would find.
+      // Marks the file as unverified first, because a crash during the repair could leave holes at the correct length.
       markFile(files, directory, file.name, 'unverified');
       yield* synced(files.startDirectorySync(directory));
     }

@@ -21,7 +21,7 @@ const HEDGE_DELAY_NS = 500e6;
 const ZEROS_LENGTH = 512 * 1024;
 const OTHER_INCARNATION = 'its copy is from another incarnation of the cluster';
 
-/** The sources for any number of files. A source is connected only when the sources before it have not delivered. */
+/** The sources of service files. Each is connected lazily, only if the preceding sources fail to deliver. */
 export class SourcePool {
   readonly sources: readonly FileSource[];
   readonly #clock: Clock;
@@ -37,10 +37,7 @@ export class SourcePool {
     this.#connectLimitNs = connectLimitNs;
   }
 
-  /**
-   * Polls the sources. Call it also while other work takes long, because an archive closes a session whose responses
-   * are not read.
-   */
+  /** Polls the sources. Keep calling it during long work, because an archive closes sessions that are not read. */
   poll(): void {
     for (const source of this.#requestedNs.keys()) {
       source.poll();
@@ -82,7 +79,6 @@ export class SourcePool {
     }
   }
 
-  /** As `FileSource.read`. */
   *read(source: FileSource, range: FileRange): Task<Uint8Array> {
     try {
       return yield* source.read(range);
@@ -115,15 +111,9 @@ export interface Fetched {
   readonly missing: readonly ByteRange[];
   /** Why each source did not deliver the missing ranges. See `problemsText`. */
   readonly problems: ReadonlyMap<FileSource, string>;
-  /**
-   * True if the sources' blocks do not continue the local prefix. The caller must drop what was delivered, and fetch
-   * the file from its start.
-   */
+  /** True if the fetched blocks do not match the local prefix. Discard them, and fetch the whole file. */
   readonly isPrefixForeign?: boolean;
-  /**
-   * A source that delivered blocks of another incarnation. The caller must drop what was delivered, and fetch again
-   * without this source.
-   */
+  /** A source that delivered blocks of another incarnation. Discard them, and fetch again without this source. */
   readonly foreignSource?: FileSource | undefined;
 }
 
@@ -132,10 +122,7 @@ export interface FetchedFile {
   readonly file: ListedFile;
   /** The sources to skip, because they were a `foreignSource` for this file. */
   readonly without?: readonly FileSource[];
-  /**
-   * True if an earlier attempt has already compared the incarnations. The comparison is then skipped, because it can
-   * require reading the whole file.
-   */
+  /** True to skip the incarnation check, which an earlier attempt has done and which may read the whole file. */
   readonly isRetry?: boolean;
 }
 
@@ -257,10 +244,7 @@ class BlockRangeFetch {
     return undefined;
   }
 
-  /**
-   * Whether any source turns out to have blocks of another incarnation before `position`. For example, a source has
-   * such blocks if `position` lies in the middle of a block in its copy.
-   */
+  /** Whether a source's blocks before `position` are from another incarnation, e.g. if its block boundaries differ. */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
       const mayBeWithin = source !== this.#source && reader.isHeaderMissingAt(position) && !this.#wanted.isRetry;

@@ -11,10 +11,7 @@ import { readerOfPath } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
 
-/**
- * The term length for the archive's responses. Without it, the channel would use the minimum term length, which allows
- * only 32 KiB in flight.
- */
+/** The term length for archive responses. The default is the minimum, which allows only 32 KiB in flight. */
 const RESPONSE_TERM_LENGTH = '1m';
 /** The maximum number of polls of the session in one step. One poll reads about one chunk. */
 const POLLS_PER_STEP = 64;
@@ -32,7 +29,7 @@ export interface FileSource {
   /** The incarnation id of its files, if that is known. */
   readonly incarnation?: string;
   /**
-   * Does the work that is due. The first call starts to connect.
+   * Polls the connection. The first call starts to connect.
    *
    * @returns whether the source can be read now; or a string with the reason if it never can.
    */
@@ -55,7 +52,7 @@ export interface MemberArchive extends CopySource {
   readonly memberId: number;
 }
 
-/** The archive of a member, which reads the files on this process's behalf. */
+/** Reads service files through a member's archive. */
 export class ArchiveFileSource implements FileSource {
   readonly label: string;
   readonly #connect: () => AsyncConnect;
@@ -124,17 +121,13 @@ export class ArchiveFileSource implements FileSource {
       }
       return bytes;
     } catch (error) {
-      // A Java archive never responds. So one timeout marks the source as failed, or each file would cost another
-      // timeout.
+      // A Java archive never responds, so a timeout fails the whole source. Otherwise every file would time out.
       this.#failure ??= request.error?.code === 'TIMEOUT' ? request.error.message : undefined;
       throw error;
     }
   }
 
-  /**
-   * Notifies the member that its copy is corrupt. A failed report only delays the repair, because that member's scrub
-   * finds the corruption too.
-   */
+  /** Notifies the member that its copy is corrupt. Best effort, because its scrub also finds the corruption. */
   *reportCorruption({ name, ...place }: Omit<FileRange, 'length'>): Task<void> {
     const fields = { ...place, length: 0, clusterId: this.#clusterId, fileName: storedName(name) };
     const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
@@ -158,10 +151,7 @@ export function directorySource(files: Files, clusterDirectory: string): FileSou
   };
 }
 
-/**
- * Lets other members and backups read the files of this member. The archive's response has the milliseconds since the
- * files were last read, or -1.
- */
+/** Lets other members and backups read this member's files. The response is the ms since the last read, or -1. */
 export function shareFiles(
   archive: ArchiveSession,
   config: { readonly clusterId: number; readonly servicesDirectoryName: string },

@@ -27,7 +27,7 @@ export interface RecordingRange extends ReplaySource {
 /** Receives a whole message, and the position at which it ends. @returns true if no further message is wanted. */
 export type OnMessage = (buffer: AtomicBuffer, offset: number, length: number, position: number) => boolean;
 
-/** See `readReplay`. */
+/** Replays a range, and passes its messages to `onMessage`. See `readReplay`. */
 export function* readRecording(archive: ArchiveSession, range: RecordingRange, onMessage: OnMessage): Task<number> {
   if (range.startPosition >= range.stopPosition) {
     return 0;
@@ -67,7 +67,7 @@ export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?
           try {
             isEnough = onMessage(buffer, offset, length, header.position);
           } catch (error) {
-            // Stored for later: if it were thrown here, it would go to the error handler of the Aeron client.
+            // Rethrown below, because an error thrown here would go to the Aeron client's error handler.
             failure = toError(error);
             isEnough = true;
           }

@@ -28,10 +28,7 @@ export class Recording {
   #asyncError: Error | undefined;
   #hasStopped = false;
 
-  /**
-   * Asks the archive to start recording.
-   * @param recordingId the recording to extend. If it is not given, the archive creates a new recording.
-   */
+  /** Asks the archive to start a new recording, or to extend the recording `recordingId`. */
   constructor(archive: ArchiveSession, { channel, streamId, sourceLocation }: RecordingSource, recordingId?: number) {
     const fields = { channel, streamId, sourceLocation: SourceLocation[sourceLocation], autoStop: true };
     const follower: Parameters<ArchiveSession['request']>[2] = {
@@ -53,12 +50,12 @@ export class Recording {
         : archive.request('ExtendRecordingRequest2', { ...fields, recordingId }, follower);
   }
 
-  /** Known after `started`. */
+  /** Valid after `started()` has completed. */
   get recordingId(): number {
     return this.#recordingId;
   }
 
-  /** The position that the archive has reached; -1 before `started`. */
+  /** The recorded position, or -1 until `started()` has completed. */
   get position(): number {
     if (this.#counterId !== NULL_COUNTER_ID) {
       const position = this.#archive.aeron.countersReader.getCounterValue(this.#counterId);
@@ -82,7 +79,6 @@ export class Recording {
     return this.#asyncError;
   }
 
-  /** @throws the failure, if there is one. */
   check(): void {
     const { failure } = this;
     if (failure !== undefined) {

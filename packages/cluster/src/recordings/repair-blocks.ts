@@ -11,20 +11,19 @@ import { type Fetched, type FetchedFile, fetchBlockRange, type SourcePool } from
 import type { FileSource } from './file-sources.ts';
 
 /**
- * The limit for the fetched bytes of a block range that are held in memory. Bytes beyond this length are fetched a
- * second time.
+ * Maximum bytes of a block range to buffer in memory. The rest is fetched again for writing.
  *
- * Nothing is written until the end of the block range has shown that its blocks are from this incarnation, because
- * wrong blocks would look intact once written.
+ * Nothing is written until the range's final checksum proves that its blocks are from this incarnation, because wrong
+ * blocks would look intact once written.
  */
 const MAX_BUFFERED_BYTES = 48 * 1024 ** 2;
-/** How long a member waits for a source to connect, if the member can run without the blocks that it is repairing. */
+/** The connect timeout for a source, when the member can run without the blocks that it is repairing. */
 export const CONNECT_LIMIT_NS = 2.5e9;
 
 interface RepairTarget extends FetchedFile {
   readonly files: Files;
   readonly directory: string;
-  /** True if the sources may be from any incarnation. Then only blocks that lead to a known checksum are accepted. */
+  /** True if the sources may be from another incarnation, so blocks must chain to a known checksum. */
   readonly needsVerification?: boolean;
   /** Called if a write hits a bad sector. That sector may also have held a part of a block outside the block range. */
   readonly onBadSector?: () => void;
@@ -34,11 +33,7 @@ export interface RepairResult extends Pick<Fetched, 'missing' | 'problems'> {
   readonly writtenLength: number;
 }
 
-/**
- * Repairs the corrupt block ranges of a file. The task completes when the written blocks are durable.
- *
- * @throws Error if the local disk fails.
- */
+/** Durably repairs the corrupt block ranges of a file. @throws Error if the local disk fails. */
 export function* repairBlocks(
   pool: SourcePool,
   target: RepairTarget,
@@ -58,7 +53,7 @@ export function* repairBlocks(
   }
   if (result.writtenLength > 0) {
     yield* synced(startFileSync(files, path));
-    // The `needed` mark is removed. The service's next read shows whether it is still missing data.
+    // Removes the marker that requests a repair. The service's next read detects any data that is still missing.
     deleteIfPresent(files, filePath(directory, file.name, 'needed'));
     if (isNew) {
       yield* synced(files.startDirectorySync(directory));
@@ -71,7 +66,7 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
   const { held, bufferedEnd, without, ...fetched } = yield* fetchToMemory(pool, target, blockRange);
   if (fetched.isPrefixForeign) {
     // The fetched blocks do not continue the local blocks before the block range, so one of the two is from another
-    // incarnation. The repair restarts at an earlier position, and accepts only blocks that lead to the known checksum
+    // incarnation. The repair restarts at an earlier position, and accepts only blocks that chain to the known checksum
     // at the end.
     const from = neededBlockRanges(target.file).findLast((each) => each.from <= blockRange.from)?.from ?? 0;
     const wider = { ...blockRange, from, previousChecksum: undefined };
@@ -103,10 +98,7 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
   return { missing, problems: fetched.problems, writtenLength };
 }
 
-/**
- * Fetches a block range of a file into memory. If a source delivered blocks of another incarnation, the range is
- * fetched again without that source.
- */
+/** Fetches a block range into memory. Retries without any source that delivers blocks of another incarnation. */
 function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: BlockRange) {
   for (const without: FileSource[] = []; ; ) {
     const held: (readonly [position: number, bytes: Uint8Array])[] = [];

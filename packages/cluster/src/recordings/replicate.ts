@@ -12,7 +12,7 @@ import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts
 import type { MemberFiles } from '../files/member-files.ts';
 import { activePosition, makeDurable, purgeRecording, stoppedPosition, stopRecording } from './archive-calls.ts';
 
-// Copies a recording from another archive. The caller polls the session of the local archive.
+// The remote archive from which recordings are replicated.
 
 export interface CopySource {
   /** The channel on which the other archive accepts clients. */
@@ -40,7 +40,7 @@ export interface Copy {
 
 interface ReplicateOptions {
   readonly stopPosition?: number;
-  /** The session id of the replay, and so of the copy. It must not have been used before. */
+  /** The session id for the replay and the new recording. It must not have been used before. */
   readonly sessionId?: number;
   readonly onProgress?: (position: number) => void;
 }
@@ -55,7 +55,7 @@ export function memberSource(
   if (member.archiveResponseEndpoint === '') {
     return source;
   }
-  // This archive responds on the path of the request, which also works through a NAT.
+  // Uses a response channel, which also works through a NAT.
   const uri = ChannelUri.parse(config.replicationChannel);
   uri.remove('endpoint');
   uri.put('control', member.archiveResponseEndpoint);
@@ -141,8 +141,7 @@ export function* replicate(
 }
 
 /**
- * Stops a replication, even if the archive has not responded to its request yet. The copy must not keep running while
- * the next leader's log is recorded.
+ * Stops a replication, even if its request is still pending. It must not run while the next leader's log is recorded.
  */
 function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void {
   if (!request.isDone) {
@@ -187,8 +186,7 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
     }
     return snapshots.map((snapshot, index) => ({ ...snapshot, recordingId: copies[index]?.dstRecordingId }));
   } catch (error) {
-    // The copies are deleted, so that repeated attempts don't fill the disk. If that fails too, `deleteOrphanedCopies`
-    // deletes them later.
+    // Deletes the partial copies, so that retries don't fill the disk. `deleteOrphanedCopies` is the fallback.
     for (const { dstRecordingId } of copies.filter((copy) => copy.dstRecordingId !== NULL_VALUE)) {
       yield* deleteCopy(archive, dstRecordingId);
     }
@@ -196,10 +194,7 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
   }
 }
 
-/**
- * Deletes the pending copies that recording.log does not list. Store finished copies in recording.log before you call
- * it.
- */
+/** Deletes pending copies that recording.log does not list. Add finished copies to recording.log first. */
 export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
   for (const pending of memberFiles.record.pendingCopies) {
     const found = yield* listRecordings(archive, pending.minRecordingId);
@@ -215,7 +210,7 @@ export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: Memb
   }
 }
 
-/** @returns undefined if the archive rejects the request, or the copy does not stop in time. */
+/** Stops and purges a copy. @returns undefined if the archive rejects that, or the copy does not stop in time. */
 function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | undefined> {
   const { aeron, config } = archive;
   const problem = withFields`timed out waiting for the replication to stop: recordingId=${recordingId}`;

@@ -57,15 +57,15 @@ import { type Recording, recordPublication } from './recording.ts';
 
 const TYPE_IDS = { module: 1, service: 2 } as const;
 
-/** A service acknowledges with this in place of a recording id, if it will send `SnapshotWritten`. */
+/** The recording id in a service's ack when the snapshot is written in the background. `SnapshotWritten` follows. */
 export const WRITTEN_IN_BACKGROUND = -2;
 
 const MIN_TERM_LENGTH = 64 * 1024;
-/** The maximum term length that is chosen for speed. Larger terms do not make a snapshot faster. */
+/** The term length above which a snapshot is written no faster. */
 const STREAMING_TERM_LENGTH = 1024 ** 2;
-/** The maximum term length that is ever chosen. Larger terms do not allow larger messages. */
+/** The term length above which the maximum message length no longer grows. */
 const MAX_TERM_LENGTH = 128 * 1024 ** 2;
-/** A term must be this many times as long as the longest message. */
+/** The ratio of term length to maximum message length. */
 const MESSAGES_PER_TERM = 8;
 /** An upper bound for the header and the fixed-length fields of any entry. */
 const MAX_FIXED_LENGTH = 128;
@@ -105,10 +105,7 @@ export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
   readonly writeBody: (writer: SnapshotWriter) => Task<void>;
 }
 
-/**
- * @returns the id of the recording, when everything is recorded.
- * @throws Error if the snapshot failed, whatever the reason.
- */
+/** Writes a snapshot, and returns its recording id once it is fully recorded. @throws Error on any failure. */
 export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): Task<number> {
   const { owner, leadershipTermId, logPosition, appVersion, minReaderVersion, timeUnit } = snapshot;
   const marker = {
@@ -179,7 +176,7 @@ export class SnapshotWriter {
     this.recording = recording;
   }
 
-  /** Waits while there is back pressure. */
+  /** Offers a message, and retries while back pressured. */
   *write(message: MessageBytes | MessageParts): Task<void> {
     for (let result = this.publication.offer(message); result < 0; result = this.publication.offer(message)) {
       if (!isRetryable(result)) {

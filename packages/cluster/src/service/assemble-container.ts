@@ -67,10 +67,7 @@ import { ServiceIoObserver } from './service-io-observer.ts';
 import { ServiceLifecycle } from './service-lifecycle.ts';
 import { StandbyReaders } from './standby-readers.ts';
 
-/**
- * Each cluster has 100 stream ids for the responses of the archive. The ids of its services follow the id of its
- * consensus module.
- */
+/** Each cluster has 100 stream ids for archive responses: first the consensus module's, then the services'. */
 const STREAMS_PER_CLUSTER = 100;
 const FIRST_RESPONSE_STREAM = 121;
 
@@ -351,12 +348,9 @@ function writeHeader(config: ContainerConfig, markFile: MarkFile): void {
 
 const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
-/** The pause after background work fails. Without it, the work would fail again in each duty cycle. */
+/** The retry delay after background work fails, so that it does not fail in every duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
-/**
- * How late a tick may be while the service waits for the log. All its other work causes a wake-up, so only its
- * heartbeats depend on the tick.
- */
+/** The tolerated tick delay while the service is idle. Only heartbeats depend on the tick then. */
 const TICK_SLACK_NS = 250_000_000;
 
 class ServiceAgent implements Agent {
@@ -373,7 +367,7 @@ class ServiceAgent implements Agent {
   #nextActivityMs = 0;
   #isIdle = false;
   #backgroundAtNs = Number.NEGATIVE_INFINITY;
-  /** The step that the task is waiting in. */
+  /** The name of the step in which the main task is suspended. */
   #stepName = '';
 
   constructor(dependencies: ServiceDependencies, markFile: MarkFile, heartbeat: Counter) {

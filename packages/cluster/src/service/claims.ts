@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Lets a service write a message without its own buffer. The message is sent like any other once it is complete, so a
- * writer that fails has sent nothing, on any member.
- */
+/** Lets a service write a message into a provided buffer. Nothing is sent if the writer throws. */
 import { AeronError, type AtomicBuffer, checkArgument, Expect, requireSyncResult } from '@aeron/core/internal';
 import { BoundedBuffers, CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 
@@ -17,11 +14,7 @@ export class Claims {
   readonly #buffers = new BoundedBuffers();
   #isWriting = false;
 
-  /**
-   * Calls `write` once.
-   *
-   * @returns the message, which is valid until the next claim.
-   */
+  /** Calls `write` once, and returns the message, which is valid until the next claim. */
   write(length: number, write: ClaimWriter): AtomicBuffer {
     if (this.#isWriting) {
       throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', 'a service cannot start a claim while another claim is open');

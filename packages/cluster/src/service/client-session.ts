@@ -81,10 +81,7 @@ export class ClientSession {
     return this.#egress.maxMessageLength;
   }
 
-  /**
-   * @internal Whether many bytes are queued for the client. This differs between the members, so only the response to a
-   * query may depend on it.
-   */
+  /** @internal Whether the client's queue is filling up. It differs between members, so only queries may use it. */
   get isCongested(): boolean {
     return this.#egress.isCongested;
   }
@@ -125,38 +122,28 @@ export class ClientSession {
   }
 }
 
-/**
- * When the service closes a session, the client may still read its last messages. The session gives up if the client
- * reads nothing for this long.
- */
+/** How long a closing session waits for the client to read its last messages without any progress. */
 const CLOSE_TIMEOUT_NS = 10e9;
 
-/**
- * The heap memory that a waiting message takes in addition to its bytes: a record, a view, the view's buffer, and a
- * slot in an array.
- */
+/** The heap overhead of a queued message: its object, a view, the view's buffer, and an array slot. */
 export const WAITING_OVERHEAD_LENGTH = 352;
-/** All sessions of one caller together may queue this many times the limit of one session. */
+/** The queue limit for all sessions of one caller, as a multiple of the limit for one session. */
 const SESSIONS_PER_CALLER = 4;
-/**
- * A session is congested when its queue is fuller than this fraction. The rest of the queue is left for the messages
- * that one log entry may send.
- */
+/** The queue fill ratio above which a session is congested. The rest is headroom for one log entry's messages. */
 const CONGESTED_FRACTION = 1 / 4;
 const SHORT_QUEUE_LENGTH = 4096;
 
-/** The dependencies that all sessions of a service share. */
 export interface EgressDependencies {
   readonly aeron: Aeron;
   readonly state: ServiceLogState;
   readonly claims: Claims;
   readonly hold: ResponseHold;
   readonly ioObserver: ServiceIoObserver;
-  /** The memory limit for the messages that wait for one client, in bytes. */
+  /** The memory limit for one client's queued messages, in bytes. */
   readonly maxWaitingLength: number;
-  /** The memory limit for the waiting messages of all clients together, in bytes. */
+  /** The memory limit for all clients' queued messages, in bytes. */
   readonly maxTotalLength: number;
-  /** The memory that waiting messages currently use, by the owner of their sessions. */
+  /** The memory used by queued messages, by session owner. */
   readonly waitingByOwner: Map<string, number>;
   readonly waitingTotal: { length: number };
   readonly onError: ErrorHandler;
@@ -172,7 +159,7 @@ interface WaitingMessage {
   readonly bytes: Uint8Array;
   readonly leadershipTermId: number;
   readonly timestamp: number | bigint;
-  /** See `ResponseHold`. */
+  /** The log position of the last failure before this message, which `ResponseHold` must release first. */
   readonly failedPosition: number;
 }
 
@@ -183,10 +170,7 @@ export class SessionEgress {
   readonly #header = newSessionHeader();
   #headerTermId = -1;
   #headerTimestamp: number | bigint = 0;
-  /**
-   * For a relayed session, `#gateway` is the gateway's session, whose stream it uses. For a gateway's session,
-   * `#relayed` has the connected sessions that use its stream.
-   */
+  /** The gateway session whose stream this relayed session uses. A gateway lists its sessions in `#relayed`. */
   readonly #gateway: SessionEgress | undefined;
   #relayed: Set<SessionEgress> | undefined;
   #isLeader = false;
@@ -194,9 +178,7 @@ export class SessionEgress {
   #publication: Publication | undefined;
   #waiting: WaitingMessage[] = [];
   #waitingLength = 0;
-  /**
-   * Collects the small responses to consecutive entries of this session. It is used only while no message is queued.
-   */
+  /** Batches small responses to consecutive entries of this session. Used only while the queue is empty. */
   #batch: SessionBatch | undefined;
   /** Set while the session is closing, and `count` queued messages must still be sent first. */
   #closing: { count: number; deadlineNs: number | undefined } | undefined;
@@ -241,10 +223,7 @@ export class SessionEgress {
     this.#dependencies.busy.add(this);
   }
 
-  /**
-   * Starts to use the stream of the gateway. It does nothing if the gateway's session has closed, because this session
-   * is then about to close too.
-   */
+  /** Attaches to the gateway's stream, unless the gateway's session has closed. This session then closes soon too. */
   #joinGateway(): void {
     const gateway = this.#gateway;
     if (gateway === undefined || !gateway.#isLeader) {
@@ -279,10 +258,7 @@ export class SessionEgress {
     }
   }
 
-  /**
-   * Closes the session once the queued messages are sent. The module sends its close notice on the same stream, and
-   * that notice must not overtake them.
-   */
+  /** Closes the session after the queued messages are sent, so that the module's close event cannot overtake them. */
   close(): void {
     this.#sendBatch();
     if (this.#waiting.length === 0) {
@@ -328,7 +304,7 @@ export class SessionEgress {
     this.#enqueue({ bytes: cloneMessage(message, offset, length), leadershipTermId, timestamp, failedPosition });
   }
 
-  /** Messages that the publication does not accept go to the queue, whose next offer finds the reason. */
+  /** Offers the batch, and queues the messages that were not accepted. The next offer handles any error. */
   #sendBatch(): void {
     const batch = this.#batch;
     if (batch === undefined || batch.messages.length === 0 || this.#publication === undefined) {
@@ -351,7 +327,7 @@ export class SessionEgress {
     this.#waiting.push(message);
     busy.add(this);
     const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + message.bytes.length);
-    // If the window is open, the first message waits only until the driver has reserved its memory.
+    // With an open window, the first message waits for the driver to reserve memory, so it is not counted as unread.
     const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
     const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#waiting[0]?.bytes.length ?? 0) : 0);
     if (unreadLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
@@ -378,11 +354,7 @@ export class SessionEgress {
     return sessionOwner(this.#info) ?? `session:${this.#info.clusterSessionId}`;
   }
 
-  /**
-   * Adds `changeLength` to the memory of the waiting messages.
-   *
-   * @returns the memory that all sessions of the owner hold afterwards.
-   */
+  /** Adjusts the memory usage of queued messages. @returns the new total for all sessions of the owner. */
   #count(changeLength: number): number {
     const { waitingByOwner, waitingTotal } = this.#dependencies;
     const owner = this.#owner();
@@ -446,8 +418,7 @@ export class SessionEgress {
     if (this.#waiting.length === 0) {
       busy.delete(this);
     } else if (sent > 0 && this.#gateway !== undefined) {
-      // Moves this session to the end of the queue, so that the gateway's other sessions are the next to use its
-      // stream.
+      // Moves this session to the end of the set, so that the gateway's sessions use its stream round-robin.
       busy.delete(this);
       busy.add(this);
     }
@@ -492,13 +463,13 @@ export class SessionEgress {
     }
   }
 
-  /** @returns false if the message has to wait. */
+  /** Offers a message. @returns false if it must be retried. */
   #offer(publication: Publication, message: MessageBytes | MessageParts, offset?: number, length?: number): boolean {
     try {
       return this.#isDone(offerWithHeader(this.#header, publication, message, offset, length));
     } catch (error) {
-      // The message may be too long for the channel that the client chose. The error is not thrown to the service,
-      // because it would occur only on the leader, and the members would then diverge.
+      // Not rethrown to the service: a message too long for the client's channel fails only on the leader, so the
+      // members would diverge.
       this.#giveUp('failed to send a message to a client', toError(error).message);
       return true;
     }

@@ -9,13 +9,11 @@ import { gatewayIdOf } from '../state/session-owner.ts';
 import { ClientSession, type ClientSessionInfo, type EgressDependencies, SessionEgress } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
-/**
- * The responses to this many consecutive entries are sent individually, so that no response waits unless there is load.
- */
+/** Batching starts only after this many consecutive entries of a session, so responses wait only under load. */
 const UNBATCHED_COUNT = 4;
 
 interface Entry {
-  /** The container relies only on these fields, because the service can change those of `session`. */
+  /** The container's own copy of the session's properties, because the service can modify those of `session`. */
   readonly info: ClientSessionInfo;
   readonly session: ClientSession;
   readonly egress: SessionEgress;
@@ -26,9 +24,9 @@ export class ClientSessions {
   #entries = new Map<number, Entry>();
   #highestId = -1;
   #isSorted = true;
-  /** The sessions that have work. */
+  /** The sessions that have queued messages or are connecting. */
   readonly #busy = new Set<SessionEgress>();
-  /** The session whose entries the service is applying one after the other, and their number so far. */
+  /** The session of the current run of consecutive entries. `#batchCount` counts those entries. */
   #batchSession: Entry | undefined;
   #batchCount = 0;
   #batch: SessionBatch | undefined;
@@ -66,8 +64,8 @@ export class ClientSessions {
   }
 
   /**
-   * Like `get`, for the next entry of the log. While the entries are from one session, the small responses to that
-   * session are batched, until `flushReplyBatch`. So they never wait for the entry of another session.
+   * Returns the session for the next log entry. Small responses to consecutive entries of one session are batched until
+   * `flushReplyBatch`, or until an entry of another session arrives.
    */
   continueReplyBatch(clusterSessionId: number): ClientSession | undefined {
     if (this.#batchSession?.info.clusterSessionId !== clusterSessionId) {
@@ -80,7 +78,6 @@ export class ClientSessions {
     return this.#batchSession?.session;
   }
 
-  /** Sends the batched responses. */
   flushReplyBatch(): void {
     this.#batchSession?.egress.setBatch(undefined);
     this.#batchSession = undefined;
@@ -99,7 +96,7 @@ export class ClientSessions {
     return Array.from(this.#sorted(), ({ info }) => info);
   }
 
-  /** The sessions are sorted only here, so that opening one stays cheap. */
+  /** Sorts the sessions lazily, so that opening one stays cheap. */
   #sorted(): Iterable<Entry> {
     if (!this.#isSorted) {
       this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
@@ -167,7 +164,7 @@ export class ClientSessions {
   /** Sends queued messages. @returns the work count. */
   poll(nowNs: number): number {
     let workCount = 0;
-    // Small responses go first. At a gateway, each would otherwise wait for a large response of every other session.
+    // Sends small responses first. On a gateway's stream, they would otherwise wait behind large ones.
     if (this.#busy.size > 1) {
       for (const egress of this.#busy) {
         workCount += egress.hasSendPriority ? egress.poll(nowNs) : 0;

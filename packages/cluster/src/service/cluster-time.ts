@@ -14,7 +14,7 @@ export function nowMsOf({ time, timeUnit = 'MILLIS' }: Pick<Cluster, 'time' | 't
   return Math.floor(time / UNITS_PER_MS[timeUnit]);
 }
 
-/** A time in the unit of the cluster's timers. */
+/** Converts milliseconds to the cluster's time unit. */
 export function deadlineOf({ timeUnit = 'MILLIS' }: Pick<Cluster, 'timeUnit'>, timeMs: number): bigint {
   return BigInt(timeMs) * BigInt(UNITS_PER_MS[timeUnit]);
 }

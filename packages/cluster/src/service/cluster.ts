@@ -139,7 +139,7 @@ export class Cluster {
     return this.#state.time;
   }
 
-  /** All 64 bits of `time`. In nanoseconds, `time` and the `timestamp` of a callback are only the nearest number. */
+  /** The exact 64-bit value of `time`. In nanoseconds, `time` and callback timestamps are rounded to a double. */
   get timeExact(): bigint {
     return this.#state.timeExact ?? BigInt(this.#state.time);
   }
@@ -199,11 +199,11 @@ export class Cluster {
   offerFromLeader(message: MessageBytes | MessageParts): void {
     this.#callbacks.requireEntry('offerFromLeader');
     const bytes = messageView(message);
-    this.#ioObserver.onOutput('offer', -1); // the members compare only that the call was made, not its bytes
+    this.#ioObserver.onOutput('offer', -1); // the digest covers only the call, not its bytes
     this.#link.offer(bytes, 0, bytes.length);
   }
 
-  /** @internal The maximum length of a message that this member can offer. */
+  /** @internal The maximum message length for `offer` on this member. */
   get maxOfferLength(): number {
     return this.#link.maxMessageLength;
   }
@@ -283,9 +283,8 @@ export class Cluster {
   }
 
   /**
-   * Has the effect of throwing the error, but the callback continues. The error is logged, and all responses that
-   * follow wait until the members have compared the failure. So call it before you tell a client that its request
-   * failed.
+   * Reports a failure as if the callback had thrown it, but lets the callback continue. Later responses are deferred
+   * until the members have compared the failure, so call it before you send an error response.
    * @internal
    */
   reportFailure(error: unknown): void {
@@ -301,11 +300,7 @@ export class Cluster {
     this.#meter.onRejected();
   }
 
-  /**
-   * Records how long a handler took, for a service with `hasTypedCalls`. Pass only names that the service declared.
-   *
-   * @internal
-   */
+  /** @internal Records a handler's duration, for a service with `hasTypedCalls`. Pass only declared names. */
   recordCall(name: string, durationNs: number): void {
     this.#meter.onCall(name, durationNs);
   }
@@ -345,7 +340,7 @@ export class Cluster {
   }
 }
 
-/** Times in ns are beyond 2^53, so a deadline may be a large number. A value beyond 64 bits means never. */
+/** Converts a deadline above 2^53, as in nanoseconds, to a bigint. Values beyond int64 are clamped to `NEVER`. */
 function exactDeadline(deadline: number | bigint): number | bigint {
   if (typeof deadline !== 'number' && typeof deadline !== 'bigint') {
     return deadline;

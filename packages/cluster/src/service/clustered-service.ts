@@ -60,8 +60,8 @@ export interface StandbyQuery {
   readonly data: Uint8Array;
   /**
    * The age of the service's state. The state includes everything that the cluster had committed `ageMs` before the
-   * query arrived. A value of 0 or less means that the state is missing nothing that the client can have seen
-   * elsewhere. The age is Infinity only if `mayWait` is false.
+   * query arrived. A value of 0 or less means that the state is at least as new as anything that the client has seen.
+   * The age is Infinity only if `mayWait` is false.
    */
   readonly ageMs: number;
   /**
@@ -183,10 +183,7 @@ export interface ClusteredService {
    * `aeron.cluster.service.skip.positions`.
    */
   onSkippedMessage?(session: ClientSession | undefined, buffer: AtomicBuffer, offset: number, length: number): void;
-  /**
-   * Called when a timer expires.
-   * @param correlationId the id that was given to `scheduleTimer`. An id beyond 2^53 is a bigint.
-   */
+  /** Called when a timer expires, with the id given to `scheduleTimer`. An id beyond 2^53 is a bigint. */
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
   /** Called when a new leadership term starts. */
   onNewLeadershipTerm?(term: LeadershipTerm): void;

@@ -30,7 +30,7 @@ import {
 import { importService } from './import-service.ts';
 import type { ServiceObserver } from './service-observer.ts';
 
-/** The options that are code, not data. */
+/** The options whose values are objects or functions. */
 export interface ContainerDependencies extends ServerDependencies {
   /** The service. Needed unless the setting `serviceModule` names one. */
   readonly service?: ClusteredService;
@@ -102,10 +102,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   };
 }
 
-/**
- * Checks at launch that the service has `onSessionMessage`. Without this check, each message would fail while the
- * member looks healthy.
- */
+/** Fails at launch if `onSessionMessage` is missing. Otherwise the member would look healthy but fail every message. */
 function checked(service: ClusteredService): ClusteredService {
   if (typeof service?.onSessionMessage !== 'function') {
     throw new ConfigurationError(

@@ -163,8 +163,6 @@ export const containerSettings = joinSettings(identity, channels, work);
 /** The settings as given, with defaults. */
 export type ContainerSettings = SettingsConfig<typeof containerSettings>;
 
-// The settings of a service container, resolved.
-
 /**
  * The settings that a user may give as options. Each setting can also be given by the same property or environment
  * variable as in Java Aeron.
@@ -176,7 +174,7 @@ export interface DerivedContainerSettings {
   /** Decides which other versions of the application are accepted. If it is undefined, major versions must be equal. */
   readonly appVersionValidator?: AppVersionValidator | undefined;
   readonly serviceName: string;
-  /** An absolute path, as are the next two. */
+  /** An absolute path, like the other directory names. */
   readonly aeronDirectoryName: string;
   readonly clusterDirectoryName: string;
   readonly markFileDirectoryName: string;

@@ -10,10 +10,7 @@ import type { ServiceLogState } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
-/**
- * A report is due as soon as one of these four limits is reached. Each report wakes the consensus module, so several
- * cheap calls share one report, unless the module is waiting for it.
- */
+/** A report is sent when one of these limits is reached. Reports are batched, because each wakes the module. */
 const REPORT_MESSAGE_COUNT = 8;
 const REPORT_WORK_NS = 5 * NS_PER_MS;
 const REPORT_LENGTH = 64 * 1024;
@@ -24,21 +21,14 @@ const AWAITED_WORK_NS = NS_PER_MS;
 const MAX_SESSION_COUNT = 256;
 
 /**
- * A handler's cost estimate is the average duration of its calls. The estimate is recomputed when the calls since the
- * last computation reach this total duration or this count. So a single pause of the thread hardly changes the
- * estimate.
+ * A handler's cost estimate is its average call duration, recomputed after this total duration or call count. Averaging
+ * limits the effect of a single thread pause.
  */
 const ESTIMATE_WORK_NS = 20 * NS_PER_MS;
 const ESTIMATE_CALL_COUNT = 256;
-/**
- * A handler's cost estimate is lowered early if the average duration of its recent calls is far below that estimate.
- * The average must cover at least this many calls.
- */
+/** Minimum number of calls after which a far lower average replaces a handler's cost estimate early. */
 const CHEAP_CALL_COUNT = 4;
-/**
- * A cost estimate below this value is reported as 0. For such cheap calls, the average cost of the session is a good
- * enough estimate.
- */
+/** Estimates below this are reported as 0. The session's average cost is accurate enough for such calls. */
 const MIN_COST_NS = 100_000;
 
 interface SessionCost {
@@ -69,7 +59,7 @@ export class CostMeter {
   #current: SessionCost | undefined;
   #currentLength = 0;
   #reportAtNs = Number.POSITIVE_INFINITY;
-  /** The last query that was handled. */
+  /** The id of the last query that was handled. */
   #queryId = 0;
   #messageCount = 0;
   #workNs = 0;
@@ -88,10 +78,7 @@ export class CostMeter {
     }
   }
 
-  /**
-   * Starts to measure a query.
-   * @param session the sender of the query; undefined if that session closed in the meantime.
-   */
+  /** Starts to measure a query. `session` is undefined if the sender's session has closed. */
   onQuery(session: ClientSession | undefined, queryId: number, length: number): void {
     this.#queryId = queryId;
     if (session === undefined) {
@@ -110,10 +97,7 @@ export class CostMeter {
     }
   }
 
-  /**
-   * Ends one unit of work, and starts the next.
-   * @param isWithinEntry whether the next unit belongs to the same message.
-   */
+  /** Ends one unit of work, and starts the next. `isWithinEntry` is true if both belong to the same message. */
   nextWorkUnit(nowNs: number, isWithinEntry: boolean): void {
     const current = this.#current;
     const durationNs = nowNs - this.startNs;

@@ -22,10 +22,7 @@ const PERIOD_MS = 500;
  */
 const PERIOD_LENGTH = 16 * 1024 ** 2;
 const PAUSE_NS = 200_000_000;
-/**
- * The maximum number of digests that wait for the end of a snapshot. The oldest may be dropped, because each digest
- * covers all earlier ones since the snapshot.
- */
+/** Maximum digests queued during a snapshot. Digests are cumulative, so the oldest can be dropped. */
 const MAX_WAITING_COUNT = 64;
 
 type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
@@ -50,8 +47,7 @@ export class DigestBuilder {
   #roleHash = 0;
   #snapshotHash = 0;
   /**
-   * The digest at the position of the snapshot, set while that snapshot is being written. Later digests wait until
-   * then, so that all digests are sent in the order of their positions.
+   * The digest at the position of the snapshot being written. Later digests are queued behind it, to keep the order.
    */
   #beforeSnapshot: ServiceDigest | undefined;
   readonly #waiting: ServiceDigest[] = [];
@@ -95,8 +91,7 @@ export class DigestBuilder {
       offset,
       length,
     );
-    // The hashes of most outputs are added up, so that the order of the outputs does not matter. A service may produce
-    // them in the order of a Map, and that order can change when a snapshot is loaded.
+    // Most output hashes are summed, so that order is irrelevant: a Map's order can change when a snapshot is loaded.
     if (kind === 'send' || kind === 'closeSession') {
       this.#responseHash = (this.#responseHash + hash) | 0;
     } else {
@@ -104,11 +99,7 @@ export class DigestBuilder {
     }
   }
 
-  /**
-   * Posts a digest immediately, so that the members compare a failure. The digest covers the current entry up to the
-   * failure.
-   * @returns false if no digest can be posted now.
-   */
+  /** Posts a digest up to a failure, so that the members can compare it. @returns false if none can be posted now. */
   onFailure(): boolean {
     this.post();
     return this.#postedPosition === this.#logPosition;
@@ -162,7 +153,7 @@ export class DigestBuilder {
     this.#roleHash = 0;
   }
 
-  /** Posts a digest of the entries so far, unless they have one. */
+  /** Posts a digest, if there are new entries since the last one. */
   post(): void {
     if (this.#logPosition > this.#postedPosition) {
       this.#postedPosition = this.#logPosition;
