@@ -11,7 +11,7 @@ export interface LocalConfiguration {
   readonly configuration: MemberConfiguration;
   /** The latest term in which this member has committed an entry, or -1. */
   readonly committedTermId: number;
-  /** Whether the member runs at these endpoints. */
+  /** Whether this member is running at these endpoints. */
   isAt(endpoints: string): boolean;
 }
 
@@ -19,10 +19,7 @@ export interface ReceivedConfiguration {
   readonly senderId: number;
   readonly configuration: MemberConfiguration;
   readonly isCommitted: boolean;
-  /**
-   * Whether the sender's configuration is known to belong to this cluster. If not, only the sender's own address is
-   * taken from it.
-   */
+  /** Whether the configuration is known to belong to this cluster. If not, only the sender's address is used. */
   readonly isVerified: boolean;
 }
 
@@ -54,9 +51,8 @@ export function chooseConfiguration(own: LocalConfiguration, received: ReceivedC
   if (entry !== undefined && own.isAt(entry.endpoints)) {
     return { action, configuration };
   }
-  // The configuration removes or moves this member. If that comes with a new membership change that is not committed
-  // yet, the member ignores it, because the next leader may roll back the change. A move without a new change can't be
-  // rolled back, and so takes effect immediately.
+  // The configuration removes or moves this member. Ignore it if it is an uncommitted membership change, which the next
+  // leader may roll back. A plain address update can't be rolled back, so it takes effect immediately.
   if (action === 'adopt' && !received.isCommitted) {
     return { action: 'keep', configuration: own.configuration };
   }
@@ -74,15 +70,13 @@ function compareChanges(
   if (isFinal && received.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
-  // A sole voter makes every membership change itself. So if it is notified of a later change, it must have lost that
-  // change: its disk has reverted to an older state. Its own term ids prove nothing here, however high they are,
-  // because it won its elections alone since the disk reverted.
+  // A sole voter makes every membership change itself, so an unknown later change means that its disk reverted to an
+  // older state. Its term ids may still be higher, because it has won elections alone since then.
   if (isFinal && isLater && votersOf(configuration, memberId).otherIds.length === 0) {
     return 'fork';
   }
-  // This member has committed an entry in a term after the sender's change. So this member's configuration is final,
-  // and is normally kept. But if the sender's change is newer than that configuration and is committed, this member
-  // must once have known the change. In that case, this member's disk has reverted to an older state.
+  // This member committed an entry in a term after the sender's change, so it normally keeps its configuration. But if
+  // that change is newer and committed, this member must have lost it: its disk reverted to an older state.
   if (isFinal && received.changeTermId < committedTermId) {
     return isLater && isCommitted ? 'fork' : 'keep';
   }

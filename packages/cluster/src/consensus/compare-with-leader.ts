@@ -12,7 +12,7 @@
 import type { LogTerm, ReadonlyLogTerms } from './log-terms.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 
-/** Entries after `position` are not in the leader's log, nor are the terms after `leadershipTermId`. */
+/** The entries after `position` and the terms after `leadershipTermId` are not in the leader's log. */
 export interface ConflictingSuffix {
   readonly type: 'conflictingSuffix';
   readonly position: number;
@@ -30,7 +30,7 @@ export type LogDifference =
    * it is the leader's current term.
    */
   | { readonly type: 'missingTerm'; readonly term: LogTerm; readonly stopPosition: number }
-  /** The leader's message does not show the difference, because it was meant for a member with a different log. */
+  /** The logs can't be compared, because the leader's message was meant for a member with a different log. */
   | { readonly type: 'unknown' };
 
 const NO_DIFFERENCE: LogDifference = { type: 'none' };
@@ -67,8 +67,8 @@ export function compareWithLeader(
 }
 
 /**
- * Whether the two logs begin at different points. A member that started from another member's snapshot does not know
- * the terms before that snapshot. These missing terms do not mean that the logs conflict.
+ * Whether the logs start at different points. That is no conflict: a member that installed a snapshot lacks earlier
+ * terms.
  */
 function haveDifferentStarts(
   terms: ReadonlyLogTerms,
@@ -90,8 +90,8 @@ function conflictingSuffix(position: number, leadershipTermId: number): LogDiffe
 }
 
 /**
- * Returns the last term to keep when the log is truncated at `position`. A Java leader also names terms that it does
- * not have, as empty terms. If such a term begins after the truncation point in this member's log, it is removed too.
+ * Returns the last term to keep when truncating at `position`. It steps back over terms that begin after that position,
+ * because a Java leader reports terms that it does not have as empty terms.
  */
 function lastTermBefore(terms: ReadonlyLogTerms, leadershipTermId: number, position: number): number {
   let last = leadershipTermId;

@@ -22,22 +22,18 @@ export interface ConfiguredMember {
   readonly role: MemberRole;
 }
 
-/**
- * The members of a cluster. An entry may have further fields, such as addresses, which the consensus rules pass on
- * without reading.
- */
+/** The members of a cluster. Entries may have extra fields, such as addresses, which the consensus rules ignore. */
 export interface Configuration<Entry extends ConfiguredMember = ConfiguredMember> {
-  /** The latest term whose leader is known to have had these members. */
+  /** The latest term whose leader is known to have used this configuration. */
   readonly termId: number;
   /**
-   * Identifies the change that introduced this set of members. A change ends a leadership term, and this is the id of
-   * that term, or -1 for the initial members. Configurations with the same `changeTermId` have the same member ids and
-   * roles.
+   * The leadership term that was ended by the membership change that created this configuration, or -1 for the initial
+   * members. Configurations with the same `changeTermId` have the same member ids and roles.
    */
   readonly changeTermId: number;
   /** The id for the next new member. All lower ids have been used. */
   readonly nextMemberId: number;
-  /** In the order of their ids. */
+  /** Sorted by id. */
   readonly members: readonly Entry[];
 }
 
@@ -46,10 +42,7 @@ export function initialConfiguration<Entry extends ConfiguredMember>(members: re
   return { termId: NULL_VALUE, changeTermId: NULL_VALUE, nextMemberId, members };
 }
 
-/**
- * Whether a member must replace its configuration `own` with `other`. The later term wins, so a change is rolled back
- * if a later leader kept the old members.
- */
+/** Whether `other` supersedes `current`. The later term wins, so a later leader can roll back a change. */
 export function replaces(other: Configuration, own: Configuration): boolean {
   return (
     other.changeTermId !== own.changeTermId && (other.termId - own.termId || other.changeTermId - own.changeTermId) > 0

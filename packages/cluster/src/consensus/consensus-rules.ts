@@ -54,17 +54,11 @@ export interface ConsensusView {
   /** The reason why the member is not ready, apart from its election state. */
   readonly problem: Problem | undefined;
   readonly voters: Voters;
-  /**
-   * Whether this member knows that a quorum has stored its configuration. If so, no election can roll back the
-   * configuration.
-   */
+  /** Whether a quorum is known to have stored this configuration, so that no election can roll it back. */
   readonly isConfigurationCommitted: boolean;
   /** On a leader: the followers that are in recent contact and have caught up. */
   readonly inSyncFollowerIds: readonly number[];
-  /**
-   * On a leader: the recorded position of the slowest voter that reads the live log. It is Infinity if there is no such
-   * voter.
-   */
+  /** On a leader: the recorded position of the slowest voter on the live log, or Infinity if there is none. */
   readonly slowestVoterPosition: number;
   /**
    * On a leader: the disk levels of the voters in `inSyncFollowerIds`, and of active voters that are lagging and low on
@@ -99,7 +93,7 @@ const ELECTION_RULES: Readonly<Record<Exclude<ElectionState, 'CLOSED'>, StateRul
   FOLLOWER_READY,
 };
 
-/** The rules for a member that has just started and loaded its snapshot. */
+/** Creates the rules for a member that has just started and loaded its snapshot. */
 export function createConsensusRules(settings: ConsensusSettings, recovered: RecoveredState): ConsensusView {
   return new ConsensusRules(new Member(settings, recovered));
 }
@@ -234,8 +228,8 @@ export class ConsensusRules implements ConsensusView {
       const rules = rulesOf(member);
       rules.enter?.(member);
       if (member.stateCount === stateCount && this.#progress !== undefined) {
-        // The last progress report is repeated for the new state. The adapter sends each report only once, and the
-        // previous state may have ignored it.
+        // Redeliver the last progress report, because the adapter sends it only once and the old state may have ignored
+        // it.
         rules.logProgress?.(member, this.#progress);
       }
     }
@@ -253,7 +247,7 @@ function rulesOf({ electionState, role }: Member): StateRules {
 }
 
 function handle(rules: Handlers, member: Member, input: Input): void {
-  // The table pairs each type of input with a function for it, which TypeScript can't follow through a union.
+  // TypeScript can't correlate the handler's type with the input's type across a union.
   const handler = rules[input.type] as ((member: Member, input: Input) => void) | undefined;
   handler?.(member, input);
 }
@@ -293,13 +287,7 @@ function observe(member: Member, input: Input): void {
   }
 }
 
-// The invariants that hold for a member after each step. docs/internals/consensus.md#why-it-is-safe derives the
-// safety of the cluster from them.
-
-/**
- * Checks the invariants. It runs before the effects of the step are executed, so a member that breaks an invariant
- * stops before it does harm.
- */
+/** Checks the invariants of docs/internals/consensus.md#why-it-is-safe, before the step's effects are executed. */
 function checkInvariants(member: Member): void {
   const invariant = violatedInvariant(member);
   if (invariant !== undefined) {

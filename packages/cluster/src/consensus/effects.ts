@@ -15,10 +15,7 @@ import type { ClusterActionName } from './inputs.ts';
 import type { MemberMessage } from './messages.ts';
 import type { ElectionState, ModuleState, Role } from './states.ts';
 
-/**
- * Sends a message without waiting. A message that can't be sent is dropped, and the rules resend the important
- * messages.
- */
+/** Sends a message without blocking, or drops it. The rules resend important messages. */
 export interface Send {
   readonly type: 'send';
   readonly memberId: number;
@@ -46,16 +43,11 @@ export interface StoreTerm {
   readonly type: 'storeTerm';
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
-  /**
-   * The configuration to store together with the term. It is set if the member leads this term or follows its leader.
-   */
+  /** The configuration to store with the term. Set if the member leads or follows in this term. */
   readonly configuration?: Configuration;
 }
 
-/**
- * Synced to disk. Replaces the configuration. From then on, this member exchanges messages only with members that have
- * the same configuration.
- */
+/** Synced to disk. Replaces the configuration. The member then talks only to members with the same one. */
 export interface StoreConfiguration {
   readonly type: 'storeConfiguration';
   readonly configuration: Configuration;
@@ -131,10 +123,7 @@ export interface JoinLogAsFollower {
   readonly logSessionId: number;
   readonly position: number;
   readonly isCatchup: boolean;
-  /**
-   * Whether the follower must wait for the end of an earlier replay. Leaders of this implementation wait for it
-   * themselves.
-   */
+  /** Whether the follower must wait for an earlier replay to end. Only needed with a Java leader. */
   readonly awaitsEarlierReplay?: boolean;
   readonly isStartup: boolean;
 }
@@ -196,10 +185,10 @@ export interface ElectionStateChanged {
   readonly reason: MessageText;
 }
 
-/** The member gives up its leader, or its own leadership. The effect is reported in the error log and the event log. */
+/** The member abandons its leader or steps down. It is reported in the error log and the event log. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
-  /** Whether the election is part of a leadership transfer, and so needs no a warning. */
+  /** Whether the election is part of a leadership transfer, and so needs no warning. */
   readonly isPlanned?: boolean;
   readonly reason: MessageText;
 }
@@ -281,10 +270,7 @@ export interface TruncationRejected {
   readonly reason: MessageText;
 }
 
-/**
- * The quorum of members that are still in contact with the leader has acknowledged less than the commit position.
- * Further commits must wait until a lagging member has caught up.
- */
+/** The quorum position of the voters still in contact is below the commit position, so commits wait for a catch-up. */
 export interface QuorumLagging {
   readonly type: 'quorumLagging';
   readonly commitPosition: number;

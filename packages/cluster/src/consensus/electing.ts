@@ -19,7 +19,7 @@ import type { StateRules } from './state-rules.ts';
 
 const canvassRules: StateRules = {
   CanvassPosition: (member, message) => {
-    // A member that has just joined the election has missed all earlier messages.
+    // Respond immediately to a peer that has just joined the election, because it missed all earlier messages.
     if (member.peers.get(message.followerMemberId).log === undefined) {
       member.makeSendDue();
     }
@@ -90,8 +90,8 @@ export const CANDIDATE_BALLOT: StateRules = {
 
 export const FOLLOWER_BALLOT: StateRules = {
   ...canvassRules,
-  // A member that is backing off after failures does not follow any leader. Voting ends that backoff, because the next
-  // leader needs its voters to follow, and the failures may have been the last leader's fault.
+  // Voting ends any failure backoff, during which a member follows no leader. The next leader needs its voters to
+  // follow, and the failures may have been the last leader's fault.
   enter: (member) => member.backoff.endPause(),
   tick: (member) => {
     if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
@@ -102,11 +102,10 @@ export const FOLLOWER_BALLOT: StateRules = {
 };
 
 /**
- * How long a member waits before it campaigns. All followers lose their leader at the same moment, and a split vote
- * costs a whole ballot. So the member with the newest log campaigns first, and the lowest id breaks a tie. That member
- * waits only until it has received the other members' positions. A candidate sends nothing before it has synced its
- * vote, so each further member waits for two more syncs. Java members don't follow this order, and the order may have
- * failed if a ballot expires.
+ * Returns how long a member waits before it campaigns. Candidates are staggered to avoid split votes: the newest log
+ * goes first, and the lowest id breaks a tie. The first waits only for the other members' positions. Each further
+ * member waits two more syncs, because a candidate syncs its vote before it sends. With Java members, or after an
+ * expired ballot, the first also waits a random time.
  */
 function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings }: Member): number {
   const competitors = peers.voters.filter(
@@ -182,10 +181,7 @@ function hasPreVotes(member: Member): boolean {
   return member.peers.voters.filter((peer) => wouldVote(member, peer)).length + 1 >= member.voters.quorum;
 }
 
-/**
- * Whether a peer would vote for this member. The support expires if the peer stops sending, because a peer stops
- * canvassing when it finds a leader.
- */
+/** Whether a peer would vote for this member. Only a recent canvass counts: a peer stops once it finds a leader. */
 function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
   const isRecent = nowMs - peer.lastContactMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
   return isRecent && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
@@ -229,7 +225,7 @@ function onVote(member: Member, message: Vote): void {
   if (!isForThisElection) {
     return;
   }
-  // A granted vote is kept, because Java members reject a duplicate request even if they granted the first.
+  // A rejection does not override a granted vote, because Java members reject duplicate requests.
   peer.vote = peer.vote === true || message.vote;
   const { logLeadershipTermId, logPosition } = message;
   peer.log = { logLeadershipTermId, logPosition };
@@ -266,8 +262,7 @@ function onRequestVote(member: Member, request: RequestVote): void {
   }
 }
 
-// The rules for a member that has no leader and receives a message from a leader. They decide whether the member may
-// follow, and how its log must change first.
+// Handles NewLeadershipTerm without a leader: decides whether to follow, and how the log must change first.
 
 function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   const { leadershipTermId, leaderMemberId } = message;
@@ -305,7 +300,7 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
       break;
     case 'none':
       if (member.configuration.termId < leadershipTermId) {
-        // The member got this term with a snapshot, so its configuration does not record the term yet.
+        // The term was installed with a snapshot, so the configuration does not record it yet.
         member.storeConfiguration({ ...member.configuration, termId: leadershipTermId });
       }
       member.follow(new Follower(message));
@@ -313,19 +308,14 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   }
 }
 
-/**
- * The earliest term in which the member may follow a leader. After a vote, a member must not follow the leader of an
- * earlier term. Its vote for itself counts only while it may still win that ballot.
- */
+/** The earliest term in which the member may follow a leader. Its vote for itself binds only during the ballot. */
 function earliestTerm({ electionState, log, votes }: Member): number {
   return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.bindingTermId);
 }
 
 /**
- * Rejects a leader that a binding vote forbids the member to follow. The member can follow again only in a later term,
- * so it must cause an election. If the leader runs this implementation, the member sends a negative vote with its own
- * term, which makes the leader step down. A Java leader reacts only to a candidate, so in that case the member
- * campaigns.
+ * Rejects a leader whose term is older than this member's binding vote, and forces a new election. A negative vote with
+ * the later term makes the leader step down. A Java leader reacts only to a candidate, so the member campaigns.
  */
 function rejectLeader(member: Member, leaderMemberId: number): void {
   const { log, memberId, peers, settings } = member;

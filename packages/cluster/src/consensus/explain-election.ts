@@ -21,7 +21,7 @@ export interface ElectionInfo {
   readonly unreachableIds: readonly number[];
   /** The reachable voters that are starting or have lost their data. They may include this member. */
   readonly rejoiningIds: readonly number[];
-  /** Why this member rejects the messages of a peer, if any arrived recently. */
+  /** Why this member recently rejected a peer's messages, if it did. */
   readonly rejection: MessageText | undefined;
   /** An error that this member found in its addresses. */
   readonly addressError: MessageText | undefined;
@@ -30,7 +30,7 @@ export interface ElectionInfo {
 }
 
 export interface ElectionWait {
-  /** With `WAITING`, there is a leader, and each step has its own timeout. */
+  /** `WAITING` means that there is a leader, and the current step has its own timeout. */
   readonly code:
     | 'CLUSTER_PEER_REJECTED'
     | 'ADDRESS_MISCONFIGURED'
@@ -64,7 +64,7 @@ const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined
   FOLLOWER_READY: 'the election to complete',
 };
 
-/** The message contains no value that changes while the cause persists. */
+/** Explains what the election is waiting for. The message stays the same while the cause persists. */
 export function explainElection(info: ElectionInfo): ElectionWait {
   const { addressError, electionState, hasServed, hasLeaderContact, leaderId, rejection, unreachableIds } = info;
   const awaited = AWAITED[electionState];

@@ -16,12 +16,12 @@ export interface WaitInfo {
   readonly voters: Voters;
   /** The replies to the last recovery probe. */
   readonly probeReplies: readonly LogStateReport[];
-  /** The row of `planStart` that made the last decision. */
+  /** The `planStart` rule that made the last decision. */
   readonly row: StartRule | undefined;
   readonly repairCause: RepairCause | undefined;
   /** Identifies the backup, if the member was restored and has not started its incarnation yet. */
   readonly sourceId: number | undefined;
-  /** Whether there was contact with a leader during the last probes. A leader has all committed entries. */
+  /** Whether there was contact with a leader, which has all committed entries, during the last probes. */
   readonly hasLeader: boolean;
   /** Why this member rejected a peer's messages during the last probe, if it did. */
   readonly rejection?: MessageText | undefined;
@@ -77,7 +77,7 @@ export function explainWait(info: WaitInfo): Wait {
       text: withFields`${subject} and is waiting for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
     };
   }
-  // A member that has its data offers it only after its startup.
+  // A member with intact data reports its snapshots only after it has finished starting.
   const mayOfferLater = probeReplies.some(
     (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
   );
@@ -87,9 +87,8 @@ export function explainWait(info: WaitInfo): Wait {
 }
 
 /**
- * Whether a majority has lost its disks, whatever the unreachable members would report. A majority of empty disks is no
- * proof, because that is also how a new cluster starts. But once a term has started, a majority must have stored the
- * incarnation id.
+ * Whether a majority has provably lost its disks, regardless of the unreachable members. Empty disks alone could be a
+ * new cluster. But once a term has started, a majority must have stored the incarnation id.
  */
 function isLossProven({ probeReplies, voters }: WaitInfo): boolean {
   const emptyCount = 1 + idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION).length;
@@ -112,7 +111,7 @@ function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachabl
   };
 }
 
-/** The ids are sorted, so that a message does not depend on the order of the replies. */
+/** Returns the ids of the matching members, sorted so that messages are stable. */
 function idsOf(probeReplies: readonly LogStateReport[], condition: (disk: LogStateReport) => boolean): number[] {
   return probeReplies
     .filter(condition)

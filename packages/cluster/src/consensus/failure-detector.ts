@@ -8,9 +8,7 @@ import type { Peers } from './peers.ts';
 
 const TIMEOUT_PER_DELAY = 3;
 const DELAY_WINDOW_MS = 20_000;
-/**
- * A delay that lasts longer than this many timeouts was an outage. It indicates nothing about load, so it is ignored.
- */
+/** A delay longer than this many timeouts is treated as an outage, not as load, and is ignored. */
 const OUTAGE_TIMEOUTS = 2;
 
 export class FailureDetector {
@@ -18,10 +16,7 @@ export class FailureDetector {
   readonly #peers: Peers;
   #lastContactMs = Number.NEGATIVE_INFINITY;
   #contactTermId: number | undefined;
-  /**
-   * The longest delay in the current period of `DELAY_WINDOW_MS`. `#earlierDelayMs` is the longest in the previous
-   * period.
-   */
+  /** The maximum delay in the current `DELAY_WINDOW_MS` window. `#earlierDelayMs` is that of the previous window. */
   #delayMs = 0;
   #earlierDelayMs = 0;
   #periodStartMs = Number.NEGATIVE_INFINITY;
@@ -49,11 +44,7 @@ export class FailureDetector {
     this.#contactTermId = leadershipTermId;
   }
 
-  /**
-   * Records a delay, which may lengthen the timeout.
-   *
-   * @param delayMs the time between two heartbeats, or between two duty cycles of this member.
-   */
+  /** Records the time between two heartbeats or two duty cycles. A long delay raises the timeout. */
   onDelay(nowMs: number, delayMs: number): void {
     if (nowMs - this.#periodStartMs >= DELAY_WINDOW_MS) {
       this.#periodStartMs = nowMs;

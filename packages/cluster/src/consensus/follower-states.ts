@@ -96,8 +96,8 @@ export const FOLLOWER_CATCHUP: StateRules = {
     onRecorded(member, recordedPosition, APPEND_POSITION_CATCHUP);
     addLiveLog(member);
   },
-  // Normally the leader ends the catch-up with StopCatchup, once the follower reports the leader's position. Under
-  // load, the follower's reports always lag behind that position. So the follower also ends the catch-up independently.
+  // The follower can end the catch-up itself. The leader sends StopCatchup only once the follower reports the leader's
+  // position, which may never happen under load.
   localStatus: (member, { receivesLiveLog }) => {
     if (receivesLiveLog && isNearLeader(member)) {
       finishCatchup(member);
@@ -128,8 +128,7 @@ export const FOLLOWER_LOG_INIT: StateRules = {
 export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
   logJoined: (member) => member.enter('FOLLOWER_READY', 'joined the live log'),
-  // The leader does not wait for a follower that is not needed for the quorum. So the log may have grown while this
-  // follower was subscribing, and the follower must then catch up.
+  // The log grew while this follower was subscribing, because the leader waits only for a quorum. So catch up.
   liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log moved ahead'),
   logFailed: (member, { reason }) => {
     member.missedLiveLogTermId = member.leadershipTermId;
@@ -151,10 +150,7 @@ export const FOLLOWER_READY: StateRules = {
   },
 };
 
-/**
- * Lets the services apply the local log, and then moves on to join the leader's log. The services must finish first,
- * because the leader's stream begins where the local log ends.
- */
+/** Replays the local log to the services, and then joins the leader's log, which continues from that position. */
 function replay(member: Member): void {
   const { asFollower: follower, effects, log, module } = member;
   if (follower.isReplaying || !module.isReading) {
@@ -212,8 +208,8 @@ function addLiveLog(member: Member): void {
 }
 
 /**
- * Ends the catch-up once the log has reached the merge position, which was the leader's position when the live log was
- * added. From there on, even a member that had lost its data has every entry that it once helped to commit.
+ * Ends the catch-up once the log reaches the merge position: the leader's position when the live log was added. By
+ * then, even a member that lost its data has every entry that it previously acknowledged.
  */
 function finishCatchup(member: Member): void {
   const { mergePosition } = member.asFollower;

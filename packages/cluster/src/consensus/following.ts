@@ -58,7 +58,7 @@ export const FOLLOWING: StateRules = {
   },
 };
 
-/** @returns whether there still is a leader. */
+/** Starts an election if the leader's heartbeat timed out. @returns whether there still is a leader. */
 export function checkLeader(member: Member): boolean {
   const { detector, nowMs, termStartMs } = member;
   if (!detector.isLeaderTimedOut(nowMs - termStartMs)) {
@@ -68,10 +68,7 @@ export function checkLeader(member: Member): boolean {
   return false;
 }
 
-/**
- * Updates the recorded position. If the log has grown, the member notifies the leader immediately, because a commit may
- * be waiting for this report.
- */
+/** Updates the recorded position, and reports any growth to the leader immediately, as a commit may depend on it. */
 export function onRecorded(member: Member, position: number, flags: number): void {
   if (member.log.recordTo(position)) {
     member.log.ackTo(member.asFollower.leaderCommitPosition);

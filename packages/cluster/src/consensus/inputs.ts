@@ -13,9 +13,7 @@ import type { Configuration } from './configuration.ts';
 import type { DiskLevel } from './disk-levels.ts';
 import type { MemberMessage } from './messages.ts';
 
-/**
- * Only time has passed. The adapter sends a tick each millisecond. The ticks of an idle member can be further apart.
- */
+/** A timer tick. The adapter sends one each millisecond, or less often while the member is idle. */
 export interface Tick {
   readonly type: 'tick';
 }
@@ -46,9 +44,9 @@ export interface LocalStatus {
   readonly diskLevel: DiskLevel;
   /** A client sent this member a message since the last status. */
   readonly hasClientContact: boolean;
-  /** More of a snapshot was recorded or read back since the last status. */
+  /** Whether writing or verifying a snapshot made progress since the last status. */
   readonly hasSnapshotAdvanced: boolean;
-  /** End of what a leader has appended. Its archive may not have all of it yet. */
+  /** The position up to which the leader has appended. Its archive may not have recorded all of it yet. */
   readonly publishedPosition: number;
   /** Whether a follower that is catching up already receives the live log as well as the replay. */
   readonly receivesLiveLog: boolean;
@@ -66,10 +64,7 @@ export interface LogPublicationOpened {
   readonly logSessionId: number;
 }
 
-/**
- * `replicateLog` has copied the log up to `position`, and is still copying. The rules use this input to report progress
- * to the leader.
- */
+/** `replicateLog` has copied the log up to `position`, and is still running. */
 export interface ReplicationProgress {
   readonly type: 'replicationProgress';
   readonly position: number;
@@ -181,7 +176,7 @@ export interface TransferLeadership {
   readonly type: 'transferLeadership';
   /** The member that should lead next, or -1 to let the leader choose. */
   readonly transfereeId: number;
-  /** End of what the leader has appended. Its archive may not have all of it yet. */
+  /** The position up to which the leader has appended. Its archive may not have recorded all of it yet. */
   readonly logPosition: number;
 }
 
@@ -190,16 +185,13 @@ export interface ChangeMembers {
   readonly type: 'changeMembers';
   /** The term in which the change was planned. */
   readonly leadershipTermId: number;
-  /**
-   * The new configuration. It adds or removes at most one voter, and the leader stays a voter. The consensus rules fill
-   * in its term ids.
-   */
+  /** The new configuration, without term ids. It adds or removes at most one voter, never the leader. */
   readonly configuration: Configuration;
   /** See `TransferLeadership`. */
   readonly logPosition: number;
 }
 
-/** Another member has this configuration, which includes this member. */
+/** A configuration that includes this member was received from another member. */
 export interface ConfigurationReceived {
   readonly type: 'configurationReceived';
   readonly configuration: Configuration;
@@ -229,8 +221,5 @@ export type LocalInput =
   | SnapshotEnded
   | Control;
 
-/**
- * Any input of the rules. The adapter forwards a message unchanged, but only if its sender is a member and has the same
- * configuration.
- */
+/** Any input of the rules. The adapter forwards messages only from members with the same configuration. */
 export type Input = LocalInput | MemberMessage;

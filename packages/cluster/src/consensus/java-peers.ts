@@ -24,9 +24,8 @@ export function identifyPeer({ peers }: Member, input: Input): void {
 }
 
 /**
- * In a cluster with Java members, makes this member leave its leader when a candidate asks for votes in a later term.
- * Members of this implementation normally stay with a live leader, but Java members do not. In a mixed cluster, all
- * members behave like Java members.
+ * Leaves the leader when a candidate requests votes in a later term, but only in a cluster with Java members. This
+ * matches Java's behaviour. Otherwise members stay with a live leader.
  */
 export function joinMixedBallot(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
   if (member.peers.hasJava) {
@@ -35,8 +34,8 @@ export function joinMixedBallot(member: Member, { candidateMemberId, candidateTe
 }
 
 /**
- * Notifies a Java member that the term it won is over. Such a member waits for a quorum without a timeout, and ignores
- * a later leader in the meantime. Only a canvass with a later log makes it give up.
+ * Makes a stale Java leader step down. Such a leader waits indefinitely for a quorum and ignores later leaders. It
+ * reacts only to a canvass position with a later log.
  */
 export function deposeJavaLeader(member: Member, { leaderMemberId, leadershipTermId }: NewLeadershipTerm): void {
   if (leadershipTermId < member.leadershipTermId && member.peers.get(leaderMemberId).isJava) {
@@ -77,9 +76,8 @@ export function termsToAnnounce(
 }
 
 /**
- * The term in which a follower reports its position. A Java leader appends its first entry as soon as a quorum has
- * reported a position in its term, and a member that has not joined the log by then misses the entry. So until it has
- * joined, a follower of a Java leader reports in an earlier term.
+ * Returns the term that a follower reports its position in. Until it has joined the log, a Java leader's follower
+ * reports the previous term. Otherwise the leader would append its first entry too early for this member to get it.
  */
 export function termToReport({ asFollower, log, peers }: Member, hasJoined: boolean): number {
   const isTooEarly = !hasJoined && peers.get(asFollower.leader.leaderMemberId).isJava;

@@ -19,10 +19,7 @@ import { compareLogs, quorumPosition } from './quorum.ts';
 import type { FollowerProgress } from './roles.ts';
 import { failElection } from './start-election.ts';
 
-/**
- * How long clients may fail to reach the leader before it transfers leadership. The unit is the failure detector's
- * timeout, which grows on slow machines.
- */
+/** How many failure detector timeouts clients may fail to reach the leader before it transfers leadership. */
 const CLIENT_ISOLATION_TIMEOUTS = 2;
 
 export function watchLeadership(member: Member, { hasClientContact, publishedPosition }: LocalStatus): void {
@@ -30,7 +27,7 @@ export function watchLeadership(member: Member, { hasClientContact, publishedPos
   if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
     member.onProgress();
   }
-  // Only an active leader reads client messages. In any other state, the absence of client messages means nothing.
+  // Only an ACTIVE leader reads ingress, so in other states the lack of client messages is no sign of isolation.
   if (hasClientContact || module.state !== 'ACTIVE') {
     leader.clientIsolation.reset();
   }
@@ -38,13 +35,11 @@ export function watchLeadership(member: Member, { hasClientContact, publishedPos
   if (transferReason === undefined) {
     leader.transferAtMs = undefined;
   } else if (leader.transferAtMs === undefined) {
-    // The leader waits before it transfers leadership. Disks often fill up together, so the followers need time to
-    // report whether their space is low too.
+    // Delay the transfer, because disks often fill up together and followers need time to report their own levels.
     leader.transferAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.transferAtMs) {
     leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
-    // If clients have reached only followers for a whole heartbeat timeout, a follower that they reach may take over,
-    // even a degraded one. Slow service is better than none.
+    // If clients have reached only followers for a whole heartbeat timeout, even a degraded follower may take over.
     const { durationMs, followerId } = leader.clientIsolation;
     const transfereeId = durationMs >= settings.leaderHeartbeatTimeoutMs ? followerId : NULL_VALUE;
     transferToHealthyFollower(member, publishedPosition, transferReason, transfereeId);
@@ -57,8 +52,7 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
   if (diskLevel !== DISK_OK) {
     return 'its disk is nearly full';
   }
-  // Disks are not compared in a cluster with Java members. Java Aeron does not sync by default, so it would seem faster
-  // on any disk.
+  // Don't compare disks with Java members, which by default don't sync and would always seem faster.
   if (asLeader.diskLatency.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
     return withFields`its disk is much slower than the other members' disks: recordMs=${Math.round(asLeader.diskLatency.ownMs)}`;
   }
@@ -66,10 +60,7 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
   return isIsolatedFromClients ? 'clients can reach only the other members' : undefined;
 }
 
-/**
- * Compares the speed of the leader's disk with the followers' disks. Call it when the leader or a follower has recorded
- * more of the log.
- */
+/** Compares the leader's disk latency with the followers'. Call it when any of them has recorded more of the log. */
 export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, nowMs }: Member): void {
   if (diskLatency.isRunning) {
     const withoutLeader = [NULL_VALUE, ...voters.map(({ ackedPosition }) => ackedPosition)];
@@ -77,10 +68,7 @@ export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, now
   }
 }
 
-/**
- * Monitors a leader's progress while it replays its log. A replay may take any time, so it counts as progress. The
- * exception is a snapshot entry in the log, where a stalled disk can block the leader.
- */
+/** Checks a replaying leader for a stall. The replay counts as progress, unless the leader is stuck in a snapshot. */
 export function watchReplay(member: Member): void {
   if (!lagsInSnapshot(member)) {
     member.onProgress();
@@ -95,8 +83,8 @@ export function stepDownIfStalled(member: Member): void {
 }
 
 /**
- * Records a follower's report. A follower that is needed for the quorum may lag far behind, which is not the leader's
- * failure. So while that follower advances or is busy, the leader does not count as stalled.
+ * Records a follower's position. While a lagging follower that the quorum needs is advancing or busy, the leader does
+ * not count as stalled.
  */
 export function onFollowerPosition(
   member: Member,
@@ -113,10 +101,7 @@ export function onFollowerPosition(
   follower.isBusy = isBusy;
 }
 
-/**
- * Whether a degraded member should delay its campaign. Such a member often has the longest log, and would win again. So
- * it waits if another member can win, but only for a limited time.
- */
+/** Whether a degraded member should delay its campaign, for a limited time, so that another member can win. */
 export function defersToOthers(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers, settings } = member;
   if (!member.isDegraded || settings.appointedLeaderId !== NULL_VALUE) {

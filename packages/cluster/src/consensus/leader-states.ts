@@ -86,11 +86,7 @@ export const LEADER_READY: StateRules = {
   termEventAppended: (member) => member.completeElection(),
 };
 
-/**
- * Sends heartbeats while the leader waits. Without heartbeats, the other members would start an election.
- *
- * @returns whether this member still leads.
- */
+/** Checks the quorum and sends heartbeats while the leader starts its term. @returns whether it still leads. */
 function keepLeading(member: Member): boolean {
   if (!checkQuorum(member, member.settings.leaderHeartbeatTimeoutMs)) {
     return false;
@@ -116,11 +112,7 @@ function replay(member: Member): void {
   effects.push({ type: 'replayLog', position: commitPosition, stopPosition: termBaseLogPosition });
 }
 
-/**
- * Appends the first entry of the term, once the followers have had time to join the log. A follower that joins after
- * this entry must catch up by a replay. The leader waits only briefly, because slow followers must not delay the
- * cluster.
- */
+/** Appends the term's first entry after a brief wait for followers to join. Later followers need a catch-up replay. */
 function appendTermEvent(member: Member): void {
   const { electionStatusIntervalMs, electionTimeoutMs } = member.settings;
   const { termBaseLogPosition, voters } = member.asLeader;

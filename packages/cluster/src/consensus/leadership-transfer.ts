@@ -21,15 +21,9 @@ import type { FollowerProgress } from './roles.ts';
 import { startElection } from './start-election.ts';
 import type { Handlers } from './state-rules.ts';
 
-/**
- * Election messages are resent at this short interval during a transfer. The first messages are often lost, because
- * members ignore each other while they close their logs.
- */
+/** The resend interval during a transfer. It is short, because members drop messages while they close their logs. */
 const STATUS_INTERVAL_MS = 5;
-/**
- * A follower counts as active only if it has missed at most this many heartbeats. Its position does not prove that it
- * is alive, because in an idle cluster a dead follower has the whole log too.
- */
+/** A follower counts as active only if it missed at most this many heartbeats. Its position is no proof of life. */
 export const MISSED_HEARTBEATS_MAX = 3;
 
 /** These rules apply in every election state. */
@@ -41,8 +35,7 @@ export const leadershipTransferRules: Handlers = {
     onLeadershipTransfer(member, message);
     leaveFinishedTerm(member);
   },
-  // `leaveFinishedTerm` runs on log progress as well as on ticks, because the ticks of a follower in a steady term can
-  // be 100 ms apart.
+  // Check on log progress too, because an idle follower's ticks can be 100 ms apart.
   logProgress: leaveFinishedTerm,
   tick: (member) => {
     awaitTransferee(member);
@@ -82,10 +75,7 @@ export function statusIntervalMs(member: Member): number {
     : Math.min(electionStatusIntervalMs, STATUS_INTERVAL_MS);
 }
 
-/**
- * Sends the LeadershipTransfer message to all members. It does nothing unless this member has just transferred
- * leadership.
- */
+/** If this member has just transferred leadership, sends LeadershipTransfer to all members. */
 export function announceTransfer(member: Member): void {
   const message = member.announcedTransfer?.message;
   if (message?.leaderMemberId === member.memberId && transfereeId(member) !== NULL_VALUE) {
@@ -93,11 +83,7 @@ export function announceTransfer(member: Member): void {
   }
 }
 
-/**
- * Transfers leadership if that is possible now and a follower would be a better leader. Otherwise it does nothing.
- *
- * @param transfereeId a follower that counts as better even if it is degraded, or -1.
- */
+/** Transfers leadership to a non-degraded follower, if possible. @param transfereeId may be degraded; -1 for any. */
 export function transferToHealthyFollower(
   member: Member,
   logPosition: number,
@@ -111,10 +97,7 @@ export function transferToHealthyFollower(
   }
 }
 
-/**
- * How long a transfer waits for the end of the log to be committed. The last entries may have to wait for two syncs of
- * the leader's disk: one that is already running, and then their own.
- */
+/** How long a transfer waits for the log's end to be committed. It allows for a running disk sync and one more. */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
   return settings.electionTimeoutMs + 2 * asLeader.diskLatency.ownMs;
 }
@@ -169,9 +152,8 @@ function configurationReceived(member: Member, { configuration }: ConfigurationR
     }
     return;
   }
-  // If the leader notified this follower about the change, the follower does not start an election yet. It first reads
-  // the log of the term to its end. The log keeps arriving, because a leader never makes a change that removes the
-  // leader itself.
+  // If the leader announced this change, the follower reads the term to its end before it starts an election. The log
+  // keeps arriving, because a leader never removes itself.
   const { leadershipTermId } = announcedTransfer?.message ?? {};
   const isExpected =
     role.name === 'FOLLOWER' &&
@@ -223,10 +205,7 @@ function rejection(member: Member, request: TransferLeadership): MessageText | u
     : withFields`the transfer target is not an active follower: memberId=${request.transfereeId}`;
 }
 
-/**
- * The followers to which leadership may be transferred. Healthy members of this implementation are the first choice.
- * Java members are the second, because they ignore a LeadershipTransfer. Degraded members are the last.
- */
+/** The transfer targets, by preference: healthy non-Java voters, healthy Java voters, then degraded voters. */
 function candidates(member: Member, { transfereeId }: TransferLeadership): FollowerProgress[] {
   const { asLeader, peers } = member;
   const active = asLeader.voters.filter(
@@ -293,17 +272,14 @@ function onLeadershipTransfer(member: Member, message: LeadershipTransfer): void
   }
 }
 
-/** Whether a follower reads the live log of a term whose end has just been announced. */
+/** Whether a follower is still reading the live log of a term whose end was announced. */
 export function isFinishingTerm(member: Member): boolean {
   const { announcedTransfer, electionState, leadershipTermId } = member;
   const isAnnounced = announcedTransfer?.message.leadershipTermId === leadershipTermId;
   return isAnnounced && electionState === 'CLOSED' && transfereeId(member) !== NULL_VALUE;
 }
 
-/**
- * Starts an election on a follower once it has read an ended term to its last entry. Reading to the end first saves a
- * replay from the archive.
- */
+/** Starts an election once a follower has read an ended term to its last entry, which avoids an archive replay. */
 function leaveFinishedTerm(member: Member): void {
   const message = member.announcedTransfer?.message;
   if (

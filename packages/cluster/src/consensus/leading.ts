@@ -53,13 +53,13 @@ export const leading: StateRules = {
   },
 };
 
-/** Leads the term: its log is ready, clients are served. */
+/** The rules of an established leader, which serves clients. */
 export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
     const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
-    // The leader's timeout for followers is longer than their timeout for the leader. Followers that get no heartbeats
-    // replace it anyway. Stepping down matters only if they still receive its messages, but it does not receive theirs.
+    // The quorum timeout is longer than the followers' leader timeout. It matters only in a one-way partition, where
+    // followers still receive heartbeats and so don't elect another leader.
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
@@ -84,17 +84,14 @@ export const LEADING: StateRules = {
   },
 };
 
-/**
- * Announces the new term to each peer, and how the peer's log must continue to reach that term. It does nothing until
- * the log publication is open.
- */
+/** Sends NewLeadershipTerm to each peer, once the log publication is open. */
 export function announceTerm(member: Member): void {
   for (const peer of member.peers.all) {
     sendNewLeadershipTerm(member, peer);
   }
 }
 
-/** @returns whether there was contact with a quorum within the timeout. If not, the member steps down. */
+/** Steps down unless there was contact with a quorum within the timeout. @returns whether the member still leads. */
 export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
   const { nowMs, peers, termStartMs, voters } = member;
   const timeoutMs = usualTimeoutMs + termStartMs;
@@ -105,10 +102,7 @@ export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
   return false;
 }
 
-/**
- * The position that a quorum has acknowledged in this term, but at most the position that the leader's own archive has
- * recorded. It is -1 if there is none.
- */
+/** The position that a quorum acknowledged in this term, capped at the leader's recorded position; -1 if none. */
 export function ackedByQuorum({ asLeader, log }: Member): number {
   const positions = [log.appendPosition];
   for (const { ackedPosition } of asLeader.voters) {
@@ -117,10 +111,7 @@ export function ackedByQuorum({ asLeader, log }: Member): number {
   return Math.min(log.appendPosition, quorumPosition(positions));
 }
 
-/**
- * Reports when the quorum position has fallen below the commit position, counting only the voters that are still in
- * contact with the leader. This is reported once for each commit position. The commit position itself never falls.
- */
+/** Reports, once per commit position, that the quorum position of the voters still in contact fell below it. */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
   const positions = asLeader.voters.map(({ ackedPosition, memberId }) =>
@@ -224,7 +215,7 @@ export function recordFollowerLog(member: Member, follower: FollowerProgress): v
   follower.ackedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
 }
 
-/** A position counts only in the term for which it was reported: in another term it may refer to another log. */
+/** Records a follower's position, but only for the current term: in another term it may refer to another log. */
 function onAppendPosition(member: Member, message: AppendPosition): void {
   const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   const follower = member.asLeader.follower(followerMemberId);
@@ -239,7 +230,7 @@ function onAppendPosition(member: Member, message: AppendPosition): void {
   onFollowerStatus(member, follower, message);
 }
 
-/** Records the flags of a report in this term, and ends a catch-up that is no longer needed. */
+/** Records the flags of a follower's AppendPosition, and stops a catch-up replay that is no longer needed. */
 function onFollowerStatus(member: Member, follower: FollowerProgress, message: AppendPosition): void {
   const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;

@@ -28,12 +28,10 @@ export function withoutEmptyTerms(terms: readonly (LogTerm & { readonly timestam
 }
 
 /**
- * The timestamp for a new term. It always differs from the last term's timestamp. Otherwise the last term would look
- * like a placeholder term (see `withoutEmptyTerms`).
+ * Returns the timestamp for a new term. It differs from the last term's, which would otherwise look like a placeholder.
  */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
-  // The increment grows with the time, because a time in nanoseconds exceeds 2^53, and adding 1 would not change such a
-  // number.
+  // Scale the increment, because adding 1 does not change a nanosecond time above 2^53.
   return time === lastTimestamp ? time + Math.max(1, Math.ceil(time * Number.EPSILON)) : time;
 }
 
@@ -65,7 +63,6 @@ export class LogTerms {
     this.#noteLast();
   }
 
-  /** Removes the terms after `leadershipTermId`. */
   removeAfter(leadershipTermId: number): void {
     while (this.lastTermId > leadershipTermId) {
       this.#terms.pop();
@@ -88,7 +85,6 @@ export class LogTerms {
     return this.#terms.find((term) => term.leadershipTermId > leadershipTermId);
   }
 
-  /** The position at which a term begins. */
   baseOf(leadershipTermId: number): number {
     const term = this.#terms.find((candidate) => candidate.leadershipTermId === leadershipTermId);
     assert(term !== undefined, `leadershipTermId=${leadershipTermId} is not in the log`);

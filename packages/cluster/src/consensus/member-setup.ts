@@ -17,19 +17,17 @@ export interface ConsensusSettings {
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;
   /**
-   * The timeout for an unreachable leader while nothing is slow and no peer runs Java Aeron. If it is unset,
-   * `leaderHeartbeatTimeoutMs` always applies.
+   * The leader timeout without overload and without Java peers. If unset, `leaderHeartbeatTimeoutMs` always applies.
    */
   readonly minLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
-  /** How long the copy of a missed term may take to start, and how long it may then go without progress. */
+  /** The timeout for log replication to start, and then to make progress. */
   readonly logCopyTimeoutMs: number;
-  /** The timeout for the services to join a log. */
   readonly serviceJoinTimeoutMs: number;
   /** A follower that catches up joins the live log when it is at most this many bytes behind. */
   readonly liveLogWindow: number;
-  /** Random number from 0 to below 1. */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
 }
 
@@ -45,14 +43,8 @@ export interface RecoveredState {
   readonly commitPosition: number;
   /** The position up to which the member knew its log to be committed before it stopped. */
   readonly quorumPosition?: number;
-  /**
-   * The member lost its disk, and has not completed an election since. Its log may be missing entries that it once
-   * acknowledged.
-   */
+  /** The member lost its disk and has not completed an election since, so it may lack entries that it acknowledged. */
   readonly isRejoining?: boolean;
-  /**
-   * Whether the member has already waited for unreachable members during startup. If so, its first canvass does not
-   * wait longer for them.
-   */
+  /** Whether startup already waited for unreachable members, so that the first canvass need not wait again. */
   readonly hasAwaitedMembers?: boolean;
 }

@@ -26,7 +26,7 @@ import { type ElectionState, electionStates } from './states.ts';
 export class Member {
   readonly settings: ConsensusSettings;
   readonly memberId: number;
-  // The next three are fields and not getters, because each step reads them many times. Only `#change` sets them.
+  // `role`, `electionState` and `stateCount` are plain fields for speed. Only `#change` sets them.
   readonly role: Elector | Follower | Leader = new Elector(0);
   readonly electionState: ElectionState;
   /** The number of election states entered so far. */
@@ -82,9 +82,8 @@ export class Member {
   }
 
   /**
-   * Whether this member may change the members: it must lead, and a quorum must have stored its term. From then on, no
-   * earlier change can reappear. Without this condition, two different changes of the same configuration could each
-   * reach a separate quorum.
+   * Whether this member may change the membership: it must lead, and a quorum must have stored its term. Otherwise two
+   * different changes of the same configuration could each reach a separate quorum.
    */
   get mayChangeMembers(): boolean {
     return this.role.name === 'LEADER' && this.electionState === 'CLOSED';
@@ -94,7 +93,7 @@ export class Member {
     return this.#nowMs;
   }
 
-  /** The term that this member leads or follows now. During an election, it is the last such term. */
+  /** The term in which this member leads or follows. During an election, the previous such term. */
   get leadershipTermId(): number {
     return this.#leadershipTermId;
   }
@@ -129,10 +128,7 @@ export class Member {
     return this.#diskLevel;
   }
 
-  /**
-   * Whether the member is low on disk space or recently failed as leader, so that another member would be a better
-   * leader.
-   */
+  /** Whether the member is a poor choice as leader: it is low on disk space, or recently failed as leader. */
   get isDegraded(): boolean {
     return this.#diskLevel !== DISK_OK || this.backoff.hasFailedAsLeader(this.#nowMs);
   }
@@ -142,7 +138,7 @@ export class Member {
     return this.#nowMs - this.#lastProgressMs;
   }
 
-  /** The time that a term adds to its timeouts until its first commit, because starting a term waits for disk syncs. */
+  /** The extra time added to timeouts until a term's first commit, because starting a term waits for disk syncs. */
   get termStartMs(): number {
     const { quorumPosition, terms } = this.log;
     return this.electionState === 'CLOSED' && quorumPosition > terms.lastBasePosition ? 0 : this.backoff.diskWaitMs;
@@ -154,7 +150,7 @@ export class Member {
 
   beginStep(nowMs: number): void {
     while (this.effects.length > 0) {
-      this.effects.pop(); // setting the length is a call into V8's runtime
+      this.effects.pop(); // faster than setting `length`, which calls into V8's runtime
     }
     this.#nowMs = nowMs;
     if (this.module.state === 'INIT') {
@@ -175,8 +171,8 @@ export class Member {
     this.#lastProgressMs = this.#nowMs;
     this.makeSendDue();
     this.#isFirstCanvass &&= from !== 'CANVASS';
-    // A leader closes old sessions only after a restart of the whole cluster. A catch-up shows that the cluster was
-    // already running, so this member keeps the sessions if it leads next.
+    // Clear `isStartup` on catch-up, which shows that the cluster was already running. If this member leads next, it
+    // must keep the sessions: they are closed only after a restart of the whole cluster.
     this.#isStartup &&= to !== 'FOLLOWER_CATCHUP';
     this.effects.push({ type: 'electionStateChanged', from, to, reason });
   }
@@ -198,17 +194,14 @@ export class Member {
     this.storeCurrentTerm({ leadershipTermId: this.#leadershipTermId, termBaseLogPosition });
   }
 
-  /**
-   * Stores the term that the member leads or follows. It also records that the current configuration applies to this
-   * term.
-   */
+  /** Stores the term in which the member leads or follows, and tags the current configuration with that term. */
   storeCurrentTerm(term: LogTerm): void {
     const termId = Math.max(this.#configuration.termId, term.leadershipTermId);
     this.#configuration = { ...this.#configuration, termId };
     this.log.storeTerm(term, this.#configuration);
   }
 
-  /** Stores the configuration before any later effect. */
+  /** Adopts the configuration, and persists it before any later effect runs. */
   storeConfiguration(configuration: Configuration): void {
     this.#configure(configuration);
     this.effects.push({ type: 'storeConfiguration', configuration });
@@ -320,7 +313,7 @@ export class Member {
   }
 }
 
-// The terms in which a member has voted, and what those votes bind it to. None of these term ids ever decreases.
+// A member's voting state. None of its term ids ever decreases.
 
 export class Votes {
   readonly #effects: Effect[];
@@ -329,10 +322,7 @@ export class Votes {
   #bindingTermId: number;
   #latestTermId: number;
 
-  /**
-   * After a restart, the last vote counts as binding. A vote for the member itself might not be binding, but the disk
-   * does not record which member got the vote.
-   */
+  /** After a restart, the last vote counts as binding, because the disk does not record which member got it. */
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
     this.#termId = termId;
@@ -350,7 +340,7 @@ export class Votes {
     return this.#memberId;
   }
 
-  /** A binding vote forbids the member to follow a leader of any term before this one. */
+  /** The term of the last binding vote. The member must not follow a leader of an earlier term. */
   get bindingTermId(): number {
     return this.#bindingTermId;
   }
@@ -373,10 +363,7 @@ export class Votes {
     this.#effects.push({ type: 'storeCandidateTerm', candidateTermId, logPosition });
   }
 
-  /**
-   * Makes the last vote binding, because it may have elected a leader. The only vote that is not binding is the
-   * member's vote for itself in a ballot that it lost.
-   */
+  /** Makes the last vote binding, as it may have elected a leader. Only a self-vote in a lost ballot is not binding. */
   makeBinding(): void {
     this.#bindingTermId = this.#termId;
   }
@@ -393,10 +380,7 @@ class LogState {
   appendPosition: number;
   /** The member knows that its log is committed up to this position. The position never decreases. */
   quorumPosition: number;
-  /**
-   * The module has applied the log up to this position, and the services may apply it just as far. The position never
-   * decreases.
-   */
+  /** The position up to which the module has applied the log, and the services may apply it. It never decreases. */
   commitPosition: number;
   /** A `closeLog` is running, so the end of the log is not known. */
   isClosing = false;
@@ -415,17 +399,14 @@ class LogState {
     return { logLeadershipTermId: this.#terms.lastTermId, logPosition: this.appendPosition };
   }
 
-  /** @returns whether the log grew. */
+  /** Advances the recorded position. @returns whether the log grew. */
   recordTo(position: number): boolean {
     const hasGrown = position > this.appendPosition;
     this.appendPosition = Math.max(this.appendPosition, position);
     return hasGrown;
   }
 
-  /**
-   * Records that a quorum has the leader's log up to `position`. This member's log must be a prefix of the leader's
-   * log.
-   */
+  /** Records that a quorum has the leader's log up to `position`. The local log must be a prefix of the leader's. */
   ackTo(position: number): void {
     this.quorumPosition = Math.max(this.quorumPosition, Math.min(position, this.appendPosition));
   }
@@ -434,7 +415,7 @@ class LogState {
     this.commitPosition = Math.max(this.commitPosition, position);
   }
 
-  /** Stores the term before any later effect. */
+  /** Adds the term, and persists it before any later effect runs. */
   storeTerm(term: LogTerm, configuration?: Configuration): void {
     assert(term.termBaseLogPosition === this.appendPosition, 'a term must start at the end of the log');
     this.#terms.add(term);

@@ -4,22 +4,15 @@
  * messages on the wire (`@aeron/codecs/internal-cluster`); the adapter converts between the two.
  */
 
-/** Stands for "no term", "no member" and "no position", as on the wire. */
 export { NULL_VALUE } from '@aeron/codecs/internal';
 
 /** Flag of an AppendPosition: the member is still replaying what it missed. */
 export const APPEND_POSITION_CATCHUP = 1;
 
-/**
- * Flag of an AppendPosition: the member has stored the term and all of the log before it, but does not read the live
- * log yet. Java Aeron ignores this flag.
- */
+/** Flag of an AppendPosition, ignored by Java: the member has stored the term, but has not joined the live log. */
 export const APPEND_POSITION_NOT_JOINED = 2;
 
-/**
- * Flag of an AppendPosition: the member's position does not advance because it waits for its own services. The leader
- * is not the cause.
- */
+/** Flag of an AppendPosition: the member's position does not advance because it waits for its own services. */
 export const APPEND_POSITION_BUSY = 4;
 
 /** Flag of an AppendPosition: the member is low on disk space, or recently failed as the leader. */
@@ -28,7 +21,7 @@ export const APPEND_POSITION_DEGRADED = 8;
 /** Flag of an AppendPosition: a client sent the member a message since its last report. */
 export const APPEND_POSITION_CLIENT_CONTACT = 16;
 
-/** The position of the two bits in the flags of an AppendPosition that hold the member's disk level. */
+/** The bit offset of the two-bit disk level in the flags of an AppendPosition. */
 export const APPEND_POSITION_DISK_SHIFT = 5;
 
 /**
@@ -38,10 +31,7 @@ export interface CanvassPosition {
   readonly type: 'CanvassPosition';
   readonly logLeadershipTermId: number;
   readonly logPosition: number;
-  /**
-   * The term in which the sender takes part. Members of this implementation send the last term that is on their disk,
-   * so that a leader can count the position for its own term.
-   */
+  /** The sender's term. Non-Java members send their last stored term, so that its leader can count the position. */
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
   readonly protocolVersion: number;
@@ -144,10 +134,7 @@ export interface TerminationAck {
   readonly memberId: number;
 }
 
-/**
- * Announces that the leader's term ends at this position, and that the transferee campaigns next. Java Aeron ignores
- * this message.
- */
+/** Announces that the term ends at this position, and that the transferee campaigns next. Java Aeron ignores it. */
 export interface LeadershipTransfer {
   readonly type: 'LeadershipTransfer';
   readonly leadershipTermId: number;
@@ -159,10 +146,7 @@ export interface LeadershipTransfer {
 /** Queries the log state on the receiver's disk. Java Aeron does not respond. */
 export interface LogStateQuery {
   readonly type: 'LogStateQuery';
-  /**
-   * Whether the sender is low on disk space. A member that has no disk space to follow the log can notify the leader
-   * only in this way.
-   */
+  /** Whether the sender is low on disk space. A member too full to follow has no other way to tell the leader. */
   readonly isStorageLow: boolean;
   readonly correlationId: number;
   readonly memberId: number;
@@ -206,7 +190,7 @@ export interface ReportedSnapshot {
   readonly serviceId: number;
 }
 
-/** The leader's heartbeat for reads, and a follower's acknowledgement of it. Java Aeron does not respond. */
+/** A leader's heartbeat that confirms leadership for reads, or its acknowledgement. Java Aeron does not respond. */
 export interface ReadMessage {
   readonly type: 'ReadHeartbeat' | 'ReadHeartbeatAck';
   readonly leadershipTermId: number;

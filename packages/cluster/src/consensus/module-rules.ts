@@ -163,8 +163,7 @@ function terminate(member: Member, reason: string): void {
 }
 
 /**
- * Tells the followers at which position to terminate. The leader resends this with each heartbeat until a follower
- * acknowledges, because a follower that missed the message would start an election.
+ * Sends the termination position to followers that have not acknowledged it. They would otherwise start an election.
  */
 export function announceTermination(member: Member): void {
   const { leadershipTermId, module } = member;

@@ -30,10 +30,7 @@ export class ModuleStatus {
     this.#effects = effects;
   }
 
-  /**
-   * Whether the module applies the log. While the services copy their state for a snapshot, the module must stay at the
-   * same log position as they do.
-   */
+  /** Whether the module applies the log. It pauses during a snapshot, to stay at the services' log position. */
   get isReading(): boolean {
     return this.state === 'ACTIVE' || this.state === 'SUSPENDED';
   }
@@ -49,10 +46,7 @@ export class ModuleStatus {
     }
   }
 
-  /**
-   * Like `change`, for a change caused by an entry that the leader has just appended. It can be rolled back until the
-   * entry is committed.
-   */
+  /** Like `change`, but caused by an entry that the leader appended, so it can be rolled back until that commits. */
   changeByEntry(to: ModuleState, logPosition: number, reason: string): void {
     this.#uncommitted.push({ logPosition, previousState: this.state });
     this.change(to, reason);

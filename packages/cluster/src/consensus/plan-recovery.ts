@@ -8,7 +8,7 @@ import { type LogTerm, withoutEmptyTerms } from './log-terms.ts';
 import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 
-/** An entry of recording.log, reduced to the fields needed here. */
+/** The fields of a recording.log entry that recovery needs. */
 export interface RecoveryEntry {
   readonly type: 'TERM' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT';
   readonly recordingId: number;
@@ -27,7 +27,7 @@ export interface LogExtent {
   readonly stopPosition: number;
 }
 
-/** Snapshots that belong together. */
+/** The snapshots that the consensus module and the services took at one log position. */
 export interface SnapshotSet {
   readonly leadershipTermId: number;
   readonly logPosition: number;
@@ -40,8 +40,8 @@ export interface RecoveryPlan {
   /** The snapshots to load first. */
   readonly snapshots: SnapshotSet | undefined;
   /**
-   * The initial state of the consensus rules. Terms that begin after the end of the recording are left out, because the
-   * machine lost power before that part of the log was on disk. These terms must also be removed from recording.log.
+   * The initial state of the consensus rules. It omits terms that begin after the end of the recording, as after a
+   * power failure. The caller must also remove those terms from recording.log.
    */
   readonly recovered: RecoveredState;
 }
@@ -64,7 +64,7 @@ export interface RepairCause {
 
 /** What a member found on its disk. `inspectDisk` collects it. */
 export interface DiskInfo {
-  /** The entries of recording.log, as the member's record holds them. */
+  /** The entries of recording.log, as stored in the member record. */
   readonly entries: readonly RecoveryEntry[];
   readonly commitPosition: number;
   readonly repairCause?: RepairCause | undefined;
@@ -75,10 +75,7 @@ export interface DiskInfo {
    * The extent of the log, or undefined if the archive does not have the log. Before the first term, the log is empty.
    */
   readonly log: LogExtent | undefined;
-  /**
-   * The identity of the log's recording, as `stored` in the record and as `found` in the archive. It is undefined
-   * unless both are known.
-   */
+  /** The log recording's identity, as `stored` in the member record and `found` in the archive, if both are known. */
   readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
   /**
    * The newest intact starting point; undefined if there is none. The fields below describe the log after that point.
@@ -87,10 +84,7 @@ export interface DiskInfo {
   /** The starting points that are newer than `base`, each with the reason why it is unusable. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
   readonly logCorruption?: { readonly reason: string; readonly isEndKnown: boolean } | undefined;
-  /**
-   * Pairs each term that the record has `stored` with the term that the log itself shows at that position. `logged` is
-   * undefined if no term begins there in the log.
-   */
+  /** Each `stored` term of the member record, with the term that begins at that position in the log, if any. */
   readonly terms: readonly { readonly stored: LogTerm; readonly logged: LogTerm | undefined }[];
 }
 
@@ -115,8 +109,8 @@ export interface DiskAssessment {
 }
 
 /**
- * How far a term in the log may be ahead of the stored term. The limit is needed because frames of Java Aeron have no
- * checksum, and a term id with a flipped bit must not become the term of the whole cluster.
+ * How far a term id in the log may exceed the stored one. Java Aeron's frames have no checksum, so this limit keeps a
+ * term id with a flipped bit from spreading to the whole cluster.
  */
 const MAX_UNSTORED_TERMS = 1024;
 
@@ -126,8 +120,7 @@ const needsRepair = (kind: RepairCause['kind'], reason: string) => ({ repairCaus
 
 const RULES = {
   RECORDED: ({ repairCause }) => repairCause?.kind === 'LOST' && { repairCause },
-  // A log from another cluster could pass all other rules, because every archive numbers its recordings from 0, and
-  // every cluster numbers its terms from 0.
+  // Compare the log's identity, because recording ids and term ids start at 0 in every cluster and prove nothing.
   LOG_FOREIGN: ({ logOrigins: { stored, found } = {} }) => {
     const reason = `the log in the archive is not the log that this member wrote: found=${found} expected=${stored}`;
     return stored !== found && { repairCause: { kind: 'LOST', reason, isForeign: true } };
@@ -139,8 +132,7 @@ const RULES = {
       'LOST',
       `the log is missing committed entries: stopPosition=${stopPosition} expected=${commitPosition}`,
     ),
-  // The disk counts as empty even if it has a stored vote. A vote does not prove that the log was always empty: it may
-  // be all that is left of a member that once acknowledged entries.
+  // A disk with only a stored vote counts as empty: the vote may be all that is left after the log was lost.
   EMPTY: ({ entries, repairCause }) =>
     repairCause === undefined &&
     entries.every(({ type }) => type === 'STANDBY_SNAPSHOT') &&
@@ -201,9 +193,8 @@ export function assessDisk(info: DiskInfo): DiskAssessment {
 }
 
 /**
- * Finds the terms for which the record and the log differ. A difference is harmless if the term was just not stored
- * yet. That happens in backups and Java members, because they copy the log before they store its terms. Their disks can
- * be recognised by the missing commit position.
+ * Finds the terms for which the member record and the log differ. That is harmless for backups and Java members, which
+ * copy the log before they store its terms. Their disks have no commit position.
  */
 function differingTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {
@@ -223,10 +214,7 @@ export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent,
   return [...(isWhole ? [{ logPosition: 0, recordingIds: [] }] : []), ...sets].reverse();
 }
 
-/**
- * Whether the entry is a seed: a snapshot from an earlier log, with which the current log begins. Replaying the current
- * log can't replace it.
- */
+/** Whether the entry is a seed: a snapshot from an earlier log that is the initial state of the current log. */
 export function isSeed({ type, logPosition }: RecoveryEntry): boolean {
   return type === 'SNAPSHOT' && logPosition === 0;
 }
@@ -286,7 +274,7 @@ export function planRecovery(
   return { snapshots, recovered: { candidateTermId, terms, appendPosition, commitPosition } };
 }
 
-/** Returns the complete sets, oldest first. */
+/** Returns the complete snapshot sets, oldest first. */
 function completeSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
   const sets: SnapshotSet[] = [];

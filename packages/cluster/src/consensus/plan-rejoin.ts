@@ -2,7 +2,7 @@
 /**
  * Uses the other members' probe replies to decide which incarnation a member belongs to, and which snapshots it
  * installs. A member that lost data also lost its votes and the entries that it acknowledged. So it infers from the
- * same replies what it may be bound to. See docs/internals/recovery.md#incarnations and
+ * same replies in which terms it may have voted. See docs/internals/recovery.md#incarnations and
  * docs/internals/recovery.md#repairing-a-member.
  */
 
@@ -28,12 +28,10 @@ export interface ProbeResult<Disk = PeerLogState> {
   readonly hasJavaMember: boolean;
 }
 
-/** What the member knows about itself. */
+/** The state of this member's own log. */
 export interface LocalLogState {
   readonly kind: RepairCause['kind'];
-  /**
-   * The end of the member's log, which covers all entries that it acknowledged. It is undefined if that end is unknown.
-   */
+  /** The end of the member's log, which covers all entries that it acknowledged. Undefined if unknown. */
   readonly logEnd: LogEnd | undefined;
   /** The log is known to be committed up to here. */
   readonly commitPosition: number;
@@ -52,10 +50,7 @@ type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTi
 type Identity = Pick<LogStateReport, 'diskId' | 'incarnationId'>;
 
 const EMPTY: LocalLogState = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
-/**
- * The length of one repair slot (see `isRepairSlot`). A member checks periodically whether its slot has come. A slot is
- * longer than the interval between two checks, so that no member misses its slot.
- */
+/** The length of a repair slot (see `isRepairSlot`). It exceeds the check interval, so no member misses its slot. */
 const REPAIR_SLOT_MS = 1500;
 const ID_LIMIT = 2 ** 48;
 
@@ -85,10 +80,7 @@ export function chooseIncarnation(
   return hasJavaMember ? NO_INCARNATION : own.incarnationId;
 }
 
-/**
- * Computes the id of the new incarnation whose log is seeded from the snapshots at `logPosition`. All members that are
- * seeded from these snapshots get the same id.
- */
+/** Derives the id of an incarnation seeded from the snapshots at `logPosition`. All members get the same id. */
 export function seededIncarnation(incarnationId: number | undefined, logPosition: number): number | undefined {
   return incarnationId && ((incarnationId + (logPosition % ID_LIMIT) + 1) % ID_LIMIT || 1);
 }
@@ -98,11 +90,7 @@ export function incarnationText(incarnationId: number): string {
   return incarnationId.toString(16).padStart(12, '0');
 }
 
-/**
- * Plans how a member gets its data from the other members.
- *
- * @returns undefined while the member must keep its own data and wait for more replies.
- */
+/** Plans how a member gets its data from the others. @returns undefined while it must wait for more replies. */
 export function planRejoin(settings: Settings, probeResult: ProbeResult, own = EMPTY): RejoinPlan | undefined {
   const { probeReplies, leadershipTermId } = probeResult;
   const logPosition = chooseStart(probeResult);
@@ -115,14 +103,13 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
     return { isRejoining: false, candidateTermId: own.logEnd.logLeadershipTermId, logPosition };
   }
   const isComplete = probeReplies.length === settings.memberIds.length - 1;
-  // A stored term counts even if all logs are empty, because a follower can acknowledge an entry before its leader has
-  // it.
+  // A stored term shows that the cluster is not new even if all logs are empty, because a follower can acknowledge an
+  // entry before its leader has recorded it.
   const isRejoining =
     own.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
     probeReplies.some((disk) => disk.logLeadershipTermId !== NULL_VALUE || disk.logPosition > 0 || disk.hasLostData);
-  // If the cluster looks new, all members must reply, because an unreachable member may have the data. That happens,
-  // for example, when a cluster grows.
+  // If the cluster looks new, wait for all members, because an unreachable one may have the data.
   const knowsVotes = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
   const mayDiscard =
     own.kind === 'OUTDATED'
@@ -149,10 +136,7 @@ export function mayDiscardEarly(
   return isBehindSnapshot || holders.length >= quorumSize(memberIds.length);
 }
 
-/**
- * Whether a member may start a repair that is not urgent. It may if the other members that replied, and are not
- * rejoining themselves, form a quorum or are all the other members.
- */
+/** Whether a non-urgent repair may start: the intact members that replied must be a quorum, or all other members. */
 export function canStartRepair(
   memberCount: number,
   probeReplies: readonly Pick<PeerLogState, 'isRejoining'>[],
@@ -163,28 +147,20 @@ export function canStartRepair(
 }
 
 /**
- * Whether this member is in its repair slot. A member leaves for a repair only if enough other members reply that they
- * are intact. Two members that probed at the same time would rely on each other and both leave, so the slots are
- * assigned round-robin. After each slot there is a gap in which the replies can arrive.
+ * Whether it is this member's time slot to start a repair. Slots are assigned round-robin, with gaps for replies.
+ * Otherwise two members could each see the other as intact, and both go offline for a repair.
  */
 export function isRepairSlot(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
   return Math.floor(clusterTimeMs / REPAIR_SLOT_MS) % (2 * memberCount) === 2 * memberIndex;
 }
 
-/**
- * Whether a member whose log ends at `end` is unable to follow the given peer, because the peer has deleted entries or
- * terms that the member still needs.
- */
+/** Whether the peer has purged entries or terms that a member whose log ends at `end` needs to follow it. */
 function hasPurgedNeededLog({ logStartPosition, snapshots: [oldest] }: PeerLogState, end: LogEnd): boolean {
   const isMissingTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
   return logStartPosition > end.logPosition || isMissingTerms;
 }
 
-/**
- * Finds a member that has deleted a part of the log which this member needs. If the leader replied, only the leader's
- * log counts, because only the leader sends the log. A follower may delete a part that the leader still keeps for this
- * member.
- */
+/** Finds a peer that purged log that this member needs. If the leader replied, only the leader's log counts. */
 export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, 'memberId'>>(
   probeReplies: readonly Disk[],
   end: LogEnd,
@@ -226,9 +202,8 @@ function hasIntactCopy(
 }
 
 /**
- * Whether the replies are guaranteed to include the latest term in which this member may have voted. Two conditions
- * must hold. The member must have waited until every ballot in which it may have voted has ended. And so many intact
- * members must have replied that every quorum with this member also contains one of them.
+ * Whether the replies must include the latest term in which this member may have voted. That requires that every such
+ * ballot has ended, and that the intact members that replied intersect every quorum that includes this member.
  */
 function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { memberIds } = settings;
@@ -240,9 +215,8 @@ function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, wait
 }
 
 /**
- * Chooses the position of the snapshots to install. Snapshots qualify if all responding members have the log from their
- * position on, and normally the newest are chosen. In a cluster with Java members, the oldest are chosen. Java members
- * can't install snapshots, so this member must have the log that they need in case it leads later.
+ * Chooses the newest snapshot position from which all responding members have the log. With Java members it chooses the
+ * oldest, because they can't install snapshots and need this member's log if it leads later.
  */
 function chooseStart({ probeReplies, hasJavaMember }: ProbeResult): number | undefined {
   const earliest = Math.max(0, ...probeReplies.map(({ logStartPosition }) => logStartPosition));

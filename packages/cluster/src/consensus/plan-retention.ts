@@ -34,8 +34,7 @@ export function planRetention(
     return { keptPositions: positions.filter((_, index) => isKept(index)), logStartPosition };
   }
   const neededIndex = positions.findLastIndex((position) => position <= needed);
-  // The index is negative until `keepCount` sets exist. No log is deleted then, because the member falls back to the
-  // log if its oldest set is unusable.
+  // The index is negative until `keepCount` sets exist. Until then the log is kept as a fallback for a corrupt set.
   const index = Math.min(spareCount, Math.max(neededIndex, spareCount > keepCount ? spareCount - keepCount : -1));
   return { keptPositions: positions.slice(Math.max(0, index)), logStartPosition: positions[index] ?? logStartPosition };
 }

@@ -21,22 +21,13 @@ import { chooseIncarnation, incarnationText, NO_INCARNATION } from './plan-rejoi
 import { quorumSize } from './quorum.ts';
 import { type Rejection, reject } from './start-rejections.ts';
 
-/**
- * The data with which `restore` or `force-new-cluster` told a member to start a new incarnation. See
- * docs/internals/recovery.md#incarnations.
- */
+/** Written by `restore` or `force-new-cluster` to start an incarnation. See docs/internals/recovery.md#incarnations. */
 export interface IncarnationOrigin {
-  /**
-   * Identifies the restored data. It is equal on all members that were restored from the same backup with the same list
-   * of members. It is never 0.
-   */
+  /** A non-zero id that is equal on all members restored from the same backup with the same member list. */
   readonly sourceId: number;
   /** The ids of the disks that started the incarnation. The list is empty until the incarnation has started. */
   readonly initialDiskIds: readonly number[];
-  /**
-   * The end of the restored log. It is set only if the restored members have new addresses. In that case, the original
-   * cluster may still be running.
-   */
+  /** The end of the restored log. Set only if the members have new addresses, so the original cluster may still run. */
   readonly copiedPosition?: number | undefined;
 }
 
@@ -54,18 +45,18 @@ export interface StartRecord {
   /** Only in the directory of a backup: the members of the cluster that it copies. */
   readonly backedUpConfiguration?: MemberConfiguration | undefined;
   /**
-   * The address of a member of another cluster, if that member made contact before this member had an incarnation. The
-   * address is stored so that this member still refuses to bootstrap after a restart.
+   * The address of a member of another cluster that made contact before this member had an incarnation. It is persisted
+   * so that this member still refuses to bootstrap after a restart.
    */
   readonly foreignMemberAddress?: string | undefined;
 }
 
-/** Whether a command told the member to start a new incarnation, and it has not done so yet. */
+/** Whether `restore` or `force-new-cluster` requested a new incarnation that has not started yet. */
 export function awaitsIncarnation({ incarnationId, origin }: StartRecord): boolean {
   return origin !== undefined && incarnationId === undefined;
 }
 
-// Which member starts.
+// The settings that determine a member's identity.
 
 export interface StartSettings {
   readonly join: readonly string[];
@@ -116,10 +107,7 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
   );
 }
 
-/**
- * Rejects a directory that belongs to another member. If two members had copies of the same disk, the votes and entries
- * on that disk would count twice. The votes and entries on the replaced disk would not count at all.
- */
+/** Rejects another member's directory, because the votes and entries on a copied disk would count twice. */
 export function ownerRejection(foundMemberId: number | undefined, memberId: number): Rejection | undefined {
   return foundMemberId === undefined || foundMemberId === memberId
     ? undefined
@@ -128,8 +116,7 @@ export function ownerRejection(foundMemberId: number | undefined, memberId: numb
 
 function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Rejection {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
-  // The settings must not list fewer members than before. The listed members would have a separate quorum, and would
-  // start a second incarnation.
+  // Reject a shorter member list, whose members could form a separate quorum and start a second incarnation.
   const fewer = reject('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
     ownerRejection(record.memberId, member.id) ??
@@ -137,10 +124,7 @@ function identifyInitialMember({ member, members }: StartSettings, record: Start
   );
 }
 
-/**
- * Identifies a member after `restore` or `force-new-cluster`. That command specified the members, and no setting
- * changes them.
- */
+/** Identifies a member after `restore` or `force-new-cluster`, whose member list overrides the settings. */
 function identifyRestored(
   settings: StartSettings,
   record: StartRecord,
@@ -192,7 +176,7 @@ function startAs(memberId: number, configuration: MemberConfiguration): Identity
   return { action: 'start', membership: { memberId, configuration } };
 }
 
-// What the identified member does next.
+// The fields of a probe reply that `planStart` uses.
 
 export type ProbedLogState = Pick<
   LogStateReport,
@@ -210,12 +194,12 @@ export interface StartInfo extends StartRecord, StoredMembership {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
   readonly diskId: number;
-  /** The id for an incarnation that this member starts. */
+  /** The incarnation id to use if this member starts a new incarnation. */
   readonly randomId: number;
-  /** How the disk is missing data. It is set only if other members must supply that data. */
+  /** The kind of data loss, if other members must supply the data. */
   readonly missingData: RepairCause['kind'] | undefined;
   readonly isRejoinEnabled: boolean;
-  /** Whether the member has listened for an existing cluster for the time that `aeron.cluster.bootstrap.delay` sets. */
+  /** Whether the member has listened for an existing cluster for `aeron.cluster.bootstrap.delay`. */
   readonly hasListened: boolean;
   /** Whether the running voters have had time to reply. */
   readonly hasWaited: boolean;
@@ -232,9 +216,7 @@ export type StartPlan =
   | Rejection
   | { readonly action: 'wait' }
   | {
-      /**
-       * With `repair`, the member copies its data from the other members. With all other actions it keeps its own data.
-       */
+      /** With `repair`, the member copies its data from the others. Otherwise it keeps its own data. */
       readonly action: 'continue' | 'bootstrap' | 'join' | 'repair';
       readonly incarnationId: number;
       readonly initialDiskIds?: readonly number[];
@@ -245,9 +227,8 @@ type Row = (info: StartInfo) => StartPlan | false | undefined;
 const WAIT = { action: 'wait' } as const;
 
 const OWN_INCARNATION_RULES = {
-  // A sole voter listens for other members before it serves. Its disk may have reverted to an older state, from before
-  // those members were added. A member that is not the sole voter need not listen, because it discovers the others when
-  // it requests votes.
+  // A sole voter first listens for other members, in case its disk reverted to a state from before they were added. Any
+  // other member discovers them when it requests votes.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'continue' : 'repair', incarnationId },
@@ -284,9 +265,8 @@ const NEW_INCARNATION_RULES = {
       incarnationId !== undefined && running && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
     );
   },
-  // Other members started an incarnation from the same backup. If enough ready disks for a quorum took no part in
-  // starting it, the incarnation comes from an earlier restore, and the member refuses to start. Otherwise the member
-  // waits.
+  // Other members started an incarnation from the same backup. If a quorum of restored disks took no part in that, it
+  // stems from an earlier restore, and the member refuses to start. Otherwise the member waits.
   EARLIER_RESTORE: (info) => {
     const [started] = startedFromSameSource(info);
     const left = readyDiskIds(info).filter((diskId) => started !== undefined && !isInitialDisk(started, diskId));
@@ -298,9 +278,8 @@ const NEW_INCARNATION_RULES = {
     const { probingIds, configuration, probeReplies, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
     const initialDiskIds = readyDiskIds(info);
-    // A voter may have just queried this member's log state, and then stopped sending. That voter may be busy storing
-    // an incarnation id that it chose. So it still counts in the search for the lowest member id, which keeps this
-    // member from choosing a second incarnation id.
+    // A voter that probed this member but did not reply may be busy storing an incarnation id that it chose. Include it
+    // in the search for the lowest member id, so that this member does not choose a second id.
     const unreachableIds = probingIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
     const restoredIds = probeReplies.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
@@ -320,9 +299,8 @@ const NO_INCARNATION_RULES = {
     info.probeReplies.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
     withIncarnation(info, 'join', info.diskId),
   LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
-  // Another cluster contacted this member. The member waits before it refuses to start, because one of the members in
-  // its settings may still reply. This row is skipped if the member knows that the membership changed, because the
-  // member then waits for the new voters.
+  // Another cluster contacted this member. Refuse to start, but first give the configured members time to reply. The
+  // rule is skipped after a known membership change, because the member then waits for the new voters.
   CLAIMED: ({ configuration, hasWaited, incarnationId, foreignMemberAddress }) =>
     incarnationId === undefined &&
     foreignMemberAddress !== undefined &&
@@ -351,8 +329,8 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRul
 }
 
 /**
- * Whether the member may take part in a bootstrap. A member that knows of an existing cluster may not. It then
- * withholds its disk id, so that the other members can't bootstrap an incarnation either.
+ * Whether the member may bootstrap. One that knows of an existing cluster may not, and withholds its disk id so that
+ * the others can't either.
  */
 export function mayBootstrap(record: StartRecord): boolean {
   const knowsChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;

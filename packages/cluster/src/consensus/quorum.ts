@@ -6,11 +6,7 @@ export function quorumSize(memberCount: number): number {
   return Math.floor(memberCount / 2) + 1;
 }
 
-/**
- * Highest position that a quorum has reached.
- *
- * @param positions of all members; members that have acknowledged nothing have -1.
- */
+/** The highest position that a quorum has reached. @param positions one per member; -1 if nothing is acknowledged. */
 export function quorumPosition(positions: readonly number[]): number {
   const size = quorumSize(positions.length);
   let highest = -1;
@@ -31,10 +27,7 @@ export interface LogEnd {
   readonly logPosition: number;
 }
 
-/**
- * Compares two logs: the result is positive if `left` is more up to date. The log with the later term wins whatever the
- * lengths, because only the leader of that term knew what had been committed before it.
- */
+/** Compares two logs by last term, then by length, as Raft does. Positive if `left` is more up to date. */
 export function compareLogs(left: LogEnd, right: LogEnd): number {
   return left.logLeadershipTermId === right.logLeadershipTermId
     ? left.logPosition - right.logPosition

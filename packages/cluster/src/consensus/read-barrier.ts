@@ -66,9 +66,8 @@ export class ReadRules<Query extends Read> {
   }
 
   /**
-   * Counts an acknowledgement on the leader, or responds to a heartbeat on a follower. A response guarantees that the
-   * follower has not helped to elect a later leader. That is true of any member that still follows the sender, because
-   * of the invariant that a follower honours its binding vote.
+   * Counts an acknowledgement on the leader, or acknowledges a heartbeat on a follower. An acknowledgement proves that
+   * the follower has not voted for a later leader, because it would then no longer follow the sender.
    */
   onMessage({ type, leadershipTermId, round, memberId }: ReadMessage): void {
     const view = this.#view;
@@ -118,10 +117,7 @@ export class ReadRules<Query extends Read> {
     return this.#view.role === 'LEADER' && this.#view.leadershipTermId === this.#termId;
   }
 
-  /**
-   * Sends a heartbeat if a read needs one. One heartbeat serves all reads that arrived while the previous heartbeat was
-   * in flight.
-   */
+  /** Sends a heartbeat if a read needs one. One heartbeat serves all reads that arrived since the previous one. */
   #sendHeartbeat(nowMs: number): number {
     const { electionStatusIntervalMs, memberId } = this.#settings;
     const barrier = this.#barrier;
@@ -144,9 +140,7 @@ export class ReadRules<Query extends Read> {
 
 /** Counts the acknowledged heartbeats of one term. */
 export class ReadBarrier {
-  /**
-   * For each follower, the number of the last heartbeat that it has acknowledged. A round is one numbered heartbeat.
-   */
+  /** The last heartbeat round (sequence number) that each follower acknowledged. */
   readonly #acknowledged: Map<number, number>;
   #sentRound = 0;
   #confirmedRound = 0;
@@ -169,16 +163,14 @@ export class ReadBarrier {
     return round <= this.#confirmedRound;
   }
 
-  /** @returns the number for a new heartbeat. */
+  /** Starts a heartbeat round, and returns its number. */
   beginRound(): number {
     this.#sentRound++;
     this.#count();
     return this.#sentRound;
   }
 
-  /**
-   * Counts a follower's acknowledgement. It ignores unknown members, and numbers of heartbeats that were never sent.
-   */
+  /** Counts a follower's acknowledgement. Ignores unknown members, and rounds that were never sent. */
   onAcknowledged(memberId: number, round: number): void {
     const last = this.#acknowledged.get(memberId);
     if (last !== undefined && round > last && round <= this.#sentRound) {
