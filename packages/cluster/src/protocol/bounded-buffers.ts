@@ -37,7 +37,7 @@ export class BoundedBuffers {
   /** Returns a header with the same values, which references neither the term nor the image. */
   copyHeader(header: Header): Header {
     if (this.#headerBuffer.bytes.length === 0) {
-      this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // the application transferred the old buffer to another thread
+      this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // the old buffer was transferred
     }
     copyLongs(this.#headerBuffer, 0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
     const copy = this.#header;

@@ -37,31 +37,22 @@ import type { ServiceIoObserver } from './service-io-observer.ts';
 
 const SUBJECT = 'files';
 const CHECK_INTERVAL_NS = 50e6;
-/** A buffer is written after about this time, so that a file that is no longer appended to holds no memory. */
+/** Interval at which buffers are written and freed, so that an idle file holds no memory. */
 const FLUSH_INTERVAL_NS = 2e9;
 const RETRY_INTERVAL_NS = 250e6;
 /** These two constants limit the work of one duty cycle, so that log entries are not delayed. */
 const FLUSHES_PER_STEP = 8;
 const FILES_PER_STEP = 200;
-/**
- * The maximum number of concurrent syncs. Node has four threads for syncs, and the archive needs some of them for the
- * log.
- */
+/** Maximum concurrent syncs. Node's thread pool has four threads, and the archive needs some for the log. */
 const MAX_SYNC_COUNT = 2;
-/**
- * A sync starts early, without waiting for a snapshot, when one file or all files together have this many unsynced
- * bytes. Otherwise one long sync would delay the syncs of the log on the same disk.
- */
+/** Unsynced bytes, per file and in total, that trigger an early sync. One long sync would delay the log's syncs. */
 const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
 const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
 /** The time between two steps of the scrub. A step reads 512 KiB, so the scrub reads 1 MiB per second. */
 const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
 const REPORT_INTERVAL_NS = 1e9;
-/**
- * A corruption report makes the member verify a file. A reader's report may be false, so these verifications are
- * limited to 8 MiB per second, on average.
- */
+/** Limits verification to 8 MiB/s on average when peers report corruption, because reports may be false. */
 const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
 interface FileMaintenanceDependencies {
@@ -79,16 +70,13 @@ interface FileMaintenanceDependencies {
 export class FileMaintenance {
   readonly store: FileStore;
   readonly fileRepair: OnlineFileRepair;
-  /**
-   * Files that were deleted up to this log position may be removed from the disk. The consensus module sends this
-   * position.
-   */
+  /** Files deleted up to this log position may be removed from the disk. The consensus module sets it. */
   releasedPosition = -1;
   /** Whether the next duty cycle has work. */
   isBusy = false;
   readonly #dependencies: FileMaintenanceDependencies;
   readonly #syncs = new Set<{ readonly file: StoredFile; readonly length: number; readonly sync: FileSync }>();
-  /** The files of the current snapshot that were not durable when it started, and their lengths then. */
+  /** The files that were not yet durable when the current snapshot started, with their lengths at that time. */
   #changed: (readonly [StoredFile, number])[] = [];
   #isSyncingForSnapshot = false;
   #toFlush: StoredFile[] = [];
@@ -130,8 +118,7 @@ export class FileMaintenance {
     const incompleteNames = new Set(incomplete.map(({ file }) => file.name));
     for (const kind of ['unverified', 'needed'] as const) {
       for (const name of names[kind]) {
-        // Keep the `unverified` mark of a file that is still on the disk, even if this snapshot does not list the file.
-        // An older snapshot may list it.
+        // Keeps the `unverified` marker of a file that is still on disk, because an older snapshot may list that file.
         if (kind === 'needed' || !(names.dat.has(name) || incompleteNames.has(name))) {
           deleteIfPresent(files, filePath(directory, name, kind));
         }
@@ -147,10 +134,7 @@ export class FileMaintenance {
     }
   }
 
-  /**
-   * Returns the snapshot entries that list the files. Call it before the next log entry is applied, and call
-   * `makeDurable` afterwards.
-   */
+  /** Returns the snapshot entries that list the files. Call it before the next log entry, then call `makeDurable`. */
   list(): SnapshotEntry[] {
     const listed: ListedFile[] = [];
     this.#changed = [];
@@ -237,10 +221,8 @@ export class FileMaintenance {
   }
 
   /**
-   * Retries a failed write. Until writes work again, appended bytes stay in their buffers. When the buffers are full,
-   * the service stops reading the log.
-   *
-   * @returns whether writes work again.
+   * Retries a failed write, and returns whether it succeeded. Until then appends are buffered, and the service stops
+   * reading the log when the buffers are full.
    */
   #retry(nowNs: number, { file, error }: NonNullable<FileStore['failure']>): boolean {
     const { onError, readiness } = this.#dependencies;
@@ -266,10 +248,7 @@ export class FileMaintenance {
     return true;
   }
 
-  /**
-   * Removes a deleted file from the disk, once the consensus module has released it. Each call removes at most one
-   * file, because the file system needs some time to remove a large file.
-   */
+  /** Removes one deleted file that the module has released. Only one per call, because unlinking can be slow. */
   #removeReleased(): number {
     const { link, platform, serviceId } = this.#dependencies;
     const { deleted, directory } = this.store;
@@ -332,13 +311,13 @@ export class FileMaintenance {
     }
   }
 
-  /** @returns the number of syncs that still run. */
+  /** Processes completed syncs. @returns the number still running. */
   #pollSyncs(): number {
     for (const running of this.#syncs) {
       const { file, length, sync } = running;
       if (sync.state === 'failed' && !file.isDiscarded) {
-        // Retrying is unsafe, because a later sync could succeed without storing these bytes. So the service restarts.
-        // The next start truncates the bytes, and its replay writes them again.
+        // Restarts the service, because a retried sync could succeed without storing these bytes. The next start
+        // truncates them, and the replay rewrites them.
         this.fileRepair.onLostWrites(file.name, `disk sync failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {
@@ -401,10 +380,7 @@ export class FileMaintenance {
     }
   }
 
-  /**
-   * Verifies all files once. It starts at a random file, so that a member that restarts often does not always read the
-   * same files.
-   */
+  /** Verifies all files once, starting at a random one so that frequent restarts still cover all files. */
   *#scrubAll(): Task<void> {
     const { platform } = this.#dependencies;
     const { directory, live } = this.store;

@@ -63,18 +63,15 @@ export class FileStore {
   readonly buffered = new Set<StoredFile>();
   /** The files with written bytes for which no sync has been started yet, oldest first. */
   readonly unsynced = new Set<StoredFile>();
-  /**
-   * The files that are deleted but may still be on the disk. Each entry has a log position: snapshots at or after that
-   * position don't list the file.
-   */
+  /** Deleted files that may still be on disk. Snapshots at or after `logPosition` do not list the file. */
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
-  /** The files in which a write discovered that the disk lost data. `OnlineFileRepair` empties this set. */
+  /** The files in which a write detected data loss. `OnlineFileRepair` drains this set. */
   readonly unverifiedFiles = new Set<StoredFile>();
   /** Whether the service has used files. While it is false, the container skips all work for files. */
   isUsed = false;
   /** Whether files were created since the directory was last synced. */
   hasNewFiles = false;
-  /** Whether the name of the directory itself may not be durable. */
+  /** Whether the directory's own entry in its parent may still need a sync. */
   hasNewDirectory = true;
   /** Set if the last write failed. Until the `FileMaintenance` clears this field, `append` only buffers. */
   failure: { readonly file: StoredFile; readonly error: Error } | undefined;
@@ -97,11 +94,7 @@ export class FileStore {
     return this.live.get(name);
   }
 
-  /**
-   * Appends one block to a file.
-   * @param length the length of the block, including its header.
-   * @returns the checksum of the block.
-   */
+  /** Appends one block, and returns its checksum. `length` includes the block header. */
   append(name: string, parts: readonly Uint8Array[], length: number): number {
     const file = this.live.get(name) ?? this.#create(name);
     if (file.bufferedLength + length > WRITE_LENGTH && this.failure === undefined) {
@@ -141,10 +134,7 @@ export class FileStore {
     }
   }
 
-  /**
-   * Reads a range, which must be within the file.
-   * @returns unverified bytes, with zeros where the disk could not be read.
-   */
+  /** Reads a range within the file, without verifying it. Unreadable bytes are zeros. */
   read(name: string, position: number, length: number): Uint8Array {
     const file = this.live.get(name) as StoredFile;
     const bytes = new Uint8Array(length);
@@ -154,8 +144,7 @@ export class FileStore {
         readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskBytes));
       }
     } catch {
-      // The error is ignored here. The unread bytes stay zero, and are detected as corruption. The repair then reads
-      // the file again, and reports the error.
+      // Ignored: the unread bytes stay zero and are detected as corruption, and the repair then reports the error.
     }
     if (diskBytes < length) {
       const start = position + diskBytes - file.writtenLength;
@@ -278,10 +267,7 @@ export class FileStore {
     return file.bufferedLength === 0;
   }
 
-  /**
-   * Writes all bytes up to the end of the last block. It writes at an explicit position, so it is safe to retry after a
-   * failure.
-   */
+  /** Writes the pending bytes at an explicit position, so that a retry after a failure is safe. */
   #write(file: StoredFile, parts: readonly Uint8Array[]): boolean {
     let position = file.writtenLength;
     try {
@@ -324,7 +310,7 @@ export class FileStore {
     this.release(file);
   }
 
-  /** Closes the descriptor of a file, so that the next use opens whichever file has that name by then. */
+  /** Closes the file's descriptor, so that the next access reopens it by name. */
   release(file: StoredFile): void {
     const open = this.#open.get(file);
     this.#open.delete(file);
@@ -337,10 +323,7 @@ export class FileStore {
   }
 }
 
-/**
- * Joins the header and the parts of a large block into at most two writes. The last part is usually the large one, so
- * it is not copied.
- */
+/** Merges a large block's header and parts into at most two writes, without copying the last (largest) part. */
 function coalesceWrites(parts: readonly Uint8Array[]): Uint8Array[] {
   return [Buffer.concat([header, ...parts.slice(0, -1)]), ...parts.slice(-1)];
 }

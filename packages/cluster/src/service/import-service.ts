@@ -11,7 +11,7 @@ import {
 
 const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
 const LOADER = '@oxc-node/core';
-/** These options of a tsconfig name files relative to it. */
+/** Matches the tsconfig options whose paths are relative to the tsconfig. */
 const RELATIVE_OPTION = /"(paths|baseUrl|extends|references)"/;
 
 /** The loader of this thread, and the tsconfig with which it compiles all files. */
@@ -33,8 +33,8 @@ export async function importService(specifier: string): Promise<Readonly<Record<
 }
 
 /**
- * By default, the loader would search for a tsconfig above each imported file. It could find another user's tsconfig,
- * whose `paths` can replace any import.
+ * Registers the loader with a fixed tsconfig. Its own search could find another user's, whose `paths` can replace any
+ * import.
  */
 async function registerLoader(tsconfig: string): Promise<void> {
   const { setTsconfigPath } = await importByName<{ setTsconfigPath(path: string): void }>(LOADER);
@@ -43,9 +43,7 @@ async function registerLoader(tsconfig: string): Promise<void> {
   await importByName(`${LOADER}/register`);
 }
 
-/**
- * The loader needs a file so that it does not search. Our manifest has no `compilerOptions`, so it gives the defaults.
- */
+/** Returns this package's package.json as an empty tsconfig, so that the loader uses defaults and does not search. */
 function emptyTsconfig(): FoundFile {
   return (
     findOwnedFileInParents(import.meta.url, 'package.json') ?? fail('a service in TypeScript needs a tsconfig.json')

@@ -12,15 +12,12 @@ const MAX_LAG_SECONDS = 3;
 const CAUGHT_UP_NS = 1e9;
 
 export class LagMonitor {
-  /** The time from which the next `check` is due. */
   checkAtNs = 0;
   readonly #readiness: Readiness;
-  /**
-   * The commit position at the time `#markNs`. Until the service reaches this position, its lag counts from that time.
-   */
+  /** The commit position sampled at `#markNs`. The lag is measured from then until the service reaches it. */
   #markPosition = 0;
   #markNs = 0;
-  /** Until this time, the replay after startup explains a lag. */
+  /** The end of the startup period, in which lag is expected because of the replay. */
   #startEndNs: number | undefined;
 
   constructor(readiness: Readiness) {

@@ -123,7 +123,7 @@ export class LogEntries {
     const { clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, this.#message);
     this.versions.check(state.logPosition);
-    // An entry of a typed service is already a batch of calls, with one response.
+    // Responses of a typed service are not batched, because each of its entries is already a batch of calls.
     const session =
       service.hasTypedCalls === true ? sessions.get(clusterSessionId) : sessions.continueReplyBatch(clusterSessionId);
     const payloadLength = length - SESSION_HEADER_LENGTH;
@@ -138,7 +138,7 @@ export class LogEntries {
     const { state } = this.#dependencies;
     state.logPosition = position;
     state.time = entry.timestamp;
-    // A bigint is an allocation, which only the nanosecond clock needs.
+    // Allocates a bigint only if the timestamp exceeds 2^53, as with the nanosecond clock.
     state.timeExact = Number.isSafeInteger(state.time) ? undefined : entry.timestampExact;
   }
 
@@ -216,12 +216,9 @@ export class LogEntries {
   }
 }
 
-/**
- * The maximum duration of one poll of the log. A slow service must return to its duty cycle between entries, or the
- * media driver times out the service's Aeron client.
- */
+/** Maximum duration of one log poll, so that the driver does not time out a slow service's Aeron client. */
 export const MAX_POLL_NS = 10_000_000;
-/** Batched responses are sent after the first entry that ends beyond this time. */
+/** Maximum time for which responses are batched. It is checked after each entry. */
 const MAX_BATCH_NS = 500_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
@@ -229,8 +226,7 @@ export class LogReader {
   /** The time that the entries of the last poll took. */
   durationNs = 0;
   /**
-   * All images share one assembler, because an entry can span two images. The next image begins at the commit position,
-   * which may lie between two fragments of an entry.
+   * Shared by all images, because a new image starts at the commit position, which may be inside a fragmented entry.
    */
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
@@ -264,8 +260,7 @@ export class LogReader {
       try {
         entries.handle(buffer, offset, length, header);
       } catch (error) {
-        // Keep the error for `poll`. If it were thrown, the image would pass it to the error handler of the Aeron
-        // client.
+        // Rethrown by `poll`, because an error thrown here would go to the Aeron client's error handler.
         this.#failure = { error };
         return ControlledAction.BREAK;
       }
@@ -306,15 +301,14 @@ export class LogReader {
   }
 }
 
-// A service that applies entries which were logged under another version can change past results. So `VersionMonitor`
-// rejects such entries, or warns about them.
+// `VersionMonitor` rejects or warns about entries logged under another version, whose results could change.
 
 const SUBJECT = 'version';
 const UPGRADE_ADVICE =
   'roll back to the log\'s version, stop the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
 /**
- * A member is not ready for this long after it starts to apply entries of another version. That pauses a rolling
- * restart until the other members have had time to vote on the results.
+ * How long a member is not ready after it first applies entries of another version. This pauses a rolling restart until
+ * the members have compared their results.
  */
 const VOTE_DURATION_NS = 2e9;
 
@@ -371,7 +365,7 @@ class VersionMonitor {
     this.#reportedVersion = this.logVersion;
     this.#isNewlyReported = true;
     if (isSameMinor(appVersion, this.logVersion)) {
-      // Each rolling upgrade does this. The members still compare their results, and report a difference.
+      // This is normal in a rolling upgrade. The divergence check still reports any difference in results.
       this.#logger.log(
         'PATCH_VERSION_MISMATCH',
         withFields`applying log entries from a different patch version: ${details}`,

@@ -17,10 +17,7 @@ export interface Membership {
   readonly memberId: number;
   /** The members that vote. */
   readonly voterIds: readonly number[];
-  /**
-   * The options with which a service connects to its own cluster, through its own media driver. They suit small
-   * messages.
-   */
+  /** Client options for connecting to this cluster through the member's driver, tuned for small messages. */
   readonly clientOptions: ClusterClientOptions;
 }
 

@@ -37,8 +37,7 @@ export class ModuleLink {
   readonly claims = new Claims();
   readonly hold = new ResponseHold();
   /**
-   * Whether the module accepts the messages that Java Aeron does not have. See
-   * docs/internals/consensus.md#time-and-timers.
+   * Whether the module supports this implementation's extra messages. See docs/internals/consensus.md#time-and-timers.
    */
   hasExtendedProtocol = false;
   /**
@@ -95,12 +94,7 @@ export class ModuleLink {
     this.#waiting.push(() => this.#publication.offer(copy));
   }
 
-  /**
-   * Acknowledges a log position to the consensus module.
-   *
-   * @param relevantId the recording id after a snapshot, or the Aeron client id after the service has started. It is -1
-   * for a failure, and in all other cases.
-   */
+  /** Acknowledges a log position. `relevantId` is a snapshot's recording id, the client id at startup, or else -1. */
   acknowledge(logPosition: number, timestamp: number, relevantId = -1): void {
     const fields = { logPosition, timestamp, ackId: this.#nextAckId++, relevantId, serviceId: this.#serviceId };
     this.post(new ServiceAckFlyweight(), fields);
@@ -122,10 +116,7 @@ export class ModuleLink {
     }
   }
 
-  /**
-   * Reports the service's position after every 64 TimerEvents. The module remembers each TimerEvent until it knows that
-   * the services have reached it, so these reports let it discard old events.
-   */
+  /** Reports the service's position every 64 TimerEvents, so that the module can discard the events before it. */
   onTimerEvent(logPosition: number): void {
     if (this.hasExtendedProtocol && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {
       this.postPosition(logPosition);

@@ -67,8 +67,7 @@ export class ModuleRequests {
       },
       JoinLog: (request) => {
         if (this.join !== undefined) {
-          // The new request replaces an unfinished one. Acknowledge the old request, because the consensus module
-          // expects one acknowledgement for each request.
+          // Acknowledges the unfinished request that this one replaces, because the module expects one ack per request.
           link.acknowledge(this.join.logPosition, state.time);
         }
         this.join = request.toObject();
@@ -105,10 +104,7 @@ export class ModuleRequests {
     });
   }
 
-  /**
-   * Drops all pending requests, and accepts requests from now on. The pending requests must come from an earlier run of
-   * the module, because a module sends no request before the service has started.
-   */
+  /** Drops pending requests, which must be from an earlier run of the module, and starts accepting new ones. */
   attach(): void {
     while (this.poll() > 0) {
       // dropped

@@ -45,16 +45,10 @@ import type { ModuleLink } from './module-link.ts';
 import type { CorruptionListener, FileCorruption } from './service-files.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
-/**
- * The maximum time for which corruption has the status `isRepairing`. Readers wait during that time. If the corruption
- * remains, they are then notified.
- */
+/** Maximum time for which corruption is reported as `isRepairing`. Readers wait that long before they are notified. */
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
 const MIN_BACKOFF_NS = 1.5e9;
-/**
- * The maximum backoff between two attempts. Each attempt reads from the other members, which postpones their retention
- * by 5 s. So the backoff must be well above 5 s, to let their retention run.
- */
+/** Well above 5 s, because each attempt reads from the other members and so postpones their retention by 5 s. */
 const MAX_BACKOFF_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
 
@@ -76,8 +70,8 @@ class UnverifiedFile {
   /** Whether there may be more corruption than `corrupt` lists. */
   needsCheck = true;
   /**
-   * Whether the corruption is known only from the report of another member or a backup. Such a report must not restart
-   * this member. So the member does not yet request a rewrite of the file from its log, which needs a restart.
+   * Whether only a peer has reported the corruption. If so, no rewrite from the log is requested, because that needs a
+   * restart, which a peer must not be able to trigger.
    */
   isOnlyReported = false;
   /** The corrupt ranges that scans have found since the last check started. */
@@ -87,16 +81,13 @@ class UnverifiedFile {
   tried = NO_RANGES;
   responses = '';
   mayHaveCopy = true;
-  /** Set when the responses to the running attempt are out of date, so that another attempt follows immediately. */
+  /** Set when the running attempt's results are stale, so that another attempt follows immediately. */
   mustRetry = false;
   /** The ranges that the member could not repair when it started. Another restart would not repair them either. */
   loaded = NO_RANGES;
   /** A replay of the log can't rewrite any part of the file before this position. */
   unwritableEnd = 0;
-  /**
-   * The end of the corrupt range that the consensus module was asked to rewrite from the log. Set until the module
-   * responds.
-   */
+  /** The end of the range for which a rewrite from the log was requested. Set until the module responds. */
   requestedEnd: number | undefined;
   problem = 'blocks are corrupt';
   reported = NO_RANGES;
@@ -129,8 +120,7 @@ export class OnlineFileRepair implements CorruptionListener {
 
   corruptionAt(name: string, position: number): FileCorruption | undefined {
     const unverified = this.#unverifiedFiles.get(name);
-    // The corrupt ranges next to the position are merged into one range, and the result describes that whole range. A
-    // caller also sees adjacent corruption as one range, and may abandon all of it.
+    // Merges adjacent corrupt ranges, because the caller sees them as one range and may abandon all of it.
     const blockRange =
       unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(addRange, unverified.corrupt), position);
     if (
@@ -191,7 +181,7 @@ export class OnlineFileRepair implements CorruptionListener {
     this.#scheduleCheck(name).isOnlyReported ||= isNew;
   }
 
-  /** Takes over a corrupt file that the member could not repair when it started. */
+  /** Registers a corrupt file that the member could not repair at startup. */
   onLoaded({ file, corrupt, problem }: IncompleteFile): void {
     const info = { corrupt, problem, loaded: corrupt, unwritableEnd: corrupt.at(-1)?.to ?? 0 };
     Object.assign(this.#scheduleCheck(file.name), info);
@@ -229,7 +219,7 @@ export class OnlineFileRepair implements CorruptionListener {
     throw ioObserver.termination;
   }
 
-  /** Terminates this run of the service. The next start verifies the file, and writes its end again. */
+  /** Restarts the service. The next start verifies the file, and rewrites its tail from the log. */
   onLostWrites(name: string, problem: string): never {
     const { store, ioObserver } = this.#dependencies;
     ioObserver.termination ??= restartRequest(fileCorruptionText(store.directory, name, problem));
@@ -246,7 +236,6 @@ export class OnlineFileRepair implements CorruptionListener {
     }
   }
 
-  /** @returns the work count. */
   poll(nowNs: number): number {
     const { state, store } = this.#dependencies;
     if (store.unverifiedFiles.size > 0) {
@@ -423,7 +412,7 @@ export class OnlineFileRepair implements CorruptionListener {
     this.#dependencies.corruptBytes.set(lengthOfRanges(ranges));
   }
 
-  /** Marks a file on the disk, for the next start. @returns whether the mark was written. */
+  /** Writes a marker file for the next start. @returns whether that succeeded. */
   #mark(name: string, kind: 'unverified' | 'needed'): boolean {
     const { onError, platform, store } = this.#dependencies;
     try {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes what a restart and a snapshot cost this service. `SnapshotSchedule` weighs the two. */
+/** Publishes this service's replay time and snapshot time, which `SnapshotSchedule` compares. */
 import type { ContainerCounters } from '../status/component-counters.ts';
 
 type CostCounters = Pick<ContainerCounters, 'replayTime' | 'snapshotTime'>;
@@ -13,13 +13,15 @@ export class ReplayCost {
     this.#counters = counters;
   }
 
-  /** Followers and replays count too, so that no election and no restart postpones a snapshot. */
+  /**
+   * Adds to the replay time, also on followers and in replays, so that elections and restarts don't postpone snapshots.
+   */
   onApplied(durationNs: number): void {
     this.#replayNs += Math.round(durationNs);
     this.#counters.replayTime.set(this.#replayNs);
   }
 
-  /** A snapshot that fails also resets the count, so the next attempt comes only after as much work again. */
+  /** Resets the times even if the snapshot then fails, which delays the next attempt by a full interval. */
   onSnapshotBegin(): void {
     this.#replayNs = 0;
     this.#snapshotNs = 0;

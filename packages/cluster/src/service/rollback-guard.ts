@@ -13,7 +13,7 @@ import type { ModuleLink } from './module-link.ts';
 import type { ServiceFailures } from './service-failures.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
-/** The comparison may never have a result, for example if the other members have turned it off. */
+/** Timeout for a majority to confirm a version increase. They never do if their divergence check is disabled. */
 const CONFIRMATION_TIMEOUT_NS = 10e9;
 
 interface GuardDependencies {
@@ -30,11 +30,11 @@ interface GuardDependencies {
 export class RollbackGuard {
   readonly #dependencies: GuardDependencies;
   #version = 0;
-  /** What the declaration returned last. It is parsed only when it changes. */
+  /** The last value of `service.minReaderVersion`, cached so that it is parsed only when it changes. */
   #declared: unknown;
   #hasFailed = false;
   #isInEntry = false;
-  /** The last rise. A leader sends no response until a majority has applied this entry, and so has recorded it. */
+  /** The entry that last raised the version. A leader defers responses until a majority has applied and stored it. */
   #risePosition = 0;
   #deadlineNs: number | undefined;
 
@@ -52,9 +52,9 @@ export class RollbackGuard {
   }
 
   /**
-   * Call it after `onStart`. Only a function can change with an entry, so no other service pays for the guard.
+   * Starts monitoring if `minReaderVersion` is a function. Call it after `onStart`.
    *
-   * @throws AeronError INVALID_ARGUMENT, because an invalid declaration must fail the deployment.
+   * @throws AeronError INVALID_ARGUMENT if the version is invalid, so that the deployment fails.
    */
   start(): void {
     const { config, service, tap } = this.#dependencies;
@@ -64,19 +64,19 @@ export class RollbackGuard {
     }
   }
 
-  /** A service may respond first, and turn the feature flag on afterwards. So responses wait for the entry's end. */
+  /** Defers responses until the entry ends, because a service may respond before it enables a feature flag. */
   onEntry(): void {
     this.#isInEntry = this.#version < this.#dependencies.config.appVersion;
     this.#updateHold();
   }
 
-  /** @throws AeronError FILE_ACCESS. The responses then stay blocked. */
+  /** Persists a version increase. @throws AeronError FILE_ACCESS, in which case responses stay blocked. */
   onEntryEnd(): void {
     const { config, file, link, state, tap } = this.#dependencies;
     const minReaderVersion = this.#currentVersion();
     if (minReaderVersion > this.#version) {
       file.add({ appVersion: config.appVersion, minReaderVersion, logPosition: state.logPosition });
-      // A follower notes the position too, because it may become the leader before the others have got this far.
+      // Followers track the position too, because they may become leader before a majority has reached it.
       if (link.hasExtendedProtocol && tap.digests !== undefined) {
         this.#risePosition = state.logPosition;
         tap.digests.post();
@@ -113,7 +113,7 @@ export class RollbackGuard {
     link.hold.isBlocked = state.role === 'LEADER' && (this.#isInEntry || this.#risePosition > 0);
   }
 
-  /** A declaration that fails counts as the own version. An exception would stop all members at the same entry. */
+  /** Reads `minReaderVersion`. Falls back to `appVersion` on an error, which would otherwise stop all members. */
   #currentVersion(): number {
     const { config, failures, service } = this.#dependencies;
     try {

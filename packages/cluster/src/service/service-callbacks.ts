@@ -86,7 +86,7 @@ export class ServiceCallbacks {
     this.#failures = dependencies.failures;
   }
 
-  /** Whether the service is between two steps of an entry. Nothing else may see its state then. */
+  /** Whether the service is between two steps of an entry, when its state must not be read. */
   get isWithinEntry(): boolean {
     return this.#remainingSteps !== undefined;
   }
@@ -147,16 +147,13 @@ export class ServiceCallbacks {
     this.#failures.report(this.#current ?? 'an event loop callback', error, this.#caller());
   }
 
-  /** The caller that caused the running callback. All sessions of one key or address are one caller. */
+  /** Identifies the caller of the running callback. Sessions with the same key or address are one caller. */
   #caller(): string | undefined {
     const session = this.#current !== undefined && HAS_SENDER.has(this.#current) ? this.sender : undefined;
     return session && (sessionOwner(session) ?? `session:${session.id}`);
   }
 
-  /**
-   * Like `attempt`, for an entry without a payload.
-   * @param id the id of the entry's session, timer or leadership term.
-   */
+  /** Like `attempt`, for an entry without a payload. `id` is the entry's session, timer or leadership term. */
   applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
     this.#ioObserver.onEntry(name, id);
     const { progress, state } = this.#dependencies;
@@ -164,10 +161,7 @@ export class ServiceCallbacks {
     this.#endEntry();
   }
 
-  /**
-   * Like `applyEntry`, for a message that was already passed to the `ServiceIoObserver`. It takes the arguments and no
-   * function, so that a message allocates no closure.
-   */
+  /** Like `applyEntry`, but allocates no closure. The caller has already notified the `ServiceIoObserver`. */
   applyMessage(
     service: MessageCallbacks,
     session: ClientSession | undefined,

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The dependencies that the parts of a running service share. */
 
 import type { ArchiveClientConfig } from '@aeron/archive';
 import type { Aeron } from '@aeron/client';

@@ -24,9 +24,9 @@ interface FailureTargets {
   /** The entry that the service applies, or applied last. */
   readonly entry: () => { readonly logPosition: number; readonly timeMs: number };
   readonly past: EntryPositions;
-  /** Logs and counts. */
+  /** Logs an error and increments the error counter. */
   readonly onError: (error: Error, caller: string) => void;
-  /** Only counts. */
+  /** Increments the error counter without logging. */
   readonly count: () => void;
 }
 
@@ -40,10 +40,7 @@ export class ServiceFailures {
     this.#startMs = targets.clock.epochMs();
   }
 
-  /**
-   * Returns the message for a failure.
-   * @param cause the thrown value. It can be anything, even a value that can't be printed.
-   */
+  /** Formats a failure message. `cause` can be any thrown value, even an unprintable one. */
   describe(place: string, cause: unknown): string {
     const shown = printed(() => String(cause instanceof Error ? cause.message : cause)).slice(0, MAX_TEXT_LENGTH);
     return `service ${this.#targets.serviceId} failed in ${place}: ${shown}`;
@@ -56,7 +53,7 @@ export class ServiceFailures {
       count();
     } else {
       const { logPosition, timeMs } = entry();
-      // An earlier run already reported the failure of an entry that it applied, so no action is needed now.
+      // Only a warning if an earlier run already applied this entry, and so reported its failure.
       const isDuplicate = logPosition > 0 && logPosition <= past.appliedPosition;
       const isReplay = isDuplicate || (timeMs > 0 && timeMs < this.#startMs);
       const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
@@ -68,10 +65,7 @@ export class ServiceFailures {
   }
 }
 
-/**
- * Replaces an error's cause chain with a string. The chain may hold values that can't be printed, or can't be sent to
- * another thread.
- */
+/** Flattens an error's cause chain into its stack, because causes may be unprintable or not cloneable. */
 function plainError(thrown: unknown): Error | undefined {
   if (!(thrown instanceof Error) || typeof thrown.message !== 'string') {
     return undefined;
@@ -96,10 +90,7 @@ function printed(print: () => string): string {
 const APPLIED_POSITION = 8176;
 const SKIPPED_POSITION = 8184;
 
-/**
- * The positions of the last entry that was fully applied, and of the last entry that was skipped. Both cover all runs
- * of this member.
- */
+/** The positions of the last fully applied entry and the last skipped entry, across all runs of this member. */
 export interface EntryPositions {
   readonly appliedPosition: number;
   readonly skippedPosition: number;
@@ -165,7 +156,7 @@ export class EntryProgress {
     }
   }
 
-  /** An entry that takes several duty cycles completed a step. */
+  /** Records that an entry that spans several duty cycles completed a step. */
   onStep(): void {
     this.#dependencies.steps.increment();
   }

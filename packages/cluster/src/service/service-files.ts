@@ -9,10 +9,7 @@ import type { FileStore } from './file-store.ts';
 
 /** What this member knows about a corrupt location in a file. */
 export interface FileCorruption {
-  /**
-   * True during the first repair attempt, which tries the other members and this member's log. It is true for at most 5
-   * seconds.
-   */
+  /** True during the first repair attempt, from the other members and the local log. Lasts at most 5 seconds. */
   readonly isRepairing: boolean;
   /**
    * Whether another member may still have an intact copy. That is the case while the search for a copy is running, and
@@ -201,10 +198,7 @@ export class ServiceFiles {
     return new FileWindow(name, from, this.#dependencies.store.read(name, from, to - from));
   }
 
-  /**
-   * Whether the position lies inside a block, rather than at its start. Reading there is a bug in the service and not
-   * corruption, so no repair would help.
-   */
+  /** Whether the position is inside a block. A read there is a bug in the service, not corruption. */
   #isWithinBlock(file: ListedFile, position: number): boolean {
     const { store } = this.#dependencies;
     function* read(from: number, length: number) {

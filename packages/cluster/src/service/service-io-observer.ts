@@ -12,12 +12,9 @@ const EMPTY: PayloadSource = new Uint8Array(0);
 
 export class ServiceIoObserver {
   readonly digests: DigestBuilder | undefined;
-  /**
-   * An error that terminates the service, even if the service catches it. Once it is set, the service may send nothing
-   * more.
-   */
+  /** A fatal error, which terminates the service even if caught. Once set, all outputs are rejected. */
   termination: Error | undefined;
-  /** Told when an entry begins and ends. */
+  /** Notified when an entry starts and ends. */
   entryListener: { onEntry(): void; onEntryEnd(): void } | undefined;
   readonly #state: ServiceLogState;
   readonly #observer: ServiceObserver | undefined;
@@ -35,10 +32,7 @@ export class ServiceIoObserver {
     this.#observer?.onStart(logPosition);
   }
 
-  /**
-   * Records that the service read a value that is local to this member. Its responses may then differ between the
-   * members.
-   */
+  /** Records that the service read a member-specific value, so its responses may differ between members. */
   onLocalValue(flag: 'usesRole' | 'usesMemberId' | 'usesLeaderId'): void {
     if (this.digests !== undefined) {
       this.digests[flag] = true;
@@ -85,7 +79,7 @@ export class ServiceIoObserver {
     }
   }
 
-  /** @returns whether the members vote on the failure. */
+  /** Records a callback failure. @returns whether the members will compare it. */
   onFailure(): boolean {
     this.onOutput('throw', -1);
     return this.#isInEntry && this.digests?.onFailure() === true;

@@ -48,7 +48,7 @@ const RETRY_DELAY_NS = 250_000_000;
 const IMAGE_TIMEOUT_NS = 10e9;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
-/** The log as the service reads it now. */
+/** The log that the service is currently reading. */
 interface JoinedLog {
   readonly request: JoinRequest;
   readonly image: Image;
@@ -68,7 +68,7 @@ export class ServiceLifecycle {
   /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
   #logRecordingId = -1;
   #commitWatch: CounterWatch | undefined;
-  /** The version of the snapshot that `onStart` was given, until that callback has succeeded. */
+  /** The version of the snapshot being loaded. Cleared when `onStart` succeeds. */
   #unreadVersion: string | undefined;
   #isStandby = false;
   #hasTerminated = false;
@@ -82,8 +82,7 @@ export class ServiceLifecycle {
   *run(): Task<never> {
     const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
-    // The recovery counter is awaited first, because it exists only while a module starts. A commit position counter
-    // alone could be left over from a module that has stopped, since such a counter stays until the driver's next tick.
+    // Waits for the recovery counter first, because the commit position counter may be left over from a stopped module.
     const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryInfo(counters, config.clusterId));
     this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
       findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),
@@ -128,8 +127,7 @@ export class ServiceLifecycle {
       failure = toError(error);
     }
     if (this.#dependencies.ioObserver.termination !== undefined) {
-      // The service throws without reporting a failed start to the consensus module, because such an acknowledgement
-      // would make the module stop permanently.
+      // Throws without acknowledging the failed start, because that would stop the consensus module permanently.
       throw this.#dependencies.ioObserver.termination;
     }
     link.postPosition(logPosition);
@@ -190,11 +188,7 @@ export class ServiceLifecycle {
     }
   }
 
-  /**
-   * Joins the log of a request.
-   * @returns undefined if the log can't be joined now, or if the module has since asked the service to join another
-   * log.
-   */
+  /** Joins the requested log. @returns undefined if that fails, or if a newer join request has arrived. */
   *#join(request: JoinRequest): Task<JoinedLog | undefined> {
     const { aeron, clock, config, requests, onError } = this.#dependencies;
     const isOld = (): boolean => requests.join !== request;
@@ -242,8 +236,7 @@ export class ServiceLifecycle {
     const { state, aeron, archiveConfig } = this.#dependencies;
     const details = withFields`logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
     if (joinPosition > logPosition) {
-      // The log has moved past the requested position, because the module's subscription no longer holds it there. A
-      // new election has closed that subscription, and another join request will follow.
+      // An election closed the module's subscription, so the log moved past the position. Another join request follows.
       throw new AeronError('CLUSTER', withFields`the consensus module is no longer using this log: ${details}`);
     }
     if (joinPosition < logPosition || joinPosition < state.logPosition) {
@@ -309,7 +302,7 @@ export class ServiceLifecycle {
   /** Reads the current log until it ends, or up to the position at which the next log to join begins. */
   *#read({ request, image }: JoinedLog): Task<void> {
     const { requests, state, sessions } = this.#dependencies;
-    // New data need not wake the service, because an entry is of no use before it is committed.
+    // Disables wake-ups on new data, because the service can apply an entry only after it is committed.
     image.dataWatch.close();
     try {
       for (;;) {
@@ -335,8 +328,7 @@ export class ServiceLifecycle {
     if (position >= endPosition || image.isClosed || image.isEndOfStream) {
       return true;
     }
-    // The leader may be gone before it has sent all committed entries on this image. The service stops waiting for
-    // those entries, because the local archive has them.
+    // Stops waiting for committed entries that a failed leader never sent, because the local archive has them.
     const isBehind = position < (this.commitPosition?.get() ?? 0);
     return (
       this.#dependencies.requests.join !== undefined && isBehind && this.#dependencies.link.isFlushed && image.lag === 0
@@ -375,10 +367,7 @@ export class ServiceLifecycle {
     return fragments;
   }
 
-  /**
-   * Executes the consensus module's requests to acknowledge or to terminate at a position, once the service has reached
-   * that position.
-   */
+  /** Executes the module's ack and termination requests once the service has reached their positions. */
   *#serveRequests(): Task<void> {
     const { requests, state, link } = this.#dependencies;
     const { termination, ackPosition } = requests;
@@ -403,7 +392,7 @@ export class ServiceLifecycle {
     this.snapshots.close();
   }
 
-  /** Tells the service, once, that the node terminates. */
+  /** Calls the service's `onTerminate`, at most once. */
   terminate(): void {
     const { service, callbacks, cluster, onError, ioObserver } = this.#dependencies;
     if (!this.#hasTerminated) {

@@ -28,8 +28,6 @@ export interface ServiceObserver {
   onSnapshotEnd(logPosition: number): void;
 }
 
-// The callbacks of a service.
-
 /** Whether each callback handles an entry of the log. */
 export const HANDLES_ENTRY = {
   onStart: false,

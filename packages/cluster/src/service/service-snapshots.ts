@@ -49,15 +49,12 @@ import type { ServiceDependencies } from './service-dependencies.ts';
 import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './snapshot-copy.ts';
 
 const FAILED = -1;
-/** A background snapshot pauses this many times as long as it works, to leave CPU time for responses. */
+/** The ratio of pause time to work time in a background snapshot, which leaves CPU time for responses. */
 const PAUSE_FACTOR = 2;
-/**
- * The maximum pause after a step. A step also seems long if the thread was preempted, and a long pause would then delay
- * the snapshot a second time.
- */
+/** Caps the pause after a step, which may have been slow only because the thread was preempted. */
 const MAX_PAUSE_NS = 1_000_000;
 
-/** What is left to do after `onTakeSnapshot`. */
+/** The service's part of a snapshot, which is written after `onTakeSnapshot` returns. */
 interface Body {
   /** The lengths of the messages; undefined if they are not known before the messages are written. */
   readonly lengths: MessageLengths | undefined;
@@ -92,7 +89,7 @@ export class ServiceSnapshots {
 
   /** Takes a snapshot. The task completes when the service may handle the next entry. */
   *take(): Task<void> {
-    this.#isAcknowledged = false; // This makes an earlier background snapshot stop pausing between its steps.
+    this.#isAcknowledged = false; // Waits for an earlier background snapshot. With the flag cleared, that snapshot no longer pauses between steps.
     yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
     this.#dependencies.replayCost.onSnapshotBegin();
     this.#task = this.#write();
@@ -133,8 +130,7 @@ export class ServiceSnapshots {
     const { logPosition, time } = state;
     let isInBackground = false;
     const onFrozen = (): void => {
-      // Only this implementation's module accepts an early acknowledgement. Java Aeron treats an acknowledged snapshot
-      // as complete.
+      // Acknowledges early, except to a Java module, which would treat the snapshot as complete.
       if (link.hasExtendedProtocol) {
         isInBackground = this.#isAcknowledged = true;
         link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);
@@ -190,8 +186,7 @@ export class ServiceSnapshots {
       write: (writer) => copy.drain((message) => writer.write(message)),
     });
     try {
-      // If copying takes several steps, the copied messages are already written in between. That frees their memory,
-      // and shows the module that the snapshot makes progress.
+      // Interleaves copying and writing, which frees memory and shows the module that the snapshot is progressing.
       for (let step = copying.next(); step.done !== true; step = copying.next()) {
         this.#copyStep = step.value;
         yield recording.next().value as string; // the recording can't end before the copy does
@@ -206,10 +201,7 @@ export class ServiceSnapshots {
     }
   }
 
-  /**
-   * Returns the start of the snapshot, from the current state: its label, an entry for each client session, and the
-   * list of the files.
-   */
+  /** Returns the head of the snapshot: its label, the client sessions and the file list. */
   #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
     const { config, files, service, sessions, state } = this.#dependencies;
     const entries = sessions.infos().map((info): SnapshotEntry => ['ClientSession', info]);
@@ -225,7 +217,7 @@ export class ServiceSnapshots {
     };
   }
 
-  /** @returns the recording id. */
+  /** Records the snapshot in the archive. @returns the recording id. */
   *#record(head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>, body: Body): Task<number> {
     const { aeron, archiveConfig, files } = this.#dependencies;
     // Yield first, so that the module's response to the acknowledgement is handled before the recording starts.
@@ -260,15 +252,9 @@ export class ServiceSnapshots {
 
 /** The maximum number of messages that are written in one duty cycle. */
 const MESSAGES_PER_STEP = 64;
-/**
- * The maximum number of bytes that are written in one duty cycle. During a background snapshot, log entries wait while
- * these bytes are written.
- */
+/** Maximum bytes written per duty cycle, which bounds how long a background snapshot delays log entries. */
 const LENGTH_PER_STEP = 256 * 1024;
-/**
- * The maximum duration of a step. It ends the step early if the service produces its messages slowly, as it does until
- * V8 has compiled that code.
- */
+/** Maximum duration of a step, for services that produce messages slowly, as before JIT compilation. */
 const STEP_NS = 500_000;
 
 function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot {
@@ -291,16 +277,12 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
   return { largestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
 }
 
-/**
- * Returns the result of `onTakeSnapshot` as a sequence of messages.
- * @throws AeronError INVALID_ARGUMENT. The error message does not reveal the state.
- */
+/** Converts the result of `onTakeSnapshot` to a message sequence. Errors do not reveal the state. */
 function toSnapshotSequence(contents: SnapshotContents | undefined): SnapshotSequence {
   if (typeof contents === 'string' || ArrayBuffer.isView(contents) || contents instanceof AtomicBuffer) {
     return [contents as MessageBytes];
   }
-  // A Map is rejected. Each of its entries would be mistaken for a message in two parts, and the joined key and value
-  // could not be split again.
+  // Rejects a Map, whose keys and values would be concatenated irreversibly as two-part messages.
   if (!(contents instanceof Map) && (Symbol.iterator in Object(contents) || Symbol.asyncIterator in Object(contents))) {
     return contents as SnapshotSequence;
   }
@@ -360,12 +342,7 @@ class BodyWriter {
     return this.#write(message);
   }
 
-  /**
-   * Writes several messages of an async iterator at a time. Each time the task waits for a promise, it costs an event
-   * loop iteration, which is too expensive to pay for each message.
-   *
-   * @returns the first result of the iterator that was not written.
-   */
+  /** Writes a batch, to avoid one event loop iteration per message. @returns the first unwritten iterator result. */
   async #writeSome(iterator: AsyncIterator<SnapshotMessage>): Promise<IteratorResult<SnapshotMessage>> {
     const endPosition = this.#publication.position + LENGTH_PER_STEP;
     for (;;) {

@@ -8,12 +8,9 @@ import type { MessageBytes, MessageParts } from '@aeron/client';
 import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
 import { cloneMessage } from '../protocol/clone-message.ts';
 
-/**
- * The maximum number of bytes that are copied but not yet written to the archive. If the state is larger, the next log
- * entry waits until the archive has stored the excess.
- */
+/** Maximum bytes copied but not yet archived. With a larger state, the next log entry waits for the archive. */
 const MAX_COPY_LENGTH = 64 * 1024 ** 2;
-/** What a message takes in the heap besides its bytes. */
+/** The heap overhead per message. */
 const MESSAGE_OVERHEAD = 64;
 /** A step ends after this time or this many messages, so that the service shows that it is alive. */
 const STEP_NS = 5_000_000;
@@ -74,12 +71,7 @@ export class SnapshotCopy {
     }
   }
 
-  /**
-   * Copies several messages of an async iterator at a time. Each time the task waits for a promise, it costs an event
-   * loop iteration, which is too expensive to pay for each message.
-   *
-   * @returns true if the iterator has ended.
-   */
+  /** Copies a batch, to avoid one event loop iteration per message. @returns true if the iterator has ended. */
   async #addSome(iterator: AsyncIterator<SnapshotMessage>): Promise<boolean> {
     for (;;) {
       const { done, value } = await iterator.next();
@@ -89,7 +81,7 @@ export class SnapshotCopy {
     }
   }
 
-  /** @returns whether the step may continue. */
+  /** Copies one message. @returns whether the current step may continue. */
   #add(message: SnapshotMessage): boolean {
     const copy = typeof message === 'string' ? message : cloneMessage(message);
     const length = Buffer.byteLength(copy);

@@ -12,19 +12,16 @@ import type { ClientSession } from './client-session.ts';
 import { MAX_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
 
-/** The maximum number of marks that are stored. If the service lags further than that, newer marks are dropped. */
+/** Maximum number of stored freshness marks (see `Mark`). If the service lags further, newer ones are dropped. */
 const MAX_MARK_COUNT = 256;
 /** The limit for the waiting queries of one reader, in bytes. It allows 64 small queries. */
 const MAX_WAITING_LENGTH = 256 * 1024;
 const MIN_QUERY_LENGTH = 4096;
-/**
- * When the waiting queries of all readers take this many bytes, a reader that sends another query may keep only four
- * small queries waiting.
- */
+/** Above this total of waiting queries, each reader that sends a query is limited to four small ones. */
 const CONGESTED_BYTES = 16 * 1024 * 1024;
 const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
 
-/** States that everything that was committed at `timeMs` lies before `logPosition`. */
+/** A freshness mark: every entry that was committed at `timeMs` lies before `logPosition`. */
 interface Mark {
   readonly logPosition: number;
   readonly timeMs: number;
@@ -49,7 +46,7 @@ interface ReaderDependencies extends QueryDependencies {
 
 export class StandbyReaders {
   hasReaders = false;
-  /** Whether `poll` has work that no wake-up announces. */
+  /** Whether `poll` has remaining work, for which no wake-up will arrive. */
   isBusy = false;
   readonly #dependencies: ReaderDependencies;
   readonly #readers = new Map<number, Reader>();
@@ -103,7 +100,7 @@ export class StandbyReaders {
     if (!isLast) {
       return true;
     }
-    // The query gets its own memory. A slice of Node's buffer pool would keep the whole pool while the query waits.
+    // Copies the query, because a slice of Node's buffer pool would retain the whole pool while the query waits.
     const query = { data: Buffer.from(new Uint8Array(Buffer.concat(this.#chunks)).buffer), timeMs };
     const reader = this.#readers.get(clusterSessionId);
     this.#chunks = [];
@@ -159,10 +156,7 @@ export class StandbyReaders {
     }
   }
 
-  /**
-   * Passes each waiting query to the service again. It iterates over copies of the sets, so it ends however fast new
-   * queries arrive.
-   */
+  /** Redelivers each waiting query. Iterates over copies, so that it ends however fast new queries arrive. */
   *#dispatchAll(): Generator<void> {
     for (const reader of [...this.#readers.values()]) {
       for (const query of [...reader.waiting]) {
@@ -175,8 +169,8 @@ export class StandbyReaders {
   }
 
   /**
-   * Passes a query to the service. Until the service has reached its first `Mark`, the age of its state is unknown, and
-   * the state may be older than what the reader saw before a restart. So a query that may wait is deferred until then.
+   * Passes a query to the service. A query that may wait is deferred until the service reaches its first `Mark`,
+   * because until then the state may be older than what the reader saw before a restart.
    */
   #dispatch(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;

@@ -13,24 +13,15 @@ export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as con
  * rate.
  */
 const SLEW_RATE = 0.0005;
-/**
- * A reading of a member's clock counts only for this long, because the clock may have been set since that member's last
- * message.
- */
+/** How long a reading of a member's clock is valid. The clock may have been set since then. */
 const READING_TTL_MS = 5000;
 /** A member that can't consult a quorum accepts a forward step of its own clock once the step has lasted this long. */
 const STEP_ACCEPT_MS = 60_000;
-/**
- * Limits how fast a member that can't consult a quorum follows its own wall clock. The clock may gain this fraction of
- * the elapsed time. A larger gain is accepted only after `STEP_ACCEPT_MS`.
- */
+/** Without a quorum of clocks, the drift rate that is followed immediately. Larger gains wait for `STEP_ACCEPT_MS`. */
 const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as skewed if it is off by this much, for `SKEW_REPORT_DELAY_MS`. */
 export const MAX_SKEW_MS = 2000;
-/**
- * A clock must be off for this long before it is reported. One reading proves nothing, because a delayed message
- * carries an old reading.
- */
+/** How long skew must persist before it is reported. A single reading may come from a delayed message. */
 const SKEW_REPORT_DELAY_MS = 1000;
 
 /**
@@ -53,8 +44,7 @@ export class SlewedClock {
   readonly #clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>;
   readonly #unitsPerMs: number;
   /**
-   * At `#readAtNs`, the time was `#baseTime` plus `#elapsedUnits`. The two are kept apart, because a time in ns is so
-   * large that small additions would be lost to rounding.
+   * The time at `#readAtNs` is `#baseTime + #elapsedUnits`. Separate, so that rounding doesn't lose small additions.
    */
   #baseTime = 0;
   #elapsedUnits = 0;
@@ -89,10 +79,7 @@ export class SlewedClock {
     return ((timestamp - this.time()) / this.#unitsPerMs) * NS_PER_MS;
   }
 
-  /**
-   * Advances the clock to a leader's timestamp. It is called for each entry, so it only stores the timestamp, and
-   * leaves reading the monotonic clock to `time`.
-   */
+  /** Advances the clock to a leader's timestamp. Runs for each entry, so it does not read the monotonic clock. */
   advanceTo(timestamp: number): void {
     this.#givenTime = Math.max(this.#givenTime, timestamp);
     this.#loggedTime = Math.max(this.#loggedTime, timestamp);
@@ -161,10 +148,7 @@ export class WallClocks {
     }
   }
 
-  /**
-   * Records a reading of a member's wall clock. A peer's reading is late by the transit time of its message. That error
-   * can only delay cluster time, never move it ahead.
-   */
+  /** Records a reading of a member's wall clock. Network delay can only make cluster time late, never early. */
   onReading(memberId: number, wallMs: number, nowMs: number): void {
     const offsetMs = wallMs - nowMs;
     const reading = this.#readings.get(memberId);
@@ -214,7 +198,7 @@ export class WallClocks {
     return offsetMs === undefined ? undefined : Math.round(Math.min(ownAheadMs, clusterMs - nowMs - offsetMs));
   }
 
-  /** Compares the clocks with cluster time. @returns the first finding that it has not returned before. */
+  /** Compares the clocks with cluster time. @returns the first clock whose skew status has changed. */
   check(clusterMs: number, nowMs: number): ClockFinding | undefined {
     for (const [memberId, reading] of this.#readings) {
       const offsetMs = Math.round(nowMs + reading.offsetMs - clusterMs);
@@ -243,10 +227,7 @@ export class WallClocks {
     return offsets;
   }
 
-  /**
-   * Updates `#lastingOffsetMs` from a reading of this member's clock. Many small forward steps deserve no more trust
-   * than one large step, so they are accepted only at `MAX_DRIFT_RATE`.
-   */
+  /** Updates `#lastingOffsetMs` from the local clock. Small forward steps are limited to `MAX_DRIFT_RATE`. */
   #onOwnOffset(offsetMs: number, nowMs: number): void {
     const isStep = offsetMs - this.#lastingOffsetMs >= MAX_SKEW_MS / 2;
     const driftMs = isStep ? 0 : MAX_DRIFT_RATE * (nowMs - this.#ownReadAtMs);

@@ -15,10 +15,7 @@ export class ClusterTimers {
   readonly #heap = new TimerHeap();
   /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
-  /**
-   * Counts, by timer id, the TimerEvents that the module read before this member's service scheduled the timer. The
-   * count is needed only for Java services, which don't report their log positions.
-   */
+  /** By timer id, the TimerEvents read before the local service scheduled the timer. Only for Java services. */
   readonly #expiredEarly = new Map<bigint, number>();
 
   constructor(serviceCount = 1) {
@@ -34,7 +31,7 @@ export class ClusterTimers {
     return this.#heap.earliestDeadline;
   }
 
-  /** A service schedules a timer while it handles the entry that ends at `logPosition`. */
+  /** Schedules a timer that a service requested while handling the entry that ends at `logPosition`. */
   scheduleAt(timer: Timer, logPosition: number): void {
     this.cancel(timer.correlationId);
     if (this.expiries.hasEnded(timer, logPosition)) {
@@ -62,7 +59,6 @@ export class ClusterTimers {
     }
   }
 
-  /** A service cancels a timer. */
   cancel(correlationId: bigint): void {
     this.#heap.cancel(correlationId);
     for (const expiry of this.#uncommitted.get(correlationId) ?? []) {
@@ -116,10 +112,7 @@ export class ClusterTimers {
     }
   }
 
-  /**
-   * Restores the timers whose expiries were appended after `commitPosition`. The leadership has ended, so those entries
-   * may never be committed.
-   */
+  /** Restores the timers whose expiry entries were still uncommitted when the leadership ended. */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);
     for (const { timer } of [...this.#uncommitted.values()].flat()) {
@@ -156,10 +149,7 @@ function expiresTimer(expiry: Expiry, { deadline }: Timer, scheduledPosition = -
 
 /** The committed timer events that a service may not have reached in the log yet. */
 class Expiries {
-  /**
-   * The latest timer event for each timer id, in log order. Earlier events are not kept, because the latest one ends
-   * every timer that they would end.
-   */
+  /** The latest event for each timer id, in log order. It supersedes earlier events with that id. */
   readonly #latest = new Map<bigint, Expiry>();
   readonly #servicePositions: number[];
 

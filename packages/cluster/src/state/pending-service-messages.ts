@@ -51,10 +51,7 @@ export class PendingServiceMessages {
     this.#nextId = this.#loggedId + 1n;
   }
 
-  /**
-   * The number of logged messages that this member's service has not sent. If it is above 0 after the service has
-   * applied the log, the service has diverged.
-   */
+  /** The number of logged messages that the local service has not sent. Above 0 after catching up means divergence. */
   get missingCount(): number {
     return Math.max(0, Number(this.#loggedId + 1n - this.#nextId));
   }
@@ -118,10 +115,7 @@ export class PendingServiceMessages {
     this.#queue.splice(0, count === -1 ? this.#queue.length : count);
   }
 
-  /**
-   * Like `onLogged`, for a former leader that has read only the last fragments of an entry that it appended itself.
-   * Those fragments do not hold the id, so the log position identifies the message.
-   */
+  /** Like `onLogged`, but by position, for a former leader that read only the last fragments of its own entry. */
   onRemainingLogged(logPosition: number): void {
     const [first] = this.#queue;
     if (first?.logPosition === logPosition) {
@@ -129,10 +123,7 @@ export class PendingServiceMessages {
     }
   }
 
-  /**
-   * Called when the leadership ends. Everything appended after `commitPosition` has to be appended again, by the next
-   * leader.
-   */
+  /** Called when the leadership ends. The next leader must append all uncommitted messages again. */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);
     this.#appendedCount = 0;
@@ -141,8 +132,7 @@ export class PendingServiceMessages {
   /** Returns the state for a snapshot. It is the same on all members whose services have applied the same log. */
   snapshot(): PendingServiceMessagesState {
     const messages = this.#queue.map(({ clusterSessionId, payload }) => ({ clusterSessionId, payload }));
-    // If this member's service failed to send some logged messages, the count is corrected here. Otherwise members that
-    // start from this snapshot would inherit the gap.
+    // Skips the ids of logged messages that the local service did not send, so that the snapshot has no gap.
     const nextServiceSessionId = this.#nextId > this.#loggedId ? this.#nextId : this.#loggedId + 1n;
     return { nextServiceSessionId, logServiceSessionId: this.#loggedId, messages };
   }

@@ -14,10 +14,7 @@ export class ReplicatedState {
   readonly timers: ClusterTimers;
   /** Indexed by service id. */
   readonly serviceMessages: readonly PendingServiceMessages[];
-  /**
-   * The application versions under which the log has grown since the service messages were last checked, the newest
-   * last. They only explain a difference, so snapshots omit them.
-   */
+  /** The application versions in the log since the last check of service messages. Diagnostic, so not in snapshots. */
   readonly logVersions: number[] = [];
 
   constructor(config: ConsensusModuleConfig) {

@@ -25,7 +25,7 @@ export interface ServiceLogState {
   role: ClusterRole;
   logPosition: number;
   time: number;
-  /** All 64 bits of `time`, if a number may have rounded them. */
+  /** The exact value of `time`, set only if it exceeds 2^53. */
   timeExact: bigint | undefined;
   timeUnit: ClusterTimeUnitName | undefined;
   leadershipTermId: number;

@@ -33,7 +33,7 @@ export const MEMBER_PRINCIPAL = 'member';
 
 const FIRST_SECRET = 2 ** 52;
 const LOW_RANGE = 2 ** 32;
-/** Leaves 20 bits of the high word, so that a secret is below 2^53. */
+/** Keeps 20 bits of the high word, so that a secret is below 2^53. */
 const HIGH_SHIFT = 12;
 export const OWNER_PARAMETER = 'owner';
 /** The channel parameter that marks the session of a client without a security key. Drivers ignore it. */
@@ -68,10 +68,7 @@ export function withOwner(responseChannel: string, owner: Identity): string {
   return uri.toString();
 }
 
-/**
- * Marks a response channel as that of a client without a security key. A leader with security keys logs this mark,
- * because a replay must not depend on whether the replaying member has keys.
- */
+/** Marks the channel of a client without a security key. It is logged, so that replays don't depend on local keys. */
 export function markKeyless(responseChannel: string): string {
   const uri = ChannelUri.parse(responseChannel);
   uri.put(KEYLESS_PARAMETER, 'true');
@@ -85,10 +82,7 @@ export function isKeyless({ responseChannel }: { readonly responseChannel: strin
   );
 }
 
-/**
- * Reads the owner of a session from its response channel.
- * @returns undefined if a Java leader opened the session, or if the client is local and has no security key.
- */
+/** Returns the owner in a response channel; undefined if the leader was Java, or the client is local and keyless. */
 export function ownerOf(responseChannel: string): Identity | undefined {
   const hasOwner = responseChannel.includes(`${OWNER_PARAMETER}=`);
   return hasOwner ? parseIdentity(ChannelUri.parse(responseChannel).get(OWNER_PARAMETER)) : undefined;
@@ -133,10 +127,7 @@ export function mayContinue(
 // docs/internals/typed-services.md#the-gateway.
 
 export const GATEWAY_PARAMETER = 'relayed-by';
-/**
- * The prefix of a relayed session's channel. A Java member would really add a publication on this channel, so the
- * channel must be valid and cheap.
- */
+/** The prefix of a relayed session's channel. It must be valid and cheap, because a Java member publishes on it. */
 const RELAYED_PREFIX = `aeron:ipc?term-length=64k|${GATEWAY_PARAMETER}=`;
 
 export function relayedChannel(gatewayId: number, caller: string): string {
@@ -144,18 +135,12 @@ export function relayedChannel(gatewayId: number, caller: string): string {
   return `${RELAYED_PREFIX}${gatewayId}${owner === undefined ? '' : `|${OWNER_PARAMETER}=${owner}`}`;
 }
 
-/**
- * Returns the identity of a relayed caller, if the caller has a name. The identity has the role `client`. So admission
- * treats the caller and a client with a security key of the same name as one caller.
- */
+/** Returns the identity of a named relayed caller. Admission treats it like a client key with the same name. */
 export function relayedOwnerOf(caller: string): Identity | undefined {
   return caller === '' ? undefined : `client:${caller.replace(/[^\w.@-]/gu, encodeURIComponent)}`;
 }
 
-/**
- * Returns the id of the gateway's session.
- * @returns undefined if the session is not relayed, but has its own streams.
- */
+/** Returns the id of the gateway's session, or undefined if the session is not relayed. */
 export function gatewayIdOf({ responseChannel }: { readonly responseChannel: string }): number | undefined {
   return responseChannel.startsWith(RELAYED_PREFIX)
     ? Number.parseInt(responseChannel.slice(RELAYED_PREFIX.length), 10)
@@ -186,8 +171,7 @@ export function isReaderId(clusterSessionId: number): boolean {
 }
 
 /**
- * Returns the first id that a standby gives to its readers. The id is random to avoid collisions: readers may share an
- * egress stream, although they use different standbys, or one standby before and after a restart.
+ * Returns a standby's first reader id. It is random, because readers of different standbys or runs may share a stream.
  */
 export function firstReaderId(host: { randomInt32(): number }): number {
   return FIRST_READER_ID + (host.randomInt32() >>> 0) * ID_SPACING;
@@ -204,10 +188,7 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 // that opens a session adds two values: the maximum message length of its log, and the first leadership term since the
 // leader started. From that term the client infers whether the cluster was restarted.
 
-/**
- * Identifies a session. The session id alone is not enough, because a cluster that starts from scratch gives the same
- * id to another client.
- */
+/** Identifies a session. The id alone is not enough, because a re-created cluster reuses session ids. */
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
 
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
@@ -215,7 +196,7 @@ const FIRST_TERM = /\bfirstTermId=(\d{1,15})$/;
 const MAX_MESSAGE = /,maxMessageLength=(\d{1,10})\b/;
 const INCARNATION = /,incarnationId=([0-9a-f]{12,14})\b/;
 
-/** @returns the client information of a connect request, with the name of the old session. */
+/** Appends the old session's id and secret to the client info of a connect request. */
 export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionName): string {
   return `${clientInfo} replaces session ${clusterSessionId}/${correlationId}`;
 }
@@ -242,7 +223,6 @@ export function withIncarnationId(text: string, incarnationId: string | undefine
   return incarnationId === undefined ? text : `${text},incarnationId=${incarnationId}`;
 }
 
-/** @returns undefined if the string names no incarnation. */
 export function incarnationIdOf(text: string): string | undefined {
   return INCARNATION.exec(text)?.[1];
 }

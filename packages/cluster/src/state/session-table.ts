@@ -49,7 +49,7 @@ export class SessionTable {
   /** The most recently closed sessions, oldest first. Their clients may not know that they are closed. */
   readonly #former = new Map<number, SessionIdentity>();
   #nextId = 1;
-  /** The next id as all members know it. It ignores rejected requests and uncommitted sessions. */
+  /** The next session id according to the committed log, ignoring rejected requests and uncommitted sessions. */
   #committedNextId = 1;
   /** The open sessions whose entries may not be committed yet. A commit checks only these. */
   readonly #uncommitted = new Set<MutableSession>();
@@ -137,11 +137,7 @@ export class SessionTable {
     }
   }
 
-  /**
-   * Marks a session as needing a close entry; see `closing`. If this is called twice, the first reason is kept.
-   *
-   * @returns false for an unknown session.
-   */
+  /** Marks a session for `closing`, keeping an earlier reason. @returns false for an unknown session. */
   close(clusterSessionId: number, reason: SessionCloseReason): boolean {
     const session = this.#sessions.get(clusterSessionId);
     if (session === undefined) {
@@ -179,9 +175,8 @@ export class SessionTable {
   }
 
   /**
-   * Extends the session timeouts by the time for which the module was not active, because it read no ingress then. The
-   * timeouts are only extended, and not restarted. Otherwise a cluster that takes snapshots often would keep dead
-   * sessions indefinitely.
+   * Extends the session timeouts by the time that the module was inactive. Restarting them instead would keep dead
+   * sessions open indefinitely in a cluster with frequent snapshots.
    */
   onModuleStateChange(nowMs: number, wasActive: boolean): void {
     for (const session of wasActive ? [] : this.#sessions.values()) {
@@ -250,8 +245,7 @@ export class SessionTable {
     this.onCommit(logPosition);
     const sessions = [...this.#sessions.values()]
       .sort((left, right) => left.clusterSessionId - right.clusterSessionId)
-      // The snapshot must be equal on all members. Only the leader knows which clients timed out or disconnected, so
-      // that is omitted. A close by a service is kept, because it happens on all members.
+      // Keeps only closes by a service. Only the leader knows of timeouts, and snapshots must be equal on all members.
       .map((session) => ({
         ...session,
         lastActivityMs: NULL_VALUE,

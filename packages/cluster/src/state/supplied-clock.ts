@@ -53,7 +53,7 @@ export class SuppliedClock implements ClusterTime {
     this.#onError = onError;
   }
 
-  /** Never throws, because its callers are in the middle of appending an entry or storing a term. */
+  /** Returns cluster time. Never throws, because callers may be appending an entry or storing a term. */
   time(): number {
     try {
       this.advanceTo(readTime(this.#clock));
@@ -72,7 +72,7 @@ export class SuppliedClock implements ClusterTime {
     return this.time() / this.#unitsPerMs;
   }
 
-  /** The clock may jump at any moment, so each deadline may be near. */
+  /** Always 0, because the supplied clock may jump to any deadline at any moment. */
   nsUntil(): number {
     return 0;
   }

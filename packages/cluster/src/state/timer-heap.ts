@@ -12,18 +12,13 @@ export interface Timer {
   readonly deadline: bigint;
 }
 
-/**
- * Handles an expired timer.
- * @returns false if the timer can't be handled now. The timer then stays in the heap, and the poll ends.
- */
+/** Handles an expired timer. Returning false keeps the timer in the heap, and ends the poll. */
 type TimerHandler = (timer: Timer) => boolean;
 
 /** The maximum number of timers that expire in one poll. */
 export const TIMER_POLL_LIMIT = 20;
 
-/**
- * Timers that were cancelled or rescheduled stay in the heap. Below this many, removing them is not worth the effort.
- */
+/** Minimum number of cancelled or rescheduled timers in the heap before it is compacted. */
 const STALE_MIN = 64;
 
 export class TimerHeap {
@@ -35,7 +30,7 @@ export class TimerHeap {
     return this.#byId.size;
   }
 
-  /** No timer is due before this time. After a poll that finds nothing, it is in the future. */
+  /** A lower bound for the next deadline. After a poll that expires no timer, it is in the future. */
   get earliestDeadline(): number {
     return Number(this.#heap[0]?.deadline ?? Number.POSITIVE_INFINITY);
   }
@@ -44,7 +39,7 @@ export class TimerHeap {
     return this.#byId.get(correlationId);
   }
 
-  /** A timer with the same id is replaced. */
+  /** Schedules a timer, replacing any timer with the same id. */
   schedule(timer: Timer): void {
     this.#byId.set(timer.correlationId, timer);
     this.#push(timer);
@@ -76,7 +71,6 @@ export class TimerHeap {
     return count;
   }
 
-  /** Returns all timers, in no particular order. */
   timers(): Iterable<Timer> {
     return this.#byId.values();
   }

@@ -58,10 +58,7 @@ export interface ModuleCounters {
   readonly snapshotDurationThresholdExceeded: Counter;
 }
 
-/**
- * How long to wait for the counters of a killed module to disappear. It is longer than the default client liveness
- * timeout of a media driver.
- */
+/** Timeout for a killed module's counters to disappear. It exceeds the driver's default client liveness timeout. */
 const STALE_COUNTER_LIMIT_NS = 15e9;
 
 const NAMES = {
