@@ -48,7 +48,9 @@ function idle(subscriberCount: number): (count: number) => void {
   };
 }
 
-/** The tail is moved as a publisher would move it, a frame of 4 KiB at a time, and all subscribers follow at once. */
+/**
+ * The tail is moved as a publisher would move it, a frame of 4 KiB at a time, and all subscribers follow immediately.
+ */
 function moving(): (count: number) => void {
   const { flow, positions, log } = newFlow(1);
   const [subscriber] = positions;

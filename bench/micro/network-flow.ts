@@ -59,7 +59,7 @@ function publicationIdle(): (count: number) => void {
   };
 }
 
-/** The tail is moved as a publisher would move it, 4 KiB at a time, and the sender follows at once. */
+/** The tail is moved as a publisher would move it, 4 KiB at a time, and the sender follows immediately. */
 function publicationMoving(): (count: number) => void {
   const { flow, log, senderPosition } = newPublicationFlow();
   let position = 0;
@@ -102,7 +102,7 @@ function imageIdle(): (count: number) => void {
   };
 }
 
-/** A frame of an MTU arrives and is consumed at once. */
+/** A frame of an MTU arrives and is consumed immediately. */
 function imageMoving(): (count: number) => void {
   const { flow, terms, hwm, subscriber } = newImageFlow();
   let position = 0;

@@ -20,7 +20,7 @@ type Send = (socket: Socket, payload: Uint8Array, port: number) => void;
 
 const done = (): void => undefined;
 
-/** @returns best of the rounds, ns of processor time: of a call of `send`, and of a datagram in total. */
+/** @returns best of the rounds, ns of CPU time: of a call of `send`, and of a datagram in total. */
 async function measure(isConnected: boolean, length: number, send: Send): Promise<[sendNs: number, bothNs: number]> {
   const receiver = createSocket('udp4');
   await eventOf(receiver, 'listening', () => receiver.bind(0, '127.0.0.1'));

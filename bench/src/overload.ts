@@ -26,7 +26,7 @@ interface OverloadPoint {
   readonly lightP99Ms: number;
 }
 
-/** @returns the exit status. A call that fails ends the run. */
+/** @returns the exit code. A call that fails ends the run. */
 export async function overload({ isQuick }: Options): Promise<number> {
   console.log(describeMachine());
   for (const load of LOADS) {

@@ -60,7 +60,7 @@ export interface Curve {
   readonly points: readonly (readonly [x: number, rate: number])[];
 }
 
-/** @returns the exit status. A cliff is not a failure, because a busy machine causes cliffs too. */
+/** @returns the exit code. A cliff is not a failure, because a busy machine causes cliffs too. */
 export async function sweep({ isQuick, only }: Options): Promise<number> {
   console.log(describeMachine());
   for (const modeId of Object.keys(SWEEP_TARGETS) as SweepModeId[]) {

@@ -2,7 +2,7 @@
 /**
  * Shows that a cluster survives the loss of its leader: starts three nodes, counts through them, kills the leader
  * half-way, and checks that every number was counted once. Then it corrupts the log of the killed node, and the node
- * repairs it. `npm start -- cluster` runs it. The exit status is 1 if a number is missing or duplicated.
+ * repairs it. `npm start -- cluster` runs it. The exit code is 1 if a number is missing or duplicated.
  */
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';

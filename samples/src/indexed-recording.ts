@@ -25,7 +25,7 @@ await runProgram('indexed-recording', async (interruption) => {
   await using archive = await connectArchive(session, options);
   const { publication, recording } = await archive.addRecordedPublication(channel, streamId);
 
-  /** Positions where messages begin: number 0, 100, 200, … */
+  /** Positions where messages start: number 0, 100, 200, … */
   const index = [recording.position];
   let position = recording.position;
   for (let number = 0; number < messages; number++) {

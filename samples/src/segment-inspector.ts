@@ -56,7 +56,7 @@ function printFrames(segment: Buffer, basePosition: number): void {
   }
 }
 
-/** A recording that was joined late begins inside its first segment. */
+/** A recording that was joined late starts inside its first segment. */
 function firstFrame(segment: Buffer): number {
   let offset = 0;
   while (offset + HEADER_LENGTH <= segment.length && segment.readInt32LE(offset) === 0) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The fleet in a few seconds: three members, three taxis, a journal, two billing workers and a live page. It kills the
- * leader half-way. `npm start -- topics` runs it. The exit status is 1 if a trip is missing, duplicated, or out of
- * order.
+ * leader half-way. `npm start -- topics` runs it. The exit code is 1 if a trip is missing, duplicated, or out of order.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -11,7 +11,7 @@ import { readPackages } from './packages.cjs';
 /** Each process first loads the compiler, so more of them gain nothing. */
 const MAX_PROCESSES = 4;
 
-/** Bundles all packages and the `others`, which are folders such as `samples`. */
+/** Bundles all packages and the `others`, which are directories such as `samples`. */
 export async function ensureBundled(root, others, { force = false } = {}) {
   const toolsMs = sourcesOf(join(root, 'tools', 'build')).newestMs;
   const stale = [...readPackages(root).map(({ directory }) => directory), ...others]
@@ -60,7 +60,7 @@ export function ensureDeclared(root) {
   }
 }
 
-/** @returns `count` lists of folders with about the same source size. */
+/** @returns `count` lists of directories with about the same source size. */
 function divide(directories, count) {
   const shares = Array.from({ length: count }, () => ({ directories: [], length: 0 }));
   for (const { directory, length } of directories.toSorted((a, b) => b.length - a.length)) {

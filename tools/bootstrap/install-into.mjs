@@ -9,7 +9,7 @@ import { readPackages } from './packages.cjs';
 
 /** It installs client, driver, archive, cluster and typed services with it. */
 const DEFAULT_PACKAGE = 'topics';
-/** The project's manifest refers to the tarballs, so they stay in this folder of it. */
+/** The project's manifest refers to the tarballs, so they stay in this directory of it. */
 const VENDOR = 'vendor/aeron';
 /**
  * These would query the public registry for the sibling packages, and install whatever has their names there.
@@ -21,7 +21,7 @@ const OTHER_MANAGERS = [
 ];
 const UNSUPPORTED_LOCK_FILE = 'bun.lock';
 
-/** @returns the exit status. */
+/** @returns the exit code. */
 export async function installInto(root, [directory, ...chosen]) {
   const packages = new Map(readPackages(root).map((one) => [one.name, one]));
   const project = resolve(process.env['INIT_CWD'] ?? root, directory ?? '.');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the list of packages from `packages/*`, so that a new package needs only a new folder. This is CommonJS,
+// Reads the list of packages from `packages/*`, so that a new package needs only a new directory. This is CommonJS,
 // because scripts, tools and tests load it.
 const { existsSync, readdirSync, readFileSync } = require('node:fs');
 const { join } = require('node:path');

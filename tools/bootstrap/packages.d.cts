@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A folder of `packages`. */
+/** A directory of `packages`. */
 export interface PackageInfo {
   readonly name: string;
   /** Path from the root of the repository. */
@@ -10,7 +10,7 @@ export interface PackageInfo {
   readonly imports: readonly string[];
   /** Source files that `exports` exposes, without directory and extension: `index`, `internal`, … */
   readonly entryPoints: readonly string[];
-  /** Those whose name does not begin with `internal`. Each has an API report. */
+  /** Those whose name does not start with `internal`. Each has an API report. */
   readonly publicEntryPoints: readonly string[];
 }
 

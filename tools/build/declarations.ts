@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The script `declarations` of each package, which runs in its folder. It adds the type declarations to `dist`,
+ * The script `declarations` of each package, which runs in its directory. It adds the type declarations to `dist`,
  * documents the settings in them (setting-comments.ts), and leaves one copy for both module formats (ADR 173).
  */
 

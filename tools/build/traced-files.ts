@@ -13,7 +13,7 @@ const ANY = '*';
 interface NativeModule {
   /** The hints for nft. */
   readonly requests: readonly string[];
-  /** The hints for Turbopack: all files, relative to a folder `node_modules`. */
+  /** The hints for Turbopack: all files, relative to a directory `node_modules`. */
   readonly patterns: readonly string[];
 }
 
@@ -40,9 +40,9 @@ const DEPENDENCY_DIRECTORIES = ['../node_modules', '../../..', '../../../../../n
 const NAME = 'traced-files';
 const IMPORTS = ['fs', 'module', 'path', 'url'];
 /**
- * With webpack, Next.js drops what only the chunks in its folder `chunks` need. So a small module gets a chunk outside
- * of that folder. The import takes effect only in a build that uses webpack's layers, as Next.js does. In other builds,
- * webpack removes it.
+ * With webpack, Next.js drops what only the chunks in its directory `chunks` need. So a small module gets a chunk
+ * outside of that directory. The import takes effect only in a build that uses webpack's layers, as Next.js does. In
+ * other builds, webpack removes it.
  */
 const WEBPACK_FILE = 'traced-by-webpack.js';
 const WEBPACK_IMPORT = `  if (__webpack_layer__) import(/* webpackChunkName: "../aeron-${NAME}" */ './${WEBPACK_FILE}');`;

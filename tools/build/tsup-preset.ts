@@ -13,7 +13,7 @@ import { withConstants } from './constants.ts';
 import { loadsFiles, nameModuleOfEntries, writeTracedFiles } from './traced-files.ts';
 
 /**
- * The options for a folder of programs that are never imported, such as the samples.
+ * The options for a directory of programs that are never imported, such as the samples.
  *
  * @param entry output name → source file.
  */
@@ -27,7 +27,7 @@ export function programBuild(entry: Record<string, string>): Options {
     clean: true,
     tsconfig: 'tsconfig.json',
     esbuildOptions(options) {
-      options.absWorkingDir = process.cwd(); // esbuild would keep the first folder of bundle.mjs
+      options.absWorkingDir = process.cwd(); // esbuild would keep the first directory of bundle.mjs
     },
   };
 }

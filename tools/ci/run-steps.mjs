@@ -23,7 +23,7 @@ const runningPids = new Set();
  * tests. A step that runs no tests counts as one.
  *
  * Steps run one after the other. Background steps form a second queue, which starts when its first step is reached.
- * They get the processor time that the others leave, and their output is printed when they end.
+ * They get the CPU time that the others leave, and their output is printed when they end.
  *
  * @param steps `{ name, command, limitMs, isBackground }`
  * @param logDirectory gets a file with the output of each step.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the types of the fields of a folder's requests. Clients check an application's arguments against them. */
+/** Emits the types of the fields of a directory's requests. Clients check an application's arguments against them. */
 import type { FieldType } from '../../packages/codecs/src/base/field-types.ts';
 import type { Field, Message } from '../../packages/sbe/src/model/model.ts';
 import { header } from './emit.ts';
 import type { FixedField, MessageLayout } from './model.ts';
 
-/** The messages of each folder that carry arguments of an application. */
+/** The messages of each directory that carry arguments of an application. */
 const REQUESTS: Readonly<Record<string, RegExp>> = {
   command: /^(Add|Remove|Destination|Reject|GetNext|Correlated)/,
   archive: /Request2?$|^ChallengeResponse$/,
@@ -14,7 +14,7 @@ const REQUESTS: Readonly<Record<string, RegExp>> = {
 
 type Row = readonly [name: string, type: FieldType];
 
-/** @returns undefined for a folder without requests. */
+/** @returns undefined for a directory without requests. */
 export function emitFieldTypes(
   directory: string,
   layouts: readonly MessageLayout[],

@@ -12,9 +12,9 @@ import { wrapDocstrings } from './wrap-docstrings.ts';
 export type LayoutTable = Readonly<Record<string, unknown>>;
 
 export interface TableSource {
-  /** Folder of the table under tools/codegen/tables, and of its code under packages/codecs/src. */
+  /** Directory of the table under tools/codegen/tables, and of its code under packages/codecs/src. */
   readonly directory: string;
-  /** File name of the table in that folder. */
+  /** File name of the table in that directory. */
   readonly table: string;
   readonly exports: LayoutTable;
 }
@@ -28,7 +28,7 @@ export interface GeneratedFile {
 const ROOT = 'packages/codecs/src';
 const TABLE_ROOT = 'tools/codegen/tables';
 
-/** Where generated code of a folder goes. Everything in it is generated. */
+/** Where generated code of a directory goes. Everything in it is generated. */
 export function generatedDirectory(directory: string): string {
   return `${ROOT}/${directory}/generated`;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the generated code: `npm run codegen`. Files in generated folders that no table generates are removed. With
- * `--check` it writes nothing, and fails if something would change.
+ * Writes the generated code: `npm run codegen`. Files in generated directories that no table generates are removed.
+ * With `--check` it writes nothing, and fails if something would change.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';

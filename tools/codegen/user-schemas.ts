@@ -6,7 +6,7 @@ import { generateSbe } from '../../packages/sbe/src/commands/generate.ts';
 import type { SchemaFile } from '../../packages/sbe/src/schema/element.ts';
 import type { GeneratedFile } from './generate.ts';
 
-/** The folders that hold nothing but this code, each with its schema. */
+/** The directories that hold nothing but this code, each with its schema. */
 const SCHEMAS = {
   'tests/support/sbe/generated/car': 'tests/support/sbe/car.xml',
   'tests/support/sbe/generated/fleet': 'tests/support/sbe/fleet.xml',

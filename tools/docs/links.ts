@@ -39,9 +39,10 @@ export function anchorsOf(page: string): string[] {
 }
 
 /**
- * Paths in inline code that begin with one of the project's folders, except those with a NAME for the reader to choose.
+ * Paths in inline code that start with one of the project's directories, except those with a NAME for the reader to
+ * choose.
  *
- * @param directories names of the folders of the repository and of its packages.
+ * @param directories names of the directories of the repository and of its packages.
  */
 export function pathsNamedIn(page: string, directories: ReadonlySet<string>): string[] {
   const paths = inlinePartsOf(page).flatMap(

@@ -151,8 +151,8 @@ export function settingsPage(): string {
 }
 
 /**
- * Leaves out the settings that the page describes elsewhere: the basic ones, those without effect, and those that an
- * earlier part has with the same default, bounds and meaning.
+ * Omits the settings that the page describes elsewhere: the basic ones, those without effect, and those that an earlier
+ * part has with the same default, bounds and meaning.
  *
  * @param described the part that has described each row so far, by the text of that row.
  */

@@ -17,7 +17,7 @@ export default {
     publicEntryPoints.map((entryPoint) => join(root, directory, 'src', `${entryPoint}.ts`)),
   ),
   basePath: join(root, 'packages'),
-  tsconfig: join(root, 'tools', 'docs', 'tsconfig.typedoc.json'), // leaves out the tests, which take long to parse
+  tsconfig: join(root, 'tools', 'docs', 'tsconfig.typedoc.json'), // omits the tests, which take long to parse
   skipErrorChecking: true, // `npm run check` checks the types
   readme: 'none',
   plugin: [nameEntries],

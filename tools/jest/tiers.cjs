@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * When a test file runs (docs/internals/testing.md#tiers). Its suffix determines that, as in `replay.slow.test.ts`.
- * Without one, its folder does.
+ * Without one, its directory does.
  *
  *     quick      `npm test`, CI and the weekly run
  *     slow       CI and the weekly run

@@ -8,7 +8,7 @@ import { compileFunction } from 'node:vm';
 import { build } from 'esbuild';
 import { expect } from 'expect';
 
-/** Bundles the sources below the working directory. @returns a function that evaluates all modules anew. */
+/** Bundles the sources below the working directory. @returns a function that evaluates all modules again. */
 export async function compileSuite({ testPaths, tablePath }, plugins = []) {
   const lines = [...testPaths.map((path) => `import './${path}';`), tablePath ? `export * from './${tablePath}';` : ''];
   const { outputFiles } = await build({

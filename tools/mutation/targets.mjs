@@ -110,12 +110,12 @@ const consensus = {
     'plan-start',
     'compare-with-leader',
   ].map((name) => `${RULES}/${name}.test.ts`),
-  // The compiler refuses these mutants, unless they change the wording of a reason.
+  // The compiler rejects these mutants, unless they change the wording of a reason.
   excludedMutations: ['StringLiteral', 'OptionalChaining'],
   hasRuleMutants: true,
 };
 
-/** Rights, validation and deliveries. */
+/** Permissions, validation and deliveries. */
 const topics = {
   targets: [
     { path: `${TYPED}/machine/identity.ts` },
@@ -161,7 +161,7 @@ const topics = {
   tablePath: `${PROTOCOL}/wire/built-in-calls.ts`,
 };
 
-/** In the groups below, a changed string is only other wording, or a mutant that the compiler refuses. */
+/** In the groups below, a changed string is only other wording, or a mutant that the compiler rejects. */
 const WORDING = ['StringLiteral', 'OptionalChaining'];
 
 /** A group of one file, which has its tests beside it. */
@@ -196,7 +196,7 @@ const record = withOwnTests(
   'slow.test.ts',
 );
 
-/** How far publishers may write, and what is zeroed or given back behind the consumers. */
+/** How far publishers may write, and what is zeroed or released behind the consumers. */
 const windows = {
   targets: [
     { path: `${CONDUCTOR}/ipc-flow.ts`, only: ['update', 'joinPosition', 'neededPosition', 'lowerLimit'] },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes a project with which `npm ci` installs packed workspaces, and their dependencies in the versions of this
-// repository's lock file: `lock-image.mjs FOLDER PACKAGE…`. The tarballs must be in the parent of that folder.
+// repository's lock file: `lock-image.mjs FOLDER PACKAGE…`. The tarballs must be in the parent of that directory.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 

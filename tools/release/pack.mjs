@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Packs the built packages in the working directory: `pack.mjs FOLDER [https://HOST/OWNER/NAME]`. The folder gets the
-// tarballs, and an `index.json` that describes each of them, after those that it depends on.
+// Packs the built packages in the working directory: `pack.mjs FOLDER [https://HOST/OWNER/NAME]`. The directory gets
+// the tarballs, and an `index.json` that describes each of them, after those that it depends on.
 //
 // With the address of the repository, the packages are prepared for the registry: provenance needs the repository in
 // each manifest, and the page of a package can't follow a relative link. That changes files of the working directory.

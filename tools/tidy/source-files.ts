@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 
-/** Folders that hold no source of this repository. */
+/** Directories that hold no source of this repository. */
 const THIRD_PARTY = new Set(['node_modules', 'dist', 'coverage', 'target']);
 const EXTENSIONS = ['.ts', '.tsx', '.mjs', '.cjs'];
 

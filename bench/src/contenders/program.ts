@@ -73,7 +73,7 @@ export class Program {
     return this.#values;
   }
 
-  /** The exit status and the start of its standard error. */
+  /** The exit code and the start of its standard error. */
   errorOutput(): string {
     const end = this.#child.process.signalCode ?? this.#child.process.exitCode;
     // Without the directory, because the message is stored in results for other people.

@@ -101,7 +101,7 @@ export class ArchiveProbe {
   }
 
   /**
-   * An unrecorded and a recorded publication take turns. @returns the median time of a burst of offers for each, in ns.
+   * An unrecorded and a recorded publication alternate. @returns the median time of a burst of offers for each, in ns.
    */
   async measureBursts(): Promise<{ plainBurstNs: number; recordedBurstNs: number }> {
     const aeron = this.#aeron;

@@ -86,7 +86,7 @@ function roundTrips(durationMs: number): Latencies {
   return latencies;
 }
 
-/** @returns the time until the next leader has answered, in ms. */
+/** @returns the time until the next leader has responded, in ms. */
 function killLeader(): number {
   const { leaderMemberId } = cluster;
   const startMs = performance.now();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Counts the function calls of a thread. `--import count-calls.js?folder=…` loads it into each thread of a process. It
- * waits for the file `window` in that folder, counts from its `fromMs` to its `untilMs`, and writes
- * `counts-PID-THREAD.json` into the folder.
+ * waits for the file `window` in that directory, counts from its `fromMs` to its `untilMs`, and writes
+ * `counts-PID-THREAD.json` into the directory.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

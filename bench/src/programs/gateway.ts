@@ -84,7 +84,7 @@ async function measureBundleSize(): Promise<Values> {
   return { length: gzipSync(buildSync({ entryPoints, ...options }).outputFiles[0]?.contents ?? '').length / 1024 };
 }
 
-/** The two transports take turns on one cluster, so that both use the same members. */
+/** The two transports alternate on one cluster, so that both use the same members. */
 async function compareRates(environment: JobEnvironment): Promise<Values> {
   startMembers(environment, PEERS.length);
   const udp = environment.own(await connect({ members: PEERS, connectTimeoutMs: '90s' }));

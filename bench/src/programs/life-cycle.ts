@@ -54,7 +54,7 @@ export async function measureLifeCycle(environment: JobEnvironment, { commands, 
   return { firstResponseMs, startCpuMs, restartGapMs, killGapMs };
 }
 
-/** @returns the longest time between two responses, up to the first write that begins after the event. */
+/** @returns the longest time between two responses, up to the first write that starts after the event. */
 async function maxGapMs(caller: Caller, event: Promise<void>): Promise<number> {
   let hasEnded = false;
   const ended = event.finally(() => {

@@ -76,7 +76,7 @@ const RUNS = {
 await RUNS[text('kind') as keyof typeof RUNS]();
 
 /**
- * The calls begin at a fixed rate of virtual time, whether or not earlier ones have completed.
+ * The calls start at a fixed rate of virtual time, whether or not earlier ones have completed.
  *
  * @param call returns false under back pressure.
  */

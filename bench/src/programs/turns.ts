@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures the processor time of sending and receiving without waiting: one thread alternately sends a batch and
- * receives it, and measures both. Other busy processes have little influence.
+ * Measures the CPU time of sending and receiving without waiting: one thread alternately sends a batch and receives it,
+ * and measures both. Other busy processes have little influence.
  */
 import type { Publication } from '@aeron/client';
 import { connect, integer, text } from './arguments.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A period in which a program measures itself: the amount of work, the duration and the processor time. */
+/** A period in which a program measures itself: the amount of work, the duration and the CPU time. */
 import { GcMonitor, type GcTimes } from './collections.ts';
 
 const NS_PER_MS = 1e6;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Processor time of sending and receiving over IPC, alternating in one thread. */
+/** CPU time of sending and receiving over IPC, alternating in one thread. */
 import { namedValue, type Workload } from './workload.ts';
 
 const ROWS = [

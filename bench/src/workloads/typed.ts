@@ -65,7 +65,7 @@ function countedProgram(name: ProgramName, args: ProgramArguments, directory: st
   return { ...program, args: ['--import', counter.href, ...program.args] };
 }
 
-/** @param use gets a temporary folder, and the directories of the members in it, separated by commas. */
+/** @param use gets a temporary directory, and the directories of the members in it, separated by commas. */
 async function withMembers<T>(
   program: typeof countedProgram,
   use: (directory: string, data: string) => Promise<T>,

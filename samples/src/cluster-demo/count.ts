@@ -39,7 +39,7 @@ export async function count(client: ClusterClient, { total, signal, onHalf }: Co
   const send = (number: number, attempt: number): void => {
     pending.set(number, attempt);
     const request: CountRequest = { number, attempt };
-    // It fails only if the signal fires or the client is closed. Then the loop below ends, too.
+    // It fails only if the signal aborts or the client is closed. Then the loop below ends, too.
     client.offerAsync(JSON.stringify(request), { signal }).catch(() => undefined);
   };
   const sendMore = (): void => {

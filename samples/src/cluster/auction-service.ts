@@ -73,7 +73,7 @@ class AuctionService implements ClusteredService {
   }
 }
 
-/** Never throws. An error would leave the client without an answer. */
+/** Never throws. An error would leave the client without a response. */
 function parseBid(text: string): Bid | undefined {
   try {
     const { bidder, price } = JSON.parse(text);

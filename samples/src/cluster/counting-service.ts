@@ -13,7 +13,7 @@ export interface CountRequest {
   readonly attempt: number;
 }
 
-/** The answer, as JSON. */
+/** The response, as JSON. */
 export interface CountResponse {
   readonly number: number;
   /** How many different numbers have arrived. */

@@ -24,7 +24,7 @@ export async function addPublications(aeron: Aeron, { channel, updateStreamId, s
   const snapshots = await aeron.addExclusivePublication(snapshotChannel.toString(), snapshotStreamId);
   return {
     updates,
-    /** The snapshot must contain all earlier updates. After a negative result, try again with the next one. */
+    /** The snapshot must contain all earlier updates. After a negative result, retry with the next one. */
     offerSnapshot(snapshot: MessageBytes): number {
       const position = BigInt(updates.position);
       return snapshots.offer(snapshot, () => position);

@@ -43,7 +43,7 @@ export function createApi(ledger: Ledger): Hono {
           }
         } catch (error) {
           if (error instanceof CallError && ['INCARNATION_CHANGED', 'MESSAGES_DELETED'].includes(error.code)) {
-            // The browser would request the same checkpoint for ever, so tell it to start over.
+            // The browser would request the same checkpoint forever, so tell it to start over.
             await stream.writeSSE({ event: 'gap', data: toJson({ code: error.code, message: error.message }) });
           } else if (!gone.signal.aborted) {
             throw error;

@@ -69,7 +69,7 @@ export class RequestSession {
     try {
       this.#publication = this.#aeron.getPublication(this.#registrationId) ?? undefined;
     } catch (error) {
-      // Continue with the other clients. The driver refuses the publication if the image is already gone.
+      // Continue with the other clients. The driver rejects the publication if the image is already gone.
       this.#isRejected = true;
       console.error(describeFailure(error));
     }

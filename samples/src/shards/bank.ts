@@ -85,7 +85,7 @@ export function defineShard(shard: number, shardCount: number) {
 export type Shard = ClientOf<ReturnType<typeof defineShard>>;
 
 /**
- * Relays the payments of one shard to another, until the signal fires. It has no state, so it may be killed at any
+ * Relays the payments of one shard to another, until the signal aborts. It has no state, so it may be killed at any
  * time, and several may run concurrently. It waits through failovers.
  *
  * @throws CallError INCARNATION_CHANGED if the source has lost payments that were delivered; GAP if the target has.

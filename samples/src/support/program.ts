@@ -9,7 +9,7 @@ export const INTERRUPTED = 'interrupted';
 
 /**
  * Runs `main`. SIGINT and SIGTERM abort `stopping`. A second signal does nothing, because under npm one Ctrl-C can
- * arrive twice. The exit status is also 0 after an interruption.
+ * arrive twice. The exit code is also 0 after an interruption.
  */
 export async function runProgram(name: string, main: (stopping: AbortSignal) => Promise<void>): Promise<void> {
   const controller = new AbortController();

@@ -32,7 +32,7 @@ const TEST_SUPPORT = /\/testing\//;
 /** Part of the language as Node users know it, not of the operating system. */
 const PURE_MODULES = new Set(['node:events']);
 
-/** Folders and files that may reach the operating system directly. */
+/** Directories and files that may reach the operating system directly. */
 const MAY_TOUCH_SYSTEM = [
   /^packages\/core\/src\/platform\/(node|conformance)\//,
   /^packages\/[a-z-]+\/src\/(bin|launcher)\//,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A folder imports only the folders below it, types included. docs/ARCHITECTURE.md lists the folders of each package
- * from the bottom up. This rule reads those lists, so that they can't go out of date.
+ * A directory imports only the directories below it, types included. docs/ARCHITECTURE.md lists the directories of each
+ * package from the bottom up. This rule reads those lists, so that they can't go out of date.
  */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
@@ -11,7 +11,7 @@ import { type Finding, importsOf, lineOf, type Rule, type SourceFile } from '../
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const ARCHITECTURE = 'docs/ARCHITECTURE.md';
-/** Where the entry points are. It is above all folders. */
+/** Where the entry points are. It is above all directories. */
 const TOP = '.';
 
 interface Package {
@@ -34,14 +34,14 @@ export const layers: Rule = (files) =>
     return [...own.flatMap((file) => upwardImports(owner, file)), ...(isWholePackage ? misplaced(owner, own) : [])];
   });
 
-/** The folders in the list below the heading "### Folders of `name`". */
+/** The directories in the list below the heading "### Folders of `name`". */
 function listedDirectories(name: string): string[] {
   const sections = readFileSync(`${ROOT}/${ARCHITECTURE}`, 'utf8').split(/^#+ /m);
   const section = sections.find((each) => each.startsWith(`Folders of \`${name}\``)) ?? '';
   return [...section.matchAll(/^- `([^`]+)`/gm)].map(([, directory = '']) => directory);
 }
 
-/** Generated code and the fixtures of tests belong to the folder that contains them. */
+/** Generated code and the fixtures of tests belong to the directory that contains them. */
 function directoryOf({ source }: Package, path: string): string {
   return posix.dirname(posix.relative(source, path)).replace(/\/(generated|fixtures)$/, '');
 }
@@ -59,7 +59,7 @@ function upwardImports(owner: Package, file: SourceFile): Finding[] {
   });
 }
 
-/** The list and the package must have the same folders, and only entry points are outside of them. */
+/** The list and the package must have the same directories, and only entry points are outside of them. */
 function misplaced(owner: Package, files: readonly SourceFile[]): Finding[] {
   const finding = (path: string, message: string): Finding => ({ path, line: 1, rule: 'layers', message });
   const found = new Set(files.map(({ path }) => directoryOf(owner, path)));

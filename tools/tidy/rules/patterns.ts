@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Refuses a regular expression of the product that can backtrack, so that its time grows faster than its input. The
+ * Rejects a regular expression of the product that can backtrack, so that its time grows faster than its input. The
  * rule has no exceptions, because strings from peers reach logs, labels and tools on paths that are hard to see.
  */
 import { analyse } from 'scslre';

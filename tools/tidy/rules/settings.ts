@@ -37,7 +37,7 @@ export const settings: Rule = (files) => {
   );
 };
 
-/** The client and the backup of a package reuse keys of its server, so only their own folders count for them. */
+/** The client and the backup of a package reuse keys of its server, so only their own directories count for them. */
 function scopeOf(path: string): string {
   return /^packages\/[\w-]+\/(src\/(client|backup)\/)?|^\w+\//.exec(path)?.[0] ?? '';
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A bare cluster of three Node processes, which shows the upper bound for this implementation's speed. Member 0 sends
- * each request to the others over TCP, and answers when two members have synced it to disk. There are no elections,
+ * each request to the others over TCP, and responds when two members have synced it to disk. There are no elections,
  * sessions, checksums or snapshots, and the leader keeps what is published in memory.
  */
 import { once } from 'node:events';

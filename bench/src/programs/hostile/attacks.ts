@@ -149,8 +149,8 @@ export const ATTACKS = {
   ),
 
   /**
-   * One user after the other sends bodies that are missing their last byte. After a refusal, it goes on with shorter
-   * ones.
+   * One user after the other sends bodies that are missing their last byte. After a rejection, it continues with
+   * shorter ones.
    */
   bodies: attack(
     { nameCount: [10, 2, 40], firstLength: [1_000_000, 60_000] },

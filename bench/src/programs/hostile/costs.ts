@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For each input path, compares the cost of a hostile input with that of an honest one of the same length: processor
- * time, retained memory, and log lines. An honest caller must be served during each attack and after it.
+ * For each input path, compares the cost of a hostile input with that of an honest one of the same length: CPU time,
+ * retained memory, and log lines. An honest caller must be served during each attack and after it.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../../../../tests/support/proc.ts';
@@ -27,11 +27,11 @@ const MAX_TIME_RATIO = 20;
 const MAX_NS_PER_BYTE = 2500;
 const MAX_MEMORY_RATIO = 2;
 /**
- * A schema of the service may use its whole time limit. On a busy machine it runs again, and the garbage collector adds
+ * A schema of the service may use its whole timeout. On a busy machine it runs again, and the garbage collector adds
  * the time of its own threads.
  */
 const MAX_SCHEMA_LIMIT_RATIO = 5;
-/** An attack may begin and end some states, such as a pause of the service. But no input gets its own log line. */
+/** An attack may start and end some states, such as a pause of the service. But no input gets its own log line. */
 const MAX_MORE_LINES = 10;
 const PHASE_TIMEOUT_MS = 60_000;
 /** The maximum channel length. */
@@ -167,7 +167,7 @@ async function costOf(
 function report(name: string, honest: Cost, hostile: Cost, schemaLimitMs = 0): boolean {
   const timeRatio = hostile.cpuNs / honest.cpuNs;
   const nsPerByte = hostile.cpuNs / hostile.length;
-  // A request that is refused at once retains nothing, so the honest one counts with at least its length.
+  // A request that is rejected immediately retains nothing, so the honest one counts with at least its length.
   const memoryRatio = Math.max(0, hostile.keptBytes ?? 0) / Math.max(honest.keptBytes ?? 0, honest.length);
   const maxNsPerByte = Math.ceil(
     Math.max(MAX_NS_PER_BYTE, (MAX_SCHEMA_LIMIT_RATIO * 1e6 * schemaLimitMs) / hostile.length),

@@ -11,7 +11,7 @@ export interface InputPath {
   readonly count: number;
   /** Whether its requests wait until their connections close. The memory that they retain is measured then. */
   readonly waits?: boolean;
-  /** The time limit of the schema for this input, if the hostile one uses it up. */
+  /** The timeout of the schema for this input, if the hostile one uses it up. */
   readonly schemaLimitMs?: number;
   prepare(attacker: Attacker, isHostile: boolean): Promise<Send>;
 }
@@ -19,7 +19,7 @@ export interface InputPath {
 const HEAD_LENGTH = 15_000;
 const HEALTH_LENGTH = 8150;
 const INPUT_LENGTH = 480_000;
-/** The time limits of a schema for a string of that length, and for the most values. */
+/** The timeouts of a schema for a string of that length, and for the most values. */
 const [TEXT_LIMIT_MS, VALUES_LIMIT_MS] = [570, 415];
 const HELD_BODY = 'content-type: application/json\r\ncontent-length: 4\r\n';
 const fill = (unit: string, length = HEAD_LENGTH): string => ''.padEnd(length, unit);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Searches for the attacks that cost a member the most time and memory for each byte that is sent. It begins with the
+ * Searches for the attacks that cost a member the most time and memory for each byte that is sent. It starts with the
  * known attacks. Then it generates random ones, and varies the most costly ones.
  */
 import { SeededRandom } from '@aeron/core/internal-testing';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Calls that begin on a fixed schedule, whether or not earlier ones have completed. Each is timed from when it was due,
+ * Calls that start on a fixed schedule, whether or not earlier ones have completed. Each is timed from when it was due,
  * so a pause counts for every call that it delays. That includes up to a millisecond of Node's timer.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
