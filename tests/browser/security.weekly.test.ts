@@ -34,7 +34,7 @@ async function start(name: string | undefined) {
 beforeAll(async () => {
   const run = (...args: string[]) => execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: directory });
   run('new', 'server.key', '--role', 'member', '--peers', 'server.txt');
-  // The stranger trusts the server, but is not in the server's file.
+  // The unknown peer trusts the server, but is not in the server's file.
   copyFileSync(join(directory, 'server.txt'), join(directory, 'stranger.txt'));
   run('new', 'stranger.key', '--role', 'member', '--peers', 'stranger.txt');
   viewer = await Viewer.launch();

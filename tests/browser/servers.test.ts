@@ -90,7 +90,7 @@ it('shows members, sessions, and an election on the timeline @weekly', async () 
   await viewer.sees(/leads term \d+, but 1 member is missing/);
   await viewer.screenshot('elected', 3000);
 
-  // A member that stops in order deletes its driver's directory.
+  // A member that stops gracefully deletes its driver's directory.
   await nodes.startNode(leader);
   const follower = ((await nodes.untilLeader()) + 1) % 3;
   await viewer.sees(/leads term \d+ Member/);

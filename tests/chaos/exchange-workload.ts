@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The exchange sample with keys, and an upgrade that the operator activates. The recorder stays away until its events
- * have moved to the disk, and is killed at random. SQLite must have each trade that a trader was told of, and no other.
+ * The exchange sample with keys, and an upgrade that the operator activates. The recorder stays down until its events
+ * have moved to the disk, and is killed at random. SQLite must have each trade that a trader was notified of, and no
+ * other.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -32,7 +32,7 @@ export interface FaultContext {
   /** All machines but the victim. */
   readonly others: readonly ChaosMachine[];
   readonly random: SeededRandom;
-  /** Waits for a random time of some seconds. */
+  /** Waits for a random time of a few seconds. */
   readonly linger: () => Promise<void>;
 }
 
@@ -127,7 +127,7 @@ async function replace({ machines, others, random, victim }: FaultContext): Prom
   victim.environment['AERON_CLUSTER_JOIN'] = others.map(({ address }) => `${address}:${INGRESS_PORT}`).join();
   victim.start();
   await disturb();
-  // The next round may damage a disk, which only a minority of the voters may suffer.
+  // The next round may corrupt a disk, which may happen only to a minority of the voters.
   await repeat('the promotion', async () => {
     const voters = (await runTool(victim, 'list-members'))?.split('passiveMembers')[0];
     return voters?.includes(`${victim.address}:${INGRESS_PORT}`) === true;

@@ -56,7 +56,7 @@ export class GatewaysWorkload extends TopicsWorkload {
     ];
   }
 
-  /** The proxy ends with the namespaces of the run. */
+  /** The proxy exits with the namespaces of the run. */
   override async start(): Promise<void> {
     await once(new Subprocess('nginx', ['-c', this.#proxyFile], { stdio: 'inherit' }).process, 'spawn');
     const operator = await connect({ members: this.peers });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The ledger sample, with an upgrade to version 2. Callers repeat each call with its key until they have a result: one
- * through a typed client, the others over HTTP at any member. The events must have each confirmed call once, and no
+ * The ledger sample, with an upgrade to version 2. Callers retry each call with its key until they have a result: one
+ * through a typed client, the others over HTTP at any member. The events must have each acknowledged call once, and no
  * other.
  */
 import assert from 'node:assert/strict';
@@ -25,7 +25,7 @@ const FINAL_TIMEOUT_MS = 60_000;
 
 type LedgerEvent = ReturnType<Ledger['events']['read']> extends AsyncIterable<infer Event> ? Event : never;
 type Transfer = Parameters<Ledger['transfer']>[0] & { readonly reference: string };
-/** The fee of a transfer, or no funds. Undefined if the call must be repeated. */
+/** The fee of a transfer, or no funds. Undefined if the call must be retried. */
 type Result = bigint | 'refused' | undefined;
 
 export class LedgerWorkload implements Workload {
@@ -34,7 +34,7 @@ export class LedgerWorkload implements Workload {
   readonly #peers: readonly string[];
   readonly #random = new SeededRandom(1);
   readonly #events: LedgerEvent[] = [];
-  /** The fees of confirmed transfers, by reference. */
+  /** The fees of acknowledged transfers, by reference. */
   readonly #confirmed = new Map<string, bigint>();
   readonly #loops: Promise<void>[] = [];
   #ledger!: Ledger;
@@ -119,7 +119,7 @@ export class LedgerWorkload implements Workload {
     console.log(`ledger: ${counts} events=${this.#events.length} repeatedCalls=${this.#repeatCount}`);
   }
 
-  /** A failure ends the process. */
+  /** A failure terminates the process. */
   async #consume(): Promise<void> {
     for await (const event of this.#ledger.events.read({ from: { offset: 0 } })) {
       assert.equal(event.offset, this.#events.length);
@@ -197,7 +197,7 @@ export class LedgerWorkload implements Workload {
     await this.#settle(() => this.#ledger.hold(hold, options).then(() => true));
   }
 
-  /** The total never changes. The fees only grow, so a query must show all that were confirmed before it. */
+  /** The total never changes. The fees only grow, so a query must show all that were acknowledged before it. */
   async #read(): Promise<void> {
     const confirmedFees = [...this.#confirmed.values()].reduce((sum, fee) => sum + fee, 0n);
     const rows = await this.#settle(() => this.#ledger.balances(undefined, { timeoutMs: CALL_TIMEOUT_MS }));

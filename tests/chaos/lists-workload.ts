@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clients append to lists and read them. No call is repeated. Porcupine checks the history. */
+/** Clients append to lists and read them. No call is retried. Porcupine checks the history. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -76,7 +76,8 @@ export class ListsWorkload implements Workload {
     for (const key of new Set([...this.#history.map((call) => call.key), 'report'])) {
       lists.set(key, await this.#call(client, CLIENT_COUNT, key, '', FINAL_TIMEOUT_MS));
     }
-    // An unanswered call that is in no final list had no effect. If an answer has shown it, the check fails without it.
+    // A call without a response that is in no final list had no effect. If an answer has shown it, the check fails
+    // without it.
     const history = this.#history.filter(
       ({ key, value, response }) => response !== undefined || (value !== '' && lists.get(key)?.includes(value)),
     );

@@ -41,7 +41,7 @@ export class ChaosMachine {
   program: readonly string[] = [];
   /** Further environment variables for the next start. */
   readonly environment: Record<string, string> = {};
-  /** How often the process has ended by itself. */
+  /** How often the process exited on its own. */
   exitCount = 0;
   readonly #outputFile: string;
   readonly #nodes: ClusterNodes;
@@ -100,7 +100,7 @@ export class ChaosMachine {
     }
   }
 
-  /** @throws Error if the process does not end within a minute. */
+  /** @throws Error if the process does not exit within a minute. */
   async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     clearTimeout(this.#restart);
     if (this.#isRunning) {

@@ -60,7 +60,7 @@ if (runDirectory === undefined) {
   process.exit(0);
 }
 
-/** Starts this program again in namespaces of its own, so that no process, mount or datagram gets out. */
+/** Starts this program again in separate namespaces, so that no process, mount or datagram gets out. */
 function runInNamespaces(): void {
   const needed = values.workload === 'gateways' ? [...NEEDED_PROGRAMS, 'nginx'] : NEEDED_PROGRAMS;
   const missing = needed.filter((program) => spawnSync('which', [program]).status !== 0);

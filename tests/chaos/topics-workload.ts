@@ -107,8 +107,8 @@ export class TopicsWorkload implements Workload {
       rmSync(dataDirectory, { recursive: true });
       await tool('restore', `${dataDirectory}/cluster`, `${dataDirectory}/archive`);
     }
-    // A bare majority can begin only one incarnation (docs/internals/recovery.md#incarnations). The others start later,
-    // and must copy the topics.
+    // A bare majority can bootstrap only one incarnation (docs/internals/recovery.md#incarnations). The others start
+    // later, and must copy the topics.
     const majority = this.#machines.slice(0, Math.floor(this.#machines.length / 2) + 1);
     for (const machine of majority) {
       machine.start();

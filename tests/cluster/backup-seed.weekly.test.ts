@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by sim/cluster-nodes/identity, which runs reconfigure.
-/** With a real process, because a simulation takes a log that begins anew for a lost one. */
+/** With a real process, because a simulation mistakes a log that starts afresh for a lost one. */
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { clusterTool } from './support/cluster-tool.ts';
 

@@ -17,7 +17,7 @@ import { freePort } from '../support/ports.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 200_000;
 const TRANSPORTS = ['udp', 'gateway'] as const;
 const TOOL = join(__dirname, '../../packages/topics/dist/bin/aeron-topics.js');
@@ -123,7 +123,7 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
     { code: 1, stderr: expect.stringContaining('code=UNAUTHENTICATED') },
   ]);
 
-  // Linux takes 0.0.0.0 for this machine, but the client does not count it as loopback.
+  // Linux treats 0.0.0.0 as this machine, but the client does not count it as loopback.
   const far = ['list', '--url', url.replace('localhost', '0.0.0.0'), '--token-file', pathOf('app.token')];
   expect(await new Child(TOOL, far).ended).toMatchObject({ code: 2, stderr: expect.stringContaining('without TLS') });
   expect((await new Child(TOOL, [...far, '--allow-insecure-token']).ended).stderr).not.toContain('without TLS');
@@ -143,7 +143,7 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
   await client.close();
 });
 
-/** Calls, publishes, consumes and works, before and after a fault that begins while calls are on their way. */
+/** Calls, publishes, consumes and works, before and after a fault that begins while calls are in flight. */
 async function goThrough(name: string, fault: () => Promise<unknown>): Promise<void> {
   const all = numbersBelow(300);
   const wait = { timeoutMs: LIMIT_MS };

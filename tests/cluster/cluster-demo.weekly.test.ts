@@ -18,7 +18,7 @@ useTimeouts(SHORT_TIMEOUTS.leader);
 const PROGRAM = join(__dirname, '..', '..', 'packages', 'cluster', 'dist', 'bin', 'aeron-cluster.js');
 /** Default size of a terminal. */
 const SCREEN_LINES = 24;
-/** Nothing here depends on speed. These limits only end a test that hangs. */
+/** Nothing here depends on speed. These timeouts only stop a test that hangs. */
 const LIMIT_MS = 300_000;
 const INGRESS_OFFSET = 2;
 
@@ -34,7 +34,7 @@ afterAll(async () => {
 });
 
 function start(script: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Child {
-  // Nodes end with the process that has started them, also if that is killed.
+  // Nodes exit with the process that has started them, also if that is killed.
   const env = { ...process.env, npm_command: 'exec', ...variables };
   const child = new Child(script, args, { env, detached: true });
   started.push(child);
@@ -98,7 +98,7 @@ describe('the samples on one node', () => {
   async function pressCtrlC(node: Child, service: string): Promise<void> {
     node.signalGroup('SIGINT');
     expect(await node.ended).toMatchObject({ code: 0 });
-    // A node deletes the directory of its driver only if it ends in order.
+    // A node deletes the directory of its driver only if it shuts down gracefully.
     expect(readdirSync(join(directory, service, 'node0')).sort()).toEqual(['archive', 'cluster']);
   }
 

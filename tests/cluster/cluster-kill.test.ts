@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Kills members of a cluster of three under load, and checks after each one that no confirmed message is lost, doubled
- * or out of order.
+ * Kills members of a cluster of three under load, and checks after each one that no acknowledged message is lost,
+ * duplicated or out of order.
  */
 
 import { ClusterNodes } from '../support/cluster-nodes.ts';

@@ -211,7 +211,8 @@ it('--inspect stops at a line of TypeScript, and lengthens the timeouts that a b
   project.save('rules.ts', 'export const step: number = 1;');
   await project.start(['--inspect-address=127.0.0.1:0', '-Daeron.print.configuration=true', './service.ts']);
   const start = await project.outputUntil(/member 0 leads/);
-  // The stall timeout is the one that ends a leader. A single member has no successor, so no pause would show it here.
+  // The stall timeout is the one that deposes a leader. A single member has no successor, so no pause would show it
+  // here.
   expect(start).toMatch(/aeron\.cluster\.service\.stall\.timeout=(3600s|1h)/);
   const socket = new WebSocket(/Debugger listening on (ws:\/\/127\.0\.0\.1:\S+)/.exec(start)?.[1] ?? start);
   const received: { id?: number; method?: string; params?: Script }[] = [];

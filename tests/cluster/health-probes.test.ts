@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The health endpoints of the built programs: they answer from a thread of their own, and notice what is stuck. See
+ * The health endpoints of the built programs: they respond from a dedicated thread, and notice what is stuck. See
  * docs/internals/transport.md#observability.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 120_000;
 const programOf = (name: string, program: string) => join(__dirname, `../../packages/${name}/dist/bin/${program}.js`);
 const directory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-health-'));

@@ -106,7 +106,7 @@ it('an honest client keeps half its throughput and exactly-once beside the hosti
   const { sessionCount, moveCount, handshakeCount } = JSON.parse((await attacker.ended).stdout);
 
   console.log(JSON.stringify({ alone, flooded, attacked, connectMs, memory, sessionCount, moveCount, handshakeCount }));
-  // Its low priority must not have held the attacker back.
+  // Its low priority must not have throttled the attacker.
   expect(moveCount).toBeGreaterThan((0.9 * MOVES_PER_SECOND * ATTACK_MS) / 1000);
   expect(handshakeCount).toBeGreaterThan((0.9 * HANDSHAKES_PER_SECOND * ATTACK_MS) / 1000);
   expect(sessionCount).toBeGreaterThan(0);

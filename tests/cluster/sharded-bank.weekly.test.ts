@@ -15,7 +15,7 @@ const LIMIT_MS = 120_000;
 it(
   'a retried transfer reaches the other shard once, when its relay comes',
   async () => {
-    // Each node is a cluster of its own.
+    // Each node is a separate cluster.
     await using nodes = await ClusterNodes.plan({ count: 2, parentDirectory: tmpdir() });
     const shards = ['--shards', nodes.addresses.join('/')];
     const start = (...args: string[]) => new Child(PROGRAM, [...shards, ...args]);

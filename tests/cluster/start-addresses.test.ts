@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What programs say about wrong addresses, each in a network namespace of its own. Needs Linux, root and iproute2. */
+/** What commands report about wrong addresses, each in its own network namespace. Needs Linux, root and iproute2. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by sim/topics/consumers, cluster/gateway/http and the unit tests of rights.
-/** An operator gives and takes rights on a topic server with keys. Each test goes on from the one before. */
+/** An operator grants and revokes rights on a topic server with keys. Each test goes on from the one before. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@aeron/topics';
@@ -9,7 +9,7 @@ import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 200_000;
 const PACKAGES = join(__dirname, '..', '..', 'packages');
 const PROGRAM = join(PACKAGES, 'topics/dist/bin/aeron-topics.js');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `aeron-topics` as an operator uses it, beside programs with drivers of their own. */
+/** `aeron-topics` as an operator uses it, beside applications with their own drivers. */
 import { readdirSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { freeAddress } from '../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 200_000;
 const PACKAGES = join(__dirname, '..', '..', 'packages');
 const PROGRAM = join(PACKAGES, 'topics/dist/bin/aeron-topics.js');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A command on which the service hangs for good, and the documented way past it. */
+/** A command on which the service hangs for good, and the documented recovery. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, defineService } from '@aeron/typed';
@@ -8,7 +8,7 @@ import type { Child } from '../support/child.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 200_000;
 
 jest.setTimeout(LIMIT_MS);

@@ -9,7 +9,7 @@ import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 200_000;
 const TOOL = join(__dirname, '../../packages/typed/dist/bin/aeron-typed.js');
 const LONG_NOTE = 'x'.repeat(20_000);

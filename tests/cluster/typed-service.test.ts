@@ -9,7 +9,7 @@ import { Child } from '../support/child.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 300_000;
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 const MEMBER = join(__dirname, 'programs', 'typed-member.mjs');

@@ -34,7 +34,7 @@ export class DeploymentFixture {
     };
   }
 
-  /** Runs `use` with a new server and subscriber, and ends all processes afterwards. */
+  /** Runs `use` with a new server and subscriber, and stops all processes afterwards. */
   static async run(use: (scene: DeploymentFixture) => Promise<void>): Promise<void> {
     const scene = new DeploymentFixture(await freeAddress(), `aeron:udp?endpoint=127.0.0.1:${await freePort()}`);
     try {
@@ -87,7 +87,7 @@ export class DeploymentFixture {
     );
   }
 
-  /** The program uses all packages, and no package says that it lacks a thread. */
+  /** The program uses all packages, and no package reports a missing a thread. */
   async checkEverything(place: Place): Promise<void> {
     const child = this.start(place, 'use-everything.mjs', JSON.stringify(await this.everything()));
     const { code, stdout, stderr } = await child.ended;
@@ -134,7 +134,7 @@ export async function printed(child: Child, pattern: RegExp): Promise<void> {
   );
 }
 
-/** Sends SIGTERM, and waits until the process has ended by itself. */
+/** Sends SIGTERM, and waits until the process has exited on its own. */
 export async function terminated(child: Child): Promise<Ended> {
   child.signal('SIGTERM');
   await until(() => !child.isRunning, `the end after SIGTERM:\n${child.stderr}`, LONG_TIMEOUT_MS);

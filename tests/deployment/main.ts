@@ -30,7 +30,7 @@ const RELOADS = 5;
 /** Several requests are running when SIGTERM arrives. */
 const CALLERS = 4;
 
-/** What the route that uses all packages answers. docs/platforms.md names the two exceptions. */
+/** The responses of the route that uses all packages. docs/platforms.md names the two exceptions. */
 const OUTCOMES = {
   complete: /^everything works$/,
   slowChecksums: /^the native checksums are missing$/,
@@ -184,7 +184,7 @@ async function tryNextDev(scene: DeploymentFixture, bundler: Bundler): Promise<v
     };
     const { cncFiles, drivers, logs, threads } = await until(afterReload, () => server.stderr, LONG_TIMEOUT_MS);
     usages.push({ cncFiles, drivers, logs, threads });
-    // These routes have bundles of their own.
+    // These routes have their own bundles.
     await post(`${url}/orders`, 'order');
     await post(`${url}/prices`, 'price');
     save(edit + 1);
@@ -231,7 +231,7 @@ function install(name: string, manager: Manager, dependencies: readonly string[]
   return project;
 }
 
-/** Copies the output of a build to another place, and hides the project, as a Dockerfile does. */
+/** Copies the output of a build to another directory, and hides the project, as a Dockerfile does. */
 async function shipped(project: string, output: string, use: (place: Place) => Promise<void>): Promise<void> {
   const target = mkdtempSync(join(directory, 'shipped-'));
   cpSync(join(project, output), target, { recursive: true, verbatimSymlinks: true });
@@ -266,7 +266,7 @@ async function post(url: string, body = ''): Promise<string> {
 /**
  * Sends SIGTERM while callers keep the server busy. A call may find the server gone, but none may get an error.
  *
- * @returns the answered calls.
+ * @returns the completed calls.
  */
 async function callUntilTerminated(server: Child, call: (id: number) => Promise<unknown>): Promise<number[]> {
   const completed: number[] = [];

@@ -119,7 +119,7 @@ export class Guest implements Machine {
     return this.#request('guest-exec', { path: '/bin/sh', arg: ['-c', command] });
   }
 
-  /** The id tells the response from those to requests that timed out while the guest was booting. */
+  /** The id distinguishes the response from those to requests that timed out while the guest was booting. */
   async #request(execute: string, args: object): Promise<void> {
     const id = crypto.randomUUID();
     const socket = connect(join(this.#directory, 'agent.sock'));

@@ -93,7 +93,7 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
     assert.match(await shell.runModule(guideClient), /answered: hello$/m);
   },
 
-  /** Each gateway demands a token. No acknowledged write is lost in a reboot or a power failure under traffic. */
+  /** Each gateway requires a token. No acknowledged write is lost in a reboot or a power failure under traffic. */
   async topics(shell) {
     const aeronKey = 'PATH=/usr/local/bin /opt/aeron/node_modules/.bin/aeron-key';
     await shell.run(`mkdir container/peers

@@ -83,7 +83,7 @@ describe('recording.log', () => {
     expect(goldenLines(fieldsOnly(written))).toEqual(goldenLines(fieldsOnly(goldenRow(golden, 'recording.log'))));
   });
 
-  /** Java Aeron leaves what it has written before behind the fields of an entry. */
+  /** Java Aeron leaves what it has written before after the fields of an entry. */
   function fieldsOnly(content: AtomicBuffer): AtomicBuffer {
     for (let offset = 0; offset < content.capacity; offset += ENTRY_LENGTH) {
       const index = offset / ENTRY_LENGTH;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Memory as the golden files have it: its length, and the stretches of it that are not zero. */
+/** Memory as the golden files have it: its length, and the ranges of it that are not zero. */
 import { AtomicBuffer } from '@aeron/core/internal';
 
 const LINE_LENGTH = 16;

@@ -41,7 +41,7 @@ const EXTENSIONS = Object.values(extensions).map(({ schema, templateId }) => `${
 const OWN_CLUSTER_MESSAGE = /^111\/\d{4}$/;
 /** The newest release does not have the last field yet. */
 const LONGER = ['111/42'];
-/** Java Aeron has changed these since 1.32 without a new version or template, so nobody can read the old ones. */
+/** Java Aeron has changed these since 1.32 without a new version or template, so the old ones cannot be read. */
 const CHANGED = ['111/40', '111/50', '111/53', '111/56'];
 /** A field of the schema that has no meaning: the last byte of two blocks in the catalog. */
 const UNUSED_FIELD = 'reserved';

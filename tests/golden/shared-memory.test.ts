@@ -227,7 +227,7 @@ describe('counters', () => {
     const withoutVersion = rows.map((row) => row.replace(/version=.*$/, ''));
     expect(SYSTEM_COUNTERS.map(({ id, label }) => `${id} ${label}`)).toEqual([
       ...withoutVersion.slice(0, 45),
-      '45 Failed offers to NativeResourceAgentProxy', // renamed with the agent, behind 1.51.0
+      '45 Failed offers to NativeResourceAgentProxy', // renamed with the agent, after 1.51.0
     ]);
     expect(withoutVersion[45]).toMatch(/^45 Failed offers to /);
   });

@@ -40,7 +40,7 @@ function waitFor(what: string, isDone: () => boolean | undefined): Promise<unkno
   return until(isDone, () => `${what}: ${service?.output}${nodes.reports()}`);
 }
 
-/** Sends one message before a snapshot, and one behind it. */
+/** Sends one message before a snapshot, and one after it. */
 async function sendAroundSnapshot(): Promise<void> {
   await using client = await ClusterClient.connect({
     aeronDirectoryName,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Invalid commands that no client API allows, written into the ring byte by byte. Both drivers must refuse them with
- * the same code and a similar text. Refused channels are in errors.test.ts. docs/interop.md lists where ours differs.
+ * the same code and a similar message. Refused channels are in errors.test.ts. docs/interop.md lists where ours
+ * differs.
  */
 
 import { CommandId, EventId } from '@aeron/codecs/internal';
@@ -42,7 +43,7 @@ interface Rejected {
   readonly length?: number;
   /** Error code of both drivers, or of Java Aeron's and ours. Undefined if accepted. */
   readonly code: number | undefined | readonly [java: number | undefined, ours: number | undefined];
-  /** Part of the error text. */
+  /** Part of the error message. */
   readonly words: RegExp;
   /**
    * Whether the Java driver has not read the correlation id by then, and answers to 0. Ours always answers to

@@ -113,7 +113,7 @@ interface Clash {
   readonly there: readonly [AddKind, string];
   readonly added: readonly [AddKind, string];
   readonly code: number;
-  /** Part of the error text. */
+  /** Part of the error message. */
   readonly words: RegExp;
 }
 

@@ -108,7 +108,7 @@ async function runProgram(name: string, ...args: string[]): Promise<void> {
   expect(await child.exited).toMatchObject({ code: 0 });
 }
 
-/** A client that ends without closing. */
+/** A client that exits without closing. */
 async function loseClient(aeronDirectoryName: string): Promise<void> {
   const options = JSON.stringify({ aeronDirectoryName });
   const child = new Child(join(PROGRAMS, 'client.mjs'), [options], { stderr: 'inherit' });
@@ -179,8 +179,8 @@ function startOurs(file: string, settings: Readonly<Record<string, string>>): Su
 }
 
 /**
- * What is the same in each run: the words of a line, and the numbers that the program chose. Flags of frames say more
- * today, errors are in each side's own words, and name resolvers have each side's own names.
+ * What is the same in each run: the words of a line, and the numbers that the program chose. Flags of frames have more
+ * detail today, errors are in each side's own words, and name resolvers have each side's own names.
  */
 function shapeOf(line: string): string {
   return inItsWords(line)
@@ -193,7 +193,7 @@ function shapeOf(line: string): string {
     .replace(/(\w*(?:Id|id|Ns|Delta|Length|length|Offset|Count))=-?\d+/g, '$1=#');
 }
 
-/** What frames there are, and what is told of them: their numbers are matters of time. */
+/** What frames there are, and what is logged about them. Their numbers depend on timing. */
 function frameShapeOf(shape: string): string {
   return shape.replace(/( \[[^\]]*\])+/, ' [resolution entries]').replace(/(?<!type)=[^\s\]]+/g, '=#');
 }
@@ -258,7 +258,7 @@ describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
   );
 });
 
-/** Events that are younger than the agent, or have gained something since. */
+/** Events that are newer than the agent, or have gained something since. */
 const CHANGED: Readonly<Record<string, readonly string[]>> = {
   DRIVER: ['NAK_RECEIVED', 'PUBLICATION_IMAGE_REVOKE', 'PUBLICATION_REVOKE', 'START'],
   ARCHIVE: [

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by system/log-memory.
-/** Our driver gives back the pages of logs that Java clients write and read. */
+/** Our driver releases the pages of logs that Java clients write and read. */
 import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
 import { itUnless, NOT_LINUX } from '../support/skips.ts';

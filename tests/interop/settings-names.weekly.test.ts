@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Each property of a Java component is a row of our component's table, so it has an effect or says it has none. */
+/**
+ * Each property of a Java component is a row of our component's table, so it has an effect or reports that it has none.
+ */
 import { execFileSync } from 'node:child_process';
 import type { SettingsTable } from '@aeron/core/internal';
 import { archiveClientSettings } from '../../packages/archive/src/client/control/archive-client-settings.ts';

@@ -47,7 +47,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
 
     const run = (count: number, maxLength = 2048) => ({ first: 0, count, minLength: 0, maxLength, seed: streamId });
 
-    /** For the tests in which an image ends because its sender has become silent. */
+    /** For the tests in which an image ends because its sender has become inactive. */
     let impatient: InteropClient | undefined;
     async function impatientSubscriber(): Promise<InteropClient> {
       const settings = { ...SETTINGS, ...SHORT_TIMEOUTS.sender };

@@ -132,7 +132,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       await subscribe('s');
       await subscriber.awaitImages('s', 1);
       expect((await subscriber.images('s'))[0]?.joinPosition).toBe(position);
-      // Until the sender hears from the receiver, it follows the spy and sends nothing.
+      // Until the sender receives from the receiver, it follows the spy and sends nothing.
       const heard = await systemCounter(publisher, 'STATUS_MESSAGES_RECEIVED');
       await eventually(
         'the sender knows the receiver',

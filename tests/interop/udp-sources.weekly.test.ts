@@ -36,7 +36,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
   beforeAll(async () => {
     for (const kind of KINDS) {
       sources.set(kind, await setting.client('node', await setting.driver(kind, SETTINGS)));
-      // An image with several sources ends, or loses one of them, only by their silence.
+      // An image with several sources ends, or loses one of them, only by their inactivity.
       receivers.set(
         kind,
         await setting.client('node', await setting.driver(kind, { ...SETTINGS, ...SHORT_TIMEOUTS.sender })),
@@ -134,7 +134,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
         await open('p', first, `${channel}|session-id=7008|init-term-id=3|term-id=3|term-offset=0`);
         await source(first).awaitConnected('p');
         await subscriber.awaitImages('s', 1);
-        // Far from the first one, so that nothing of it could be taken for a frame of that.
+        // Far from the first one, so that nothing of it could be mistaken for a frame of that.
         await open('p', second, `${channel}|session-id=7008|init-term-id=-500000|term-id=5|term-offset=64`);
         await Promise.all([source(first).publish('p', run(0)), subscriber.consume('s', run(0))]);
         expect((await source(second).describe('p')).isConnected).toBe(false);

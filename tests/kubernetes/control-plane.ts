@@ -17,7 +17,7 @@ export const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'h
 const CONTROLLERS = 'statefulset,disruption,serviceaccount,root-ca-cert-publisher,garbagecollector,pvc-protection';
 export const LIMIT_MS = 180_000;
 
-/** Repeats a call until it succeeds. A timeout names its last error. */
+/** Retries a call until it succeeds. A timeout names its last error. */
 export async function untilAccepted(call: () => Promise<unknown>, what: string): Promise<void> {
   let lastError: unknown;
   const attempt = (): Promise<unknown> =>
@@ -44,7 +44,7 @@ export class ControlPlane {
     this.#directory = directory;
   }
 
-  /** The servers end with the process namespace of this run. */
+  /** The servers exit with the process namespace of this run. */
   async start(): Promise<void> {
     const [key, certificate, tokens, config] = ['api.key', 'api.crt', 'tokens.csv', 'config'].map((name) =>
       join(this.#directory, name),
@@ -75,7 +75,7 @@ export class ControlPlane {
       'service-account-signing-key-file': key,
       'service-cluster-ip-range': '10.79.0.0/24',
     });
-    // The controller manager ends if the API server is not healthy within 10 s.
+    // The controller manager exits if the API server is not healthy within 10 s.
     await untilAccepted(() => this.run('kubectl', 'get', '--raw', '/readyz'), 'the API server');
     this.#serve('kube-controller-manager', {
       kubeconfig: config,

@@ -117,7 +117,7 @@ export class Kubelet {
     }
   }
 
-  /** Ends all processes of a pod at once, as the loss of its machine does. */
+  /** Kills all processes of a pod together, as the loss of its machine does. */
   async crash(name: string): Promise<void> {
     const running = this.pods.get(name) as RunningPod;
     this.blockedNames.add(name);
@@ -341,6 +341,6 @@ function killGroup(child: Subprocess | undefined): void {
   try {
     child?.signalGroup('SIGKILL');
   } catch {
-    // All of its processes have ended.
+    // All of its processes have exited.
   }
 }

@@ -141,7 +141,7 @@ function findPromtool(): string {
   }
   const unpacked = join(WORK, 'usr', 'bin', 'promtool');
   if (!existsSync(unpacked)) {
-    // Newer releases of Debian have promtool in a package of its own.
+    // Newer releases of Debian have promtool in a separate package.
     for (const name of ['promtool', 'prometheus']) {
       spawnSync('apt-get', ['download', name], { cwd: WORK });
     }

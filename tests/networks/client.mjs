@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls the service of tests/cluster/programs/typed-member.mjs without end: client.mjs OPTIONS_AS_JSON
+// Calls the service of tests/cluster/programs/typed-member.mjs in an endless loop: client.mjs OPTIONS_AS_JSON
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';

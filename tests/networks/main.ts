@@ -67,16 +67,7 @@ function buildNetwork(): void {
 
 function makeKey(name: string, role: string) {
   const files = { securityKeyFile: `/run/${name}.key`, securityPeersFile: '/run/peers.txt' };
-  const words = [
-    'new',
-    files.securityKeyFile,
-    '--peers',
-    files.securityPeersFile,
-    '--role',
-    role,
-    '--cluster',
-    'test',
-  ];
+  const words = ['new', files.securityKeyFile, '--peers', files.securityPeersFile, '--role', role, '--cluster', 'test'];
   execFileSync(process.execPath, [AERON_KEY, ...words]);
   return files;
 }
@@ -124,7 +115,7 @@ async function run(hasKeys: boolean): Promise<void> {
 
   await step('the start', () => undefined);
   await step('a failover', () => members[responsesOf(clients[0] as Child).at(-1)?.leaderMemberId ?? -1]?.kill());
-  // The kernel forgets the mappings of an address that is removed.
+  // The kernel discards the mappings of an address that is removed.
   await step('a new address of the NAT', () => shell(readdress('router', '10.1.0.3')));
   await step('a new address of the client', () =>
     shell(`${readdress('office', '192.168.7.3')}; ip -n office route replace default via 192.168.7.1`),

@@ -105,7 +105,7 @@ describeUnless(helm === undefined ? 'the test needs Helm or micromamba' : undefi
       const secrets = containers[0].volumeMounts.flatMap(({ name }: { name: string }) => volumeOf(name)?.secret ?? []);
       expect(secrets).toMatchObject([{ items: [{ key: 'peers.txt' }] }]);
 
-      // A rule without peers, or a peer without labels, would admit everybody.
+      // A rule without peers, or a peer without labels, would admit every peer.
       type Rule = { ports: object[]; from: { podSelector: { matchLabels: object } }[] };
       const rules = chart('NetworkPolicy').spec.ingress.map(({ ports, from }: Rule) => [
         ...ports,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A program that imports only a client of an archive or a cluster loads no server, no tool and no media driver. */
+/**
+ * An application that imports only a client of an archive or a cluster loads no server, no tool and no media driver.
+ */
 
 import { variants } from '../support/variants.ts';
 import { importOf, type LoadedCode, loadedBy, runProgram } from './support/loaded-code.ts';
@@ -7,7 +9,7 @@ import { closureOf } from './support/packages.ts';
 
 /** Besides its own package, a client may load only `@aeron/client` and our packages below it. */
 const BELOW_CLIENTS = closureOf('client').map(({ manifest }) => manifest.name);
-/** Typed services, and the libraries of their gateway. They have a test of their own. */
+/** Typed services, and the libraries of their gateway. They have a separate test. */
 const ADDITIONS = ['@aeron/service-protocol', '@aeron/thin-client', '@aeron/typed', 'jose', 'ws'];
 
 const PACKAGES = [

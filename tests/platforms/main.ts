@@ -42,7 +42,7 @@ const environment = {
   WINEDEBUG: '-all',
 };
 
-/** The arguments of each program of a trial. Each must end with status 0. */
+/** The arguments of each program of a trial. Each must exit with code 0. */
 const PROGRAMS: Readonly<Record<Trial, readonly (readonly string[])[]>> = {
   conformance: [[CONFORMANCE]],
   clock: [['clock.mjs']],
@@ -165,7 +165,7 @@ function bundleConformance(project: string): void {
   });
 }
 
-/** @returns the variables that make up for what an emulator lacks. */
+/** @returns the variables that compensate for what an emulator lacks. */
 function emulation(platform: Platform, project: string): NodeJS.ProcessEnv {
   if (platform.target?.os === 'win32') {
     return { NODE_OPTIONS: '--require ./wine-kill.cjs' };
@@ -206,7 +206,7 @@ function run(
     timeout: LIMIT_MS,
   });
   closeSync(output);
-  // A program that is stopped at the time limit may still end with status 0.
+  // A program that is stopped at the time limit may still exit with code 0.
   return status === 0 && error === undefined
     ? undefined
     : `${args.join(' ')} in ${cwd}: ${error ?? `status=${status}`}\n${readFileSync(path, 'utf8')}`;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The places other than Node on this machine in which the packed packages must work, and how to run a program there.
+ * The platforms other than Node on this machine in which the packed packages must work, and how to run a program there.
  */
 
 import { join } from 'node:path';

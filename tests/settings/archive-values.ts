@@ -49,7 +49,7 @@ export const ARCHIVE_VALUES: Rows = {
   'aeron.archive.segment.file.length': scripted(['64k', '2m']),
   'aeron.archive.file.io.max.length': anywhere(['64k', '2m']),
   'aeron.archive.file.sync.level': scripted([0, 1, 2], { 'aeron.archive.catalog.file.sync.level': '2' }),
-  // A member protects its recordings by default, and an archive by itself does not.
+  // A member protects its recordings by default, and a standalone archive does not.
   'aeron.archive.protect.recordings': scripted([true, false]),
   'aeron.archive.scrub.rate': scripted([0, '64m']),
   'aeron.archive.file.sync.interval': scripted([0, '50ms']),
@@ -80,7 +80,7 @@ export const ARCHIVE_VALUES: Rows = {
   'aeron.archive.retention.interval': anywhere(['1s']),
   'aeron.archive.retention.dry.run': scripted([true], { ...RETENTION, 'aeron.archive.retention.max.count': '1' }),
 
-  // A member has the default SHARED, and an archive by itself has DEDICATED.
+  // A member has the default SHARED, and a standalone archive has DEDICATED.
   'aeron.archive.threading.mode': real(['SHARED', 'DEDICATED']),
   ...idleRows('aeron.archive.idle.strategy', ['SleepingMillis']),
   ...idleRows('aeron.archive.recorder.idle.strategy', ['SleepingMillis'], DEDICATED),

@@ -58,7 +58,7 @@ function choicesOf(rows: Rows, scopes: readonly Scope[]): Properties[] {
   );
 }
 
-/** Deals the choices out. One that contradicts its share goes to the next share. */
+/** Distributes the choices. One that contradicts its share goes to the next share. */
 function share(choices: readonly Properties[], count: number): Properties[] {
   const shares = Array.from({ length: count }, (): Properties => ({}));
   for (const [index, choice] of choices.entries()) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Somebody without a key on a simulated network. For some of the datagrams that it sees, it sends one of its own. */
+/**
+ * An attacker without a key on a simulated network. For some of the datagrams that it sees, it sends one of its own.
+ */
 import type { SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { type SeenDatagram, Wiretap } from '@aeron/driver/testing/security-harness';
 import { expectThat } from './model/expect.ts';

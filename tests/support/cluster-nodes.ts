@@ -24,7 +24,7 @@ const SAMPLES = fileURLToPath(new URL('../../samples/dist', import.meta.url));
 const SHARED_MEMORY = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 /** Where ingress, consensus, log, catch-up and archive lie above the address of a member, as `serve` has them. */
 const PORT_OFFSETS = [2, 3, 4, 5, 1];
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 120_000;
 const REPORTED_LINES = 40;
 

@@ -51,7 +51,7 @@ function publish(stream: TestStream, length: number): SentFrame[] {
   return frames;
 }
 
-/** Takes all that a replay sends until nothing more comes. */
+/** Reads everything that a replay sends until nothing more comes. */
 function receive(replay: TestStream): SentFrame[] {
   const frames: SentFrame[] = [];
   for (;;) {
@@ -131,7 +131,7 @@ describeUnless(NOT_POSIX)('a recording', () => {
     const publisher = newPublisher();
     const recordingPosition = stage.record(publisher, RECORDING);
     publish(publisher, 1000);
-    await setTimeout(2); // a driver waits a second before it reuses an id, and the recorder looks every 100 µs
+    await setTimeout(2); // a driver waits a second before it reuses an id, and the recorder checks every 100 µs
     const { counterId } = publisher.subscriberPosition;
     stage.counters.setCounterRegistrationId(counterId, 42);
     stage.counters.setCounterValue(counterId, 77);

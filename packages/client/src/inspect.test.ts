@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What `console.log` shows of what an application meets: one readable line, open or closed. */
+/** What `console.log` shows for the objects that an application uses: one readable line, open or closed. */
 import { inspect } from 'node:util';
 import { ChannelUri } from '@aeron/codecs';
 import { AtomicBuffer, ReadableCounter } from '@aeron/core';

@@ -271,7 +271,7 @@ const EVENTS: Readonly<Record<string, Struct>> = {
 
 const CACHE_LINE = 64;
 
-/** A 64-bit field with padding behind it up to two cache lines. */
+/** A 64-bit field with padding after it up to two cache lines. */
 function padded(name: string, ours?: string): readonly StructMember[] {
   return [
     [name, int64, ours ?? name.toUpperCase()],
@@ -429,7 +429,8 @@ describe.each(Object.entries(STRUCTS))('%s', (prefix, { members, size }) => {
   });
 
   it('has the size of the C struct', () => {
-    // A C struct of a message ends with the length of its first text, which for us belongs to the variable-length part.
+    // A C struct of a message ends with the length of its first string, which for us belongs to the variable-length
+    // part.
     const last = members.at(-1);
     const expected = last?.ours.endsWith('_LENGTH') ? last.offset : size;
     expect(CONSTANTS[`${prefix}_BLOCK_LENGTH`]).toBe(expected);

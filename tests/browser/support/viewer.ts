@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The program aeron-view, and its page in a headless browser. With AERON_SCREENSHOTS=folder, the tests save pictures
+ * The command aeron-view, and its page in a headless browser. With AERON_SCREENSHOTS=folder, the tests save pictures
  * there.
  */
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { until } from '../../support/until.ts';
 
 const PROGRAM = join(__dirname, '../../../packages/view/dist/bin/aeron-view.js');
 const SCREENSHOTS = process.env['AERON_SCREENSHOTS'];
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 const LIMIT_MS = 90_000;
 
 jest.setTimeout(3 * LIMIT_MS);

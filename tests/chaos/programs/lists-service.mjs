@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists of text. The request "id|key|value|filler" appends the value, and is answered with "id|list".
-// At a request for the key "report", each member writes a hash of its state to $CHAOS_REPORT_FILE.
+// Lists of strings. The request "id|key|value|filler" appends the value, and gets the response "id|list". At a request
+// for the key "report", each member writes a hash of its state to $CHAOS_REPORT_FILE.
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 

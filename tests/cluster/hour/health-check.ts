@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Says whether a long run was healthy: its figures have levelled off, and it has printed nothing alarming. */
+/** Decides whether a long run was healthy: its figures have levelled off, and it has printed nothing alarming. */
 
 /**
  * From the middle third of a run to the last one, a median may grow by `factor`, or by `slack` if that is more.
@@ -39,13 +39,13 @@ export interface Restart {
   readonly isKill: boolean;
 }
 
-/** For so long, a kill is worth warnings. A planned restart is not. */
+/** For this long after a kill, warnings are expected. That does not apply to a planned restart. */
 const RESTART_MINUTES = 0.75;
 const STACK = / {4}at /;
 const PAUSE = /(member|service) \d paused for /;
 /** Eight processes share the machine, so a rare pause is real. Frequent ones are a fault, or a false alarm. */
 const MAX_PAUSES_PER_MINUTE = 1;
-/** Each other line counts as a warning, also one that is no log record. */
+/** Each other line counts as a warning, also one that is not a log message. */
 const ROUTINE = [/^\S+ INFO /, PAUSE];
 
 /** The first third is left out, because caches, logs and retention fill up in it. */
@@ -77,7 +77,7 @@ export function alarmingLines(lines: readonly Line[], restarts: readonly Restart
     .filter((line) => STACK.test(line.text) || !restarts.some((restart) => explains(restart, line)));
 }
 
-/** Counts the pauses after the first minute, in which all processes start and compile at once. */
+/** Counts the pauses after the first minute, in which all processes start and compile concurrently. */
 export function pausesOf(lines: readonly Line[], minutes: number): { count: number; areRare: boolean } {
   const count = lines
     .filter(({ minute, text }) => minute >= 1 && PAUSE.test(text))

@@ -25,7 +25,7 @@ const BURST_INTERVAL_MS = 500;
 const ORDERS_PER_BURST = 10;
 const ORDER_LENGTH = 4096;
 const KEY_COUNT = 1000;
-/** One in so many orders fails at its first delivery, outlasts its deadline, or always fails. */
+/** One in this many orders fails at its first delivery, outlasts its deadline, or always fails. */
 const ONE_IN = { failing: 101, hanging: 4999, poisonous: 1009 };
 
 const [role, name, json] = process.argv.slice(2) as [string, string, string];
@@ -65,7 +65,7 @@ async function audit(): Promise<void> {
   }
 }
 
-/** Publishes until the line `stop`. A publish that fails ends the process. */
+/** Publishes until the line `stop`. A publish that fails terminates the process. */
 async function publishOrders(): Promise<void> {
   const timesMs: number[] = [];
   let confirmedCount = 0;

@@ -81,7 +81,7 @@ export class SoakRun {
     createInterface({ input: output as Readable }).on('line', (text) => this.note(name, text));
   }
 
-  /** The run fails if the process ends before `stop`. */
+  /** The run fails if the process exits before `stop`. */
   supervise(name: string, child: Child): Child {
     this.#running.add(child);
     this.listen(name, child.process.stderr);
@@ -100,7 +100,7 @@ export class SoakRun {
     return this.supervise(`member ${id}`, child);
   }
 
-  /** The run fails if a process that was not killed ends with a status other than 0. */
+  /** The run fails if a process that was not killed exits with a code other than 0. */
   async stop(child: Child, how: Ending): Promise<void> {
     this.#running.delete(child);
     if (how === 'end of input') {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Many typed clients on one media driver: many-clients.mjs COUNT PEER…
-// All connect at once. For each line on standard input, all make one call. It prints the results of each round.
-// It fails if a client loses its session.
+// Many typed clients on one media driver: many-clients.mjs COUNT PEER… All connect concurrently. For each line on
+// standard input, all make one call. It prints the results of each round. It fails if a client loses its session.
 import { createInterface } from 'node:readline';
 import { Aeron } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';

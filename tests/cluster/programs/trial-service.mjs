@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 
 const word = new Int32Array(new SharedArrayBuffer(4));
 
-/** Creates the file, and blocks the thread until somebody deletes it. */
+/** Creates the file, and blocks the thread until the file is deleted. */
 function block(path) {
   writeFileSync(path, '');
   while (existsSync(path)) {
@@ -14,7 +14,7 @@ function block(path) {
 
 export function createService() {
   let cluster;
-  setInterval(() => undefined, 1000); // must not keep the node from ending
+  setInterval(() => undefined, 1000); // must not keep the node from exiting
   return {
     onStart(started) {
       cluster = started;

@@ -19,7 +19,7 @@ const member = await serve(
 );
 console.log('serving');
 const lines = createInterface({ input: process.stdin });
-// A removed member ends by itself.
+// A removed member exits on its own.
 void member.closed.then(() => lines.close());
 for await (const line of lines) {
   if (line === 'close') {

@@ -5,7 +5,7 @@ import { Child, type ChildOptions } from '../../support/child.ts';
 const PROGRAM = fileURLToPath(new URL('../../../packages/cluster/dist/bin/cluster-tool.js', import.meta.url));
 
 /**
- * Runs the program cluster-tool, with limits that suit a busy machine.
+ * Runs the command cluster-tool, with timeouts that suit a busy machine.
  *
  * @returns the exit code, a space, and the output.
  */

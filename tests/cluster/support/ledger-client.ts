@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends numbers to the cluster all the time, and checks what comes back: the cluster has each number once, in order,
- * and at the place that it has confirmed. Numbers that were on their way when the leader died may be missing, because
- * nobody has confirmed them.
+ * and at the position that it acknowledged. Numbers that were in flight when the leader died may be missing, because
+ * they were not acknowledged.
  */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import type { ClusterClient, ClusterMessage } from '@aeron/cluster';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 
-/** Numbers that may be unanswered. */
+/** Numbers that may be pending. */
 const WINDOW = 64;
 /** After that a request was lost with a leader. */
 const REQUEST_LIMIT_MS = 10_000;
@@ -31,7 +31,7 @@ export class LedgerClient implements AsyncDisposable {
   isPaused = false;
   readonly client: ClusterClient;
   readonly #nodes: ClusterNodes;
-  /** The place of each number that the cluster has confirmed. */
+  /** The position of each number that the cluster has acknowledged. */
   readonly #positions = new Map<number, number>();
   readonly #periods: Period[] = [{ firstNumber: 0, nextResponse: 0 }];
   #nextNumber = 0;
@@ -59,7 +59,7 @@ export class LedgerClient implements AsyncDisposable {
   }
 
   /**
-   * Waits for more answers; by default more than can be on their way.
+   * Waits for more answers; by default more than can be in flight.
    *
    * @throws Error if the cluster is wrong, or gives none.
    */
@@ -70,7 +70,7 @@ export class LedgerClient implements AsyncDisposable {
   }
 
   /**
-   * Waits until the members have caught up. Checks that their ledgers are equal and have all confirmed messages.
+   * Waits until the members have caught up. Checks that their ledgers are equal and have all acknowledged messages.
    *
    * @returns their length.
    */
@@ -99,8 +99,8 @@ export class LedgerClient implements AsyncDisposable {
   /**
    * Checks the ledger of a member.
    *
-   * @param confirmedCount as it was before the ledger was asked for.
-   * @throws Error that says what is wrong with it.
+   * @param confirmedCount as it was before the ledger was requested.
+   * @throws Error that states what is wrong with it.
    */
   checkLedger(ledger: readonly string[], confirmedCount: number): void {
     this.#check();
@@ -167,7 +167,7 @@ export class LedgerClient implements AsyncDisposable {
       this.problem ??= `answers are missing or doubled: expected=${period?.nextResponse} answer=${message.text()}`;
       return;
     }
-    // After a leadership transfer the former leader lives on, and its last answers may come late.
+    // After a leadership transfer the former leader keeps running, and its last answers may come late.
     if (place <= this.#lastPosition && period === this.#period) {
       this.problem ??= `a confirmed message is lost: answer=${message.text()} confirmed=${this.#lastPosition}`;
     }

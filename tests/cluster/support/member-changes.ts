@@ -10,7 +10,7 @@ import * as v from 'valibot';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { until } from '../../support/until.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 export const LIMIT_MS = 240_000;
 const LOOP_COUNT = 4;
 
@@ -63,7 +63,7 @@ export class MemberChanges implements AsyncDisposable {
     await nodes.until(haveVotes, 'all members vote', LIMIT_MS);
   }
 
-  /** Removes the oldest member, by the tool of the newest one. It must end by itself. */
+  /** Removes the oldest member, by the tool of the newest one. It must exit on its own. */
   async removeOldest(): Promise<void> {
     const [oldest = 0] = this.#nodes.runningIds;
     const ended = this.#nodes.expectEnd(oldest);
@@ -77,7 +77,7 @@ export class MemberChanges implements AsyncDisposable {
     const newest = this.#newest;
     this.#isOver = true;
     await this.#loops;
-    // With two voters, each has all that was answered.
+    // With two voters, each has all acknowledged calls.
     await this.removeOldest();
     await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
     await Promise.all(nodes.runningIds.map((memberId) => nodes.kill(memberId)));

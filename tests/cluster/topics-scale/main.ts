@@ -67,7 +67,7 @@ async function run(): Promise<void> {
     await admin.cluster.requestSnapshot({ timeoutMs: LIMIT_MS });
     await until(() => newest() > before, 'a stored snapshot', LIMIT_MS);
   };
-  /** The cluster refuses a request while it takes a snapshot by itself. @returns whether it has taken this one. */
+  /** The cluster refuses a request while it takes a snapshot automatically. @returns whether it has taken this one. */
   const timeSnapshot = async (timesMs: number[]): Promise<boolean> => {
     try {
       timesMs.push(await timed(takeSnapshot));

@@ -26,7 +26,9 @@ import { installTestBuild, NEW_HEADER, NEW_VERSION } from './test-build.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const NEW_LEVEL = SUPPORTED_LEVELS.newestLevel + 1;
-/** For the longest call of a planned restart. That depends on free processors, so a miss does not fail the run. */
+/**
+ * For the maximum call latency of a planned restart. That depends on free processors, so a miss does not fail the run.
+ */
 const TARGET_MS = 250;
 /** A member runs for this long before the next one is restarted. */
 const STABLE_MS = 3000;
@@ -167,7 +169,7 @@ async function restart(id: number, build: Build, signal: 'SIGTERM' | 'SIGKILL'):
   console.log(`${signal} of the ${role} ${id}, to version ${version}: longestCallMs=${JSON.stringify(longestMs)}`);
 }
 
-/** Buries a message, and looks at which rule has written its letter. */
+/** Turns a message into a dead letter, and checks which rule wrote it. */
 async function expectLevel(level: number, header: string | undefined): Promise<void> {
   const topic = await operator.topic(`rule-${Date.now()}`);
   const stopping = new AbortController();

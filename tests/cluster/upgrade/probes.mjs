@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Times calls in a process of their own, where no other client holds them up. Each probe makes one call after the
- * other, until standard input ends. A failure, a gap or a repeat ends the process.
+ * Times calls in a separate process, where no other client delays them. Each probe makes one call after the other,
+ * until standard input ends. A failure, a gap or a duplicate terminates the process.
  */
 import { strictEqual } from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';

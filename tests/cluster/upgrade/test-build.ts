@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A copy of the built packages that stands in for the next release. It has a higher version and feature level, and
- * differs in one rule and in its texts.
+ * differs in one rule and in its messages.
  */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -17,7 +17,7 @@ const SHORT_ID = 1;
 /** The file of this recording ends in its first frame, in a copy of the directory. */
 const CUT_ID = 2;
 const MARK_FILE_VERSION_OFFSET = 8;
-/** Our programs have one table of exit statuses instead (docs/internals/testing.md#repository-checks). */
+/** Our commands have one table of exit codes instead (docs/internals/testing.md#repository-checks). */
 const JAVA_FAILURE = 255;
 const CRC32 = 'org.agrona.checksum.Crc32';
 const CRC32C = 'org.agrona.checksum.Crc32c';
@@ -71,7 +71,7 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
     await setting.close();
   }, 60 * SECONDS);
 
-  /** Runs commands with a tool on a copy of its own. */
+  /** Runs commands with a tool on a separate copy. */
   async function outcomeOf(tool: ArchiveTool, original: string, commands: readonly string[]): Promise<Outcome> {
     const directory = copyOf(original);
     let result: ToolResult = { status: null, lines: [] };

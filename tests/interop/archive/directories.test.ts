@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Each archive goes on with what the other one has recorded: after an end in order, and after kill -9. */
+/** Each archive goes on with what the other one has recorded: after a graceful shutdown, and after kill -9. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,9 +36,7 @@ interface Way {
   readonly end: 'close' | 'kill';
 }
 
-/**
- * Java Aeron waits for 10 s after the last sign of life of an archive. So the one that it must wait for ends first.
- */
+/** Java Aeron waits for 10 s after the last heartbeat of an archive. So the one that it must wait for stops first. */
 const WAYS: readonly Way[] = [
   { from: 'node', to: 'java', end: 'kill' },
   { from: 'node', to: 'java', end: 'close' },
@@ -54,7 +52,7 @@ interface Recorded {
   /** Its first segment was detached. */
   readonly stopped: RecordedStream;
   readonly purgedId: number;
-  /** It was active when the archive ended. */
+  /** It was active when the archive stopped. */
   readonly unfinished: Pick<RecordedStream, 'recordingId' | 'position'>;
 }
 

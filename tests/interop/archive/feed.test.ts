@@ -14,7 +14,8 @@ const ENDINGS = ['close', 'kill', 'kill'] as const;
 const STREAM_ID = 1001;
 const LIMIT_MS = 600_000;
 
-// The drivers must give up the dead archive. If a pause of the machine ends another stream, the feed survives that too.
+// The drivers must time out the dead archive. If a pause of the machine ends another stream, the feed survives that
+// too.
 useTimeouts(SHORT_TIMEOUTS.sender, SHORT_TIMEOUTS.receiver);
 
 /** @returns the number of messages, up to `limit`. */

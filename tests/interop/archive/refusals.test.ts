@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Requests that an archive refuses. Both implementations give the same error code, and ours uses Java Aeron's
- * words.
+ * Requests that an archive refuses. Both implementations give the same error code, and ours uses Java Aeron's wording.
  */
 import { itUnless } from '../../support/skips.ts';
 import { isKnown, JAVA_AERON_VERSION, lacks } from '../support/java-versions.ts';
@@ -41,7 +40,7 @@ interface Row {
   readonly what: string;
   readonly ask: (archive: ArchiveOperations, recorded: Recorded) => Promise<unknown>;
   readonly code: string;
-  /** Of Java Aeron's text. */
+  /** Of Java Aeron's message. */
   readonly words: string;
   /** Of a release without the code INVALID_POSITION, if they differ. */
   readonly olderWords?: string;

@@ -55,7 +55,7 @@ async function follow(
   await ask(stage, 'two');
   expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
   expect(await stage.java(directory, 'backup-query')).toMatch(/^0 .* next: /);
-  // With a delay Java Aeron's command fails: it takes the next field of the mark file for the driver's directory.
+  // With a delay Java Aeron's command fails: it mistakes the next field of the mark file for the driver's directory.
   expect(await stage.ours(directory, 'backup-query', '0')).toMatch(/^0 .* setting next: /);
   await until(
     () => new ClusterTool(directory).recordingLog().filter(({ type }) => type === 'SNAPSHOT').length >= 4,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Three members of both implementations, in processes of their own. */
+/** Three members of both implementations, in separate processes. */
 
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';

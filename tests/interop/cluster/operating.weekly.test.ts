@@ -53,7 +53,7 @@ it('transfers leadership to a Java member, keeps the log for it, and rejoins it 
 
   await nodes.kill(OURS);
   nodes.wipe(OURS);
-  // The Java member tells nothing about its disk, so the empty member waits out the timeouts of a leader and of a
+  // The Java member does not report its log state, so the empty member waits out the timeouts of a leader and of a
   // ballot.
   await nodes.startNode(OURS, ofKind('ours', SHORT_TIMEOUTS.leader));
   await client.ask('with a new disk');

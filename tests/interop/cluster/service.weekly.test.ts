@@ -71,11 +71,11 @@ describe('our service under a Java consensus module', () => {
       await eventually('the log behind the snapshot', () => second.service.count === 5);
       expect(second.service.log).toEqual(['behind the snapshot']);
 
-      // A shutdown is a snapshot and the end of the member, in order.
+      // A shutdown is a snapshot and a graceful stop of the member.
       await eventually('a leader', () => second.service.role === 'LEADER');
       await eventually('a shutdown', async () => (await peer.call('control', '0', 'SHUTDOWN'))[0] === 'true');
       await second.container.closed;
-      // Events are warnings, which depend on who ends first.
+      // Events are warnings, which depend on which part stops first.
       expect(String(await peer.call('errors'))).not.toMatch(/Exception/);
     },
     120 * SECONDS,

@@ -37,7 +37,7 @@ export const EVOLVED_VERSION = 3;
 /**
  * The text of a schema. The same seed gives the same one.
  *
- * @param isEvolved whether the schema follows the rules for changes: each version adds its fields behind the others.
+ * @param isEvolved whether the schema follows the rules for changes: each version adds its fields after the others.
  */
 export function randomSchema(seed: number, isEvolved = false): string {
   return new SchemaMaker(seed, isEvolved).schema();

@@ -14,7 +14,7 @@ const HEADER_LENGTH = 32;
 const DATA_TYPE = 1;
 const BLOCK_LENGTH_LIMIT = 8192;
 
-/** What has been received of a run. */
+/** What has been received of a sequence. */
 class Received {
   index: number;
   readonly #run: MessageSequence;
@@ -85,7 +85,7 @@ function controlled(subscription: Subscription, received: Received): () => numbe
   return () => subscription.controlledPoll(assembler.onFragment, 10);
 }
 
-/** Aborts every third delivery once, breaks and commits in turn. */
+/** Aborts every third delivery once, breaks and commits alternately. */
 function controlledHandler(received: Received): ControlledFragmentHandler {
   let calls = 0;
   return (buffer, offset, length) => {
@@ -104,7 +104,7 @@ function boundedControlled(subscription: Subscription, received: Received, maxLe
     bounded(subscription, received, maxLength, (image, limit) => image.boundedControlledPoll(handler, limit, 10));
 }
 
-/** Reads blocks from the log file itself, at the place that it is told. */
+/** Reads blocks from the log file itself, at the given offset. */
 function raw(subscription: Subscription, received: Received): number {
   return subscription.rawPoll((path, fileOffset, _termBuffer, _termOffset, length) => {
     const block = Buffer.alloc(length);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes a run of test messages from whatever can be polled, and checks each of them. */
+/** Takes a sequence of test messages from any pollable source, and checks each of them. */
 
 import { FragmentAssembler, type FragmentHandler } from '@aeron/client';
 import { messageLength, messageMatches } from '../../support/messages.ts';
@@ -12,9 +12,9 @@ interface Pollable {
 }
 
 export interface ConsumeOptions {
-  /** With 1, no message behind the run is taken, so that another run can follow. Default 10. */
+  /** With 1, no message after the sequence is taken, so that another sequence can follow. Default 10. */
   readonly fragmentLimit?: number;
-  /** Goes on polling until this holds, behind the last message too. */
+  /** Goes on polling until this holds, after the last message too. */
   readonly isComplete?: () => boolean;
 }
 

@@ -15,18 +15,18 @@ export const DIRECTORY_PREFIX: string = join(parent, NAME_PREFIX);
 /** Workers of jest have a channel to their parent, which is the process of the run. */
 const runPid = process.connected ? process.ppid : process.pid;
 
-/** A directory that no other test uses. Its name says which test has left it behind. */
+/** A directory that no other test uses. Its name shows which test has left it behind. */
 export function freshDirectory(): string {
   const test = basename(expect.getState().testPath ?? '', '.test.ts');
   return `${DIRECTORY_PREFIX}${runPid}-${randomInt(2 ** 40)}-${test}`;
 }
 
-/** What there is of the run with this process id: driver directories, and what drivers rescue beside them. */
+/** The leftovers of the run with this process id: driver directories, and what drivers save beside them. */
 export function driverDirectories(pid: number): string[] {
   return found((owner) => owner === pid);
 }
 
-/** What there is of runs whose process is gone. */
+/** The leftovers of runs whose process is gone. */
 export function staleDriverDirectories(isAlive: (pid: number) => boolean): string[] {
   return found((owner) => !isAlive(owner));
 }

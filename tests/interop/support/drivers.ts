@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A media driver of either implementation, in a directory of its own. */
+/** A media driver of either implementation, in its own directory. */
 
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -16,9 +16,9 @@ export type DriverKind = 'node' | 'aeronmd' | 'java';
 
 export interface InteropDriver {
   readonly directory: string;
-  /** Ends the driver; its directory is gone then. */
+  /** Stops the driver; its directory is gone then. */
   close(): Promise<void>;
-  /** Ends its process without a word. */
+  /** Kills its process. */
   kill(): Promise<void>;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Drivers and clients of a test, which end with it whatever happens. */
+/** Drivers and clients of a test, which are closed with it whatever happens. */
 import { type ClientKind, connectClient, type InteropClient } from './clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from './drivers.ts';
 
@@ -33,7 +33,7 @@ export class InteropFixture {
     return client;
   }
 
-  /** Ends clients, then drivers; every one of them, also when one does not want to. */
+  /** Closes all clients, then all drivers, even if one of them fails to close. */
   async close(): Promise<void> {
     const failures = [
       ...(await Promise.allSettled(this.#clients.splice(0).map((client) => client.close()))),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs a command, and removes all processes and driver directories that it leaves behind, however it ends. */
+/** Runs a command, and removes all processes and driver directories that it leaves behind, however it exits. */
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import { Subprocess } from '../../support/child.ts';
@@ -9,7 +9,7 @@ import { driverDirectories, staleDriverDirectories } from './driver-directories.
 /** All processes of a run inherit this variable, so those that outlive the run are found whoever their parent is. */
 const RUN_MARK = 'AERON_INTEROP_RUN';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-/** How long a process that is ending anyway may take. */
+/** How long a process that is exiting anyway may take. */
 const GRACE_MS = 5000;
 
 export interface RunResult {
@@ -18,7 +18,7 @@ export interface RunResult {
   readonly leftovers: readonly string[];
 }
 
-/** A signal to this process ends the command, and what it has started, first. */
+/** A signal to this process stops the command, and what it has started, first. */
 export async function guardedRun(
   command: string,
   args: readonly string[],

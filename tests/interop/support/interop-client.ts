@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A common interface for clients of both implementations, so that each test can use both in each role. */
 
-/**
- * `node`: in this process; `node-process`: in one of its own; `java`: the Java client, in a process of its
- * own.
- */
+/** `node`: in this process; `node-process`: in a separate one; `java`: the Java client, in a separate process. */
 export type ClientKind = 'node' | 'node-process' | 'java';
 export type PublishMethod = 'claim' | 'vector' | 'padded' | 'block';
 export type ConsumeMethod = 'controlled' | 'bounded' | 'bounded-controlled' | 'block' | 'raw';
@@ -21,7 +18,7 @@ export interface ImageInfo {
   readonly sourceIdentity: string;
 }
 
-/** A run of test messages, see tests/support/messages.ts. */
+/** A sequence of test messages, see tests/support/messages.ts. */
 export interface MessageSequence {
   readonly first: number;
   readonly count: number;
@@ -88,7 +85,7 @@ export interface InteropClient {
   claimAndHold(name: string, length: number): Promise<number>;
   reject(name: string, reason: string): Promise<void>;
   /**
-   * Adds without waiting for the driver, then asks until it is there.
+   * Adds without waiting for the driver, then polls until it exists.
    *
    * @param channel of a counter its label. @param streamId of a counter its type id. @returns the registration id.
    */
@@ -112,15 +109,15 @@ export interface InteropClient {
   counters(): Promise<Map<number, { typeId: number; value: number; label: string }>>;
   nextSessionId(streamId: number): Promise<number>;
   /**
-   * What handlers were told so far: `available <session>`, `unavailable <session>`, `counter-available <counter>`,
-   * `counter-unavailable <counter>`, `publication-error <code> <text>`, `error <name>`, `closed`.
+   * The events that handlers received so far: `available <session>`, `unavailable <session>`, `counter-available
+   * <counter>`, `counter-unavailable <counter>`, `publication-error <code> <text>`, `error <name>`, `closed`.
    */
   events(): Promise<string[]>;
   requestDriverTermination(directory: string, token: string): Promise<boolean>;
   close(): Promise<void>;
-  /** Ends the client's process without a word; only for kinds that have a process of their own. */
+  /** Kills the client's process; only for kinds that have their own process. */
   kill(): Promise<void>;
-  /** Stops the client's process from running; only for kinds that have a process of their own. */
+  /** Suspends the client's process; only for kinds that have their own process. */
   suspend(): Promise<void>;
   resume(): Promise<void>;
 }

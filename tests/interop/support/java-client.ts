@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The Java client, in a process of its own. */
+/** The Java client, in a separate process. */
 import type {
   AsyncKind,
   ConsumeMethod,

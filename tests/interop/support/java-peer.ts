@@ -8,7 +8,7 @@ import { type PeerClass, peerArguments } from './java-jar.ts';
 const RESPONSE_DEADLINE_MS = 90_000;
 const END_LIMIT_MS = 40_000;
 
-/** Java Aeron refused: `kind` is the simple name of its exception. */
+/** Java Aeron rejected the command: `kind` is the simple name of its exception. */
 export class RejectionByJava extends Error {
   override readonly name = 'RejectionByJava';
   readonly kind: string;
@@ -25,7 +25,7 @@ export interface PeerConnection {
   readonly process: Subprocess;
   readonly commands: Writable;
   readonly responses: Readable;
-  /** Settles when the peer has ended. */
+  /** Settles when the peer has exited. */
   readonly ended: Promise<unknown>;
 }
 
@@ -44,7 +44,7 @@ export class JavaPeer {
     const { process, responses, commands } = connection;
     this.process = process;
     this.#connection = connection;
-    commands.on('error', () => undefined); // it may end while it is written to
+    commands.on('error', () => undefined); // it may exit while it is written to
     const lines = createInterface({ input: responses });
     lines.on('line', (line) => this.#waiting.shift()?.onLine(line));
     lines.once('close', () => {
@@ -76,7 +76,7 @@ export class JavaPeer {
     return peer;
   }
 
-  /** Runs one command. @returns its values. @throws RejectionByJava when Java Aeron refuses. */
+  /** Runs one command. @returns its values. @throws RejectionByJava when Java Aeron rejects it. */
   async call(command: string, ...args: (string | number)[]): Promise<string[]> {
     const response = this.#nextLine(command);
     this.#connection.commands.write(`${[command, ...args].join('\t')}\n`);
@@ -87,7 +87,7 @@ export class JavaPeer {
     return values;
   }
 
-  /** Ends the peer in order. Its process is killed if it does not follow. */
+  /** Stops the peer gracefully. Its process is killed if it does not exit. */
   async stop(): Promise<void> {
     const { commands, ended } = this.#connection;
     commands.end();
@@ -96,7 +96,7 @@ export class JavaPeer {
     clearTimeout(timer);
   }
 
-  /** Ends the process without a word. */
+  /** Kills the process. */
   async kill(): Promise<void> {
     this.process.signal('SIGKILL');
     await this.#connection.ended;

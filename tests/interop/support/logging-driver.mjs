@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Our driver, with all its events as records in a file. Arguments: the file, then settings, `-Dname=value`. Ends
-// in order on SIGTERM. The file: type id, length, record, and an empty line for Java Aeron to fill in; as
+// Our driver, with all its events as records in a file. Arguments: the file, then settings, `-Dname=value`. Shuts down
+// gracefully on SIGTERM. The file: type id, length, record, and an empty line for Java Aeron to fill in; as
 // EventRecords.java has it.
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { driverEvents, EVENT_MEMORY_NAME, EventFlag, EventMemory, maskOf } from '@aeron/codecs/internal';

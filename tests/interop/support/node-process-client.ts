@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Our client in a process of its own, so that it runs beside the others and can be killed. */
+/** Our client in a separate process, so that it runs beside the others and can be killed. */
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../support/child.ts';
 import type { InteropClient } from './interop-client.ts';

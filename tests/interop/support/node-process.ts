@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs our client in a process of its own: does what the parent's messages name, ends with it. */
+/** Runs our client in a separate process. It executes the parent's commands, and exits with the parent. */
 import type { InteropClient } from './interop-client.ts';
 import { NodeClient } from './node-client.ts';
 import type { NodeProcessCall, NodeProcessResponse } from './node-process-client.ts';

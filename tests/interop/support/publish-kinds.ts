@@ -77,7 +77,7 @@ function padded(publication: ExclusivePublication, message: AtomicBuffer, length
   const result = publication.offer(message, 0, length);
   if (result > 0) {
     while (isRetryable(publication.appendPadding(length % 512))) {
-      // The window or the end of a term: again.
+      // The window or the end of a term: retry.
     }
   }
   return result;

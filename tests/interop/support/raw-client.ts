@@ -11,7 +11,7 @@ import { eventually } from './wait.ts';
 const platform = nodePlatform();
 const INT_LENGTH = 4;
 const LONG_LENGTH = 8;
-/** Events that answer someone. */
+/** Events that are responses to a command. */
 const RESPONSES: ReadonlySet<number> = new Set([
   EventId.ON_ERROR,
   EventId.ON_OPERATION_SUCCESS,
@@ -54,7 +54,7 @@ export class RawClient {
     return new RawClient(mapCncFile(platform, cncFilePath(directory)));
   }
 
-  /** Writes the fields behind client and correlation id, the whole cut to `length` bytes. */
+  /** Writes the fields after client and correlation id, all truncated to `length` bytes. */
   write(typeId: number, fields: readonly Field[], length?: number): bigint {
     const correlationId = this.#nextId();
     const command = encoded([this.clientId, correlationId, ...fields]);
@@ -64,11 +64,11 @@ export class RawClient {
     return correlationId;
   }
 
-  /** Sends a command as `write` does. @returns the first answer that comes, whoever is named in it. */
+  /** Sends a command as `write` does. @returns the first answer that comes, whichever client it names. */
   async ask(typeId: number, fields: readonly Field[], length?: number): Promise<Response> {
     this.write(CommandId.CLIENT_KEEPALIVE, []);
     while (this.#events.receive(() => undefined) > 0) {
-      // what came of earlier commands
+      // responses to earlier commands
     }
     this.write(typeId, fields, length);
     return this.nextResponse();

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a driver answered to a request that it refused, whichever client tells of it. */
+/** A driver's error for a request that it rejected, as reported by either client. */
 
 export interface Rejection {
   readonly code: number;
   readonly text: string;
 }
 
-/** @returns undefined when there was none. @throws what was no refusal by a driver. */
+/** @returns undefined when there was none. @throws any error that is not a rejection by a driver. */
 export async function rejectionOf(action: Promise<unknown>): Promise<Rejection | undefined> {
   try {
     await action;

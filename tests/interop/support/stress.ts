@@ -72,7 +72,7 @@ export async function stressConsume(
   return next;
 }
 
-/** What comes of publisher 0 until its stream ends. @returns how many messages. */
+/** The messages of publisher 0 until its stream ends. @returns how many messages. */
 export async function consumeWithGaps(subscription: Subscription, maxLength: number): Promise<number> {
   let last = -1;
   let count = 0;

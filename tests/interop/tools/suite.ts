@@ -259,7 +259,10 @@ function withoutHeartbeat(line: string): string {
   return line.replace(/^\d\d:\d\d:\d\d( - .* heartbeat age )-?\d+ms$/, 'now$1ms');
 }
 
-/** System counters and client heartbeats go on while one looks; their columns have to be the same nevertheless. */
+/**
+ * System counters and client heartbeats keep changing during the comparison; their columns have to be the same
+ * nevertheless.
+ */
 function withoutMovingValue(line: string): string {
   const [, id, label = ''] = /^( *\d+): [ \d,-]{26} - (.*)$/.exec(line) ?? [];
   const isMoving = id !== undefined && (Number(id) < 46 || label.startsWith('client-heartbeat'));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Drivers that end and are replaced, and drivers that exchange their names, in both directions. */
+/** Drivers that stop and are replaced, and drivers that exchange their names, in both directions. */
 
 import { existsSync } from 'node:fs';
 import { freePort } from '../../support/ports.ts';

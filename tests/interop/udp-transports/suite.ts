@@ -51,7 +51,7 @@ beforeAll(async () => {
 }, 60 * SECONDS);
 afterAll(() => setting.close(), 60 * SECONDS);
 
-/** @param prefix of the names of the ways. */
+/** @param prefix of the names of the variants. */
 export function describeVariants(prefix: string): void {
   describe.each(CHOSEN_VARIANTS.filter(([name]) => name.startsWith(prefix)))(
     'our driver %s',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints what @arethetypeswrong finds wrong with the types of a tarball, one problem a line; status 1 if anything. A
-// program of its own because that library is an ES module only, which the tests are not.
+// Prints what @arethetypeswrong finds wrong with the types of a tarball, one problem a line; exit code 1 if there is
+// any. It is a separate program because that library is an ES module only, which the tests are not.
 import { readFileSync } from 'node:fs';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 

@@ -22,7 +22,7 @@ const SOURCE_COMMENT = /^\/\/ (\S+\.[cm]?[jt]s)$/m;
 /** Finds the names of functions and classes. Shorter names are those that the minifier has given to local ones. */
 const DECLARED_NAME = /(?<=\bfunction[\s*]+)\w{4,}|\b\w{4,}(?=\s*=\s*(?:\(\s*_class\d*\s*=\s*)?class\b)/g;
 
-/** Runs a program in a process of its own. @returns what it has printed. */
+/** Runs a program in a separate process. @returns what it has printed. */
 export function runProgram(format: ModuleFormat, program: string, env = process.env): string {
   const args = [
     ...(format === 'commonjs' ? [WITHOUT_REQUIRE_OF_ESM] : []),

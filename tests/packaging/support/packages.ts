@@ -80,7 +80,7 @@ export function entriesOf({ manifest }: PublishedPackage): string[] {
     .map((entry) => manifest.name + entry.slice(1));
 }
 
-/** Names of all programs. */
+/** Names of all commands. */
 export function programs(): string[] {
   return PACKAGES.flatMap(({ manifest }) => Object.keys(manifest.bin ?? {}));
 }

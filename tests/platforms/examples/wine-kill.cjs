@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes a process that `process.kill` ends under Wine release its ports, as on Windows.
+// Makes a process that `process.kill` terminates under Wine release its ports, as on Windows.
 //
 // A send takes two requests to the server of Wine 8: send_socket and set_async_direct_result. If the thread dies
 // between them, the server never releases the socket. So the victim is frozen at a moment when none of its threads is
@@ -52,7 +52,7 @@ function instructionPointers(windows, victim) {
   return threads.flatMap((thread) => {
     const context = Buffer.alloc(CONTEXT_LENGTH);
     context.writeUInt32LE(CONTEXT_CONTROL, CONTEXT_FLAGS_OFFSET);
-    // This waits until the thread has stopped. It fails for a thread that has ended.
+    // This waits until the thread has stopped. It fails for a thread that has exited.
     const status = windows.getContextThread(thread, context);
     windows.close(thread);
     return status === 0 ? [Number(context.readBigUInt64LE(CONTEXT_RIP_OFFSET))] : [];

@@ -34,7 +34,7 @@ const ALL: Conditions = {
   ...SEVERE,
   WAITING_FOR_MEMBERS: (claim) => claim.namesOnly('memberIds=', (host) => isSilent(claim, host)),
   WAITING_FOR_RESTORE: (claim) => claim.namesOnly('(?:unreachable|member)Ids=', (host) => isSilent(claim, host)),
-  // Followers talk only to their leader, so one broken link can make all of them silent.
+  // Followers talk only to their leader, so one broken link can make all of them unreachable.
   QUORUM_UNREACHABLE: (claim) =>
     claim.namesOnly('unreachableIds=', (host) => isSilent(claim, host)) ||
     (claim.text.includes('may follow a leader') && claim.has(['network', 'keys', 'slow'])),
@@ -43,7 +43,7 @@ const ALL: Conditions = {
       ? claim.hasAnyFault
       : claim.namesOnly('unreachableIds=', (host) => isSilent(claim, host)),
   LARGE_DATAGRAMS_DROPPED: (claim) => claim.has(['network']) && claim.text.includes('Heavy packet loss'),
-  // The possible causes that the text lists must include a true one.
+  // The possible causes that the message lists must include a true one.
   SECURITY_NO_RESPONSE: (claim) =>
     (claim.has(['down']) && /not running|be down/.test(claim.text)) ||
     (claim.has(['slow']) && /slow/.test(claim.text)) ||
@@ -77,7 +77,7 @@ const ALL: Conditions = {
 
 /**
  * @param scope `all` judges each claim, and refuses a code without a condition. It needs a trace that has each fault.
- * @returns a line for each false claim, and for each advice that gives up data although waiting would do.
+ * @returns a line for each false claim, and for each advice that discards data although waiting would be enough.
  */
 export function verdictsOn(trace: readonly string[], scope: 'all' | 'grave'): string[] {
   return claimsOf(trace).flatMap((claim) => {

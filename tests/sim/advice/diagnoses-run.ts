@@ -20,7 +20,7 @@ import { checkStateTransitions } from './state-transitions.ts';
 const STEP_MS = 16;
 /** A fault that lasts this long must have been reported. */
 const REPORT_LIMIT_MS = 30_000;
-/** After this time, the last fault excuses no claim. */
+/** After this time, the last fault justifies no claim. */
 const REST_MS = 14_000;
 /** The long steps of this simulation are no pauses. */
 const PROPERTIES = { 'aeron.cluster.cycle.threshold': '1s', 'aeron.cluster.service.cycle.threshold': '1s' };
@@ -40,7 +40,7 @@ export class DiagnosesRun implements SimulatedRun {
     this.#seed = seed;
     const random = new SeededRandom(seed);
     const episodes = Object.entries(EPISODES);
-    // Consecutive seeds take the episodes in turn, so that a short series has all of them.
+    // Consecutive seeds take the episodes round-robin, so that a short series has all of them.
     this.#episode = episodes[seed % episodes.length] as [string, Episode];
     this.#nodeCount = random.pick([3, 5]);
     this.#hasKeys = this.#episode[1].hasKeys ?? random.chance(0.5);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The judge of diagnoses can fail, and the seeds at which it has found misleading texts stay right. */
+/** The evaluator of diagnoses can fail, and the seeds at which it has found misleading messages stay correct. */
 import { FIXES } from '@aeron/cluster/consensus/start-rejections';
 import { verdictsOn } from './check-output.ts';
 import { DiagnosesRun } from './diagnoses-run.ts';

@@ -26,12 +26,12 @@ export interface FaultContext {
 export interface Episode {
   /** Whether the episode needs keys, or can't have them. */
   readonly hasKeys?: boolean;
-  /** Whether nothing goes wrong, so that nobody may warn. */
+  /** Whether nothing goes wrong, so that no member may warn. */
   readonly isHealthy?: boolean;
   run(scene: FaultContext): Promise<unknown>;
 }
 
-/** Makes a member slow or silent, for all others or for some. */
+/** Makes a member slow or unreachable, for all others or for some. */
 export function hinder(cluster: Cluster, node: SimulatedNode): void {
   const some = cluster.random.shuffle(cluster.nodes.filter((other) => other !== node)).slice(1);
   cluster.random.pick([
@@ -44,7 +44,7 @@ export function hinder(cluster: Cluster, node: SimulatedNode): void {
   ])();
 }
 
-/** Restarts the members in turn. Then it stops all of them, and starts them again, with long gaps. */
+/** Restarts the members one by one. Then it stops all of them, and starts them again, with long gaps. */
 export async function restartGracefully(cluster: SimulatedCluster): Promise<void> {
   const shuffled = () => cluster.random.shuffle([...cluster.nodes]);
   const allReady = () => cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
@@ -200,7 +200,7 @@ export function corruptRecordings({ disk }: SimulatedNode): void {
   }
 }
 
-/** Harms the disks of some members, and puts their volumes back afterwards. */
+/** Corrupts the disks of some members, and restores their volumes afterwards. */
 async function withLostData(
   { cluster, last }: FaultContext,
   nodes: FaultContext['others'],

@@ -66,7 +66,7 @@ export class Claim {
     );
   }
 
-  /** Whether the text names members after this prefix, and the condition holds for the host of each. */
+  /** Whether the message names members after this prefix, and the condition holds for the host of each. */
   namesOnly(prefix: string, condition: (host: string) => boolean): boolean {
     const ids = new RegExp(`${prefix}(\\d[\\d,]*)`).exec(this.text)?.[1]?.split(',');
     return ids?.every((id) => condition(`node${id}`)) ?? false;

@@ -11,7 +11,7 @@ interface OtherTest {
   readonly title: string;
 }
 
-/** A row of `TROUBLES`, another test, or the reason why the text is no refusal of a server. */
+/** A row of `TROUBLES`, another test, or the reason why the message is no refusal of a server. */
 export type Proof = TroubleName | OtherTest | { readonly exemption: string };
 
 const by = (path: string, title: string): OtherTest => ({ path, title });

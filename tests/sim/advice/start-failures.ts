@@ -30,9 +30,9 @@ interface Cause {
 }
 
 interface StartFailure extends Cause {
-  /** A part of the text. */
+  /** A part of the message. */
   readonly says: string;
-  /** All that the text offers. */
+  /** All that the message offers. */
   readonly steps: readonly Step[];
 }
 

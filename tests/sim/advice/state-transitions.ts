@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Judges whether each state in the log of a run begins once and ends once. */
 
-/** The records that begin and end a state. The group of each pattern tells states of one kind apart. */
+/** The log messages that begin and end a state. The group of each pattern distinguishes states of one kind. */
 const STATES: Readonly<Record<string, readonly [begin: RegExp, end: RegExp]>> = {
   absence: [/peerId=(\d+).*\[MEMBER_(?:STOPPED|UNREACHABLE)\]$/, /peerId=(\d+).*\[MEMBER_REACHABLE\]$/],
   snapshot: [/logPosition=(\d+).*\[SNAPSHOT_STARTED\]$/, /logPosition=(\d+).*\[SNAPSHOT_(?:TAKEN|FAILED)\]$/s],
@@ -12,7 +12,7 @@ const STATES: Readonly<Record<string, readonly [begin: RegExp, end: RegExp]>> = 
 /** @param trace of a run that ends with a healthy cluster. */
 export function checkStateTransitions(trace: readonly string[]): string[] {
   const verdicts: string[] = [];
-  /** For each host, the last record of each state that has not ended. */
+  /** For each host, the last log message of each state that has not ended. */
   const hosts = new Map<string, Map<string, string>>();
   for (const line of trace) {
     const [, event = '', host = ''] = /^ *[\d.]+ ((\w+).*)/s.exec(line) ?? [];
@@ -31,7 +31,7 @@ export function checkStateTransitions(trace: readonly string[]): string[] {
     }
   }
   const unended = [...hosts.values()].flatMap((open) => [...open.values()]);
-  // A follower may not hear another follower again, so only a leader's warning must end.
+  // A follower may not receive from another follower again, so only a leader's warning must end.
   return [
     ...verdicts,
     ...unended.filter((text) => !text.endsWith('[MEMBER_STOPPED]')).map((text) => `no end: ${text}`),

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The ways on that errors offer. Each does what its words say, with the command or the path of the printed text. */
+/**
+ * The recovery steps that errors offer. Each follows its instructions, with the command or the path of the printed
+ * message.
+ */
 import { FIXES, type Fix } from '@aeron/cluster/consensus/start-rejections';
 import type { MemberMachine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/fixture.ts';
@@ -10,7 +13,7 @@ export const RESTORE = 'cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR'
 /** Where a mistake has put what belongs into `/data`. */
 export const ELSEWHERE = '/data/elsewhere';
 
-/** The words by which each step is found in a text. */
+/** The words by which each step is found in a message. */
 const WORDS = {
   ...FIXES,
   ADD_MEMBER: 'On a member, first run',
@@ -33,7 +36,7 @@ export type Step = keyof typeof WORDS;
 
 interface Advice {
   readonly site: AdviceFixture;
-  /** The member that has printed the text. */
+  /** The member that has printed the message. */
   readonly machine: MemberMachine;
   readonly text: string;
   /** The first command line from the words of the step on. */
@@ -149,7 +152,9 @@ function restore({ site, command }: Advice): Promise<void> {
   });
 }
 
-/** @param printed by the command that has made the survivor the only member. It must say how the others come back. */
+/**
+ * @param printed by the command that has made the survivor the only member. It must explain how the others come back.
+ */
 async function goOnFrom(site: AdviceFixture, survivor: MemberMachine, printed: string): Promise<void> {
   survivor.start();
   for (const each of site.others(survivor)) {

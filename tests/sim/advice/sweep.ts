@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Harms one file of a single server at a time. The server must work, at once or after the advice that it gives. */
+/** Corrupts one file of a single server at a time. The server must work, at once or after the advice that it gives. */
 import type { MemberMachine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/fixture.ts';
 import { type AdviceFixture, COUNTS, withAdviceFixture } from './fixture.ts';
@@ -22,7 +22,7 @@ export const CORRUPTIONS = {
 /** Only these files have data of which the directory has no second copy. */
 const MAY_COST_MESSAGES = /\/0-\d+\.rec$|\.seg\.dat$/;
 
-/** @param end how the server has ended before. */
+/** @param end how the server stopped before. */
 export function sweep(harm: Corruption, end: 'kill' | 'stop', pattern = /./): Promise<unknown> {
   return withAdviceFixture(1, false, async (site) => {
     const machine = site.leader;

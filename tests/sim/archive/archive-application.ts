@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A process that uses an archive. It works in the simulated event loop, and starts again with what it does whenever
- * that fails.
- */
+/** A process that uses an archive. It works in the simulated event loop, and restarts its work whenever that fails. */
 import { ArchiveClient, type ArchiveClientOptions } from '@aeron/archive';
 import { AERON_DIRECTORY } from '@aeron/archive/testing/archive-fixture';
 import { delay } from '@aeron/client/internal';
@@ -20,7 +17,7 @@ export interface ApplicationDependencies {
   readonly random: SeededRandom;
   /** By the name of the stream. */
   readonly streams: Map<string, RecordedStream>;
-  /** Whether publishers should come to an end. */
+  /** Whether publishers should finish. */
   readonly isEnding: boolean;
   note(what: string, details: string): void;
   /** Something happened that must never happen. */

@@ -12,9 +12,9 @@ export interface FaultDependencies {
   readonly stage: ArchiveFixture;
   readonly random: SeededRandom;
   note(what: string, details?: string): void;
-  /** Ends the archive, and starts it again after a while. */
+  /** Stops the archive, and starts it again after a while. */
   restartArchive(isKill: boolean): Promise<void>;
-  /** Ends all processes, and starts them again. */
+  /** Kills all processes, and starts them again. */
   losePower(fate: 'random' | 'lost' | 'kept'): Promise<void>;
   /** Kills one of the applications, and starts it again. */
   replaceApplication(): void;
@@ -53,7 +53,7 @@ export const ARCHIVE_FAULTS: Readonly<Record<string, ArchiveFault>> = {
     stage.world.network.setLoopback({ lossRate: random.pick([0.01, 0.2]), duplicateRate: 0.05, reorderRate: 0.05 }),
 };
 
-/** Ends what lasts. */
+/** Ends all lasting faults. */
 export function heal({ world, host }: ArchiveFixture): void {
   host.disk.faults.clear();
   host.disk.volumeOf(ARCHIVE_DIRECTORY).capacity = 1024 * MIB;

@@ -4,10 +4,10 @@
  * numbered messages and continue after each failure; readers read all recordings. What must hold:
  *
  * - what a client reads of a recording has no gap and nothing twice;
- * - whatever the archive has confirmed is there afterwards: after a kill what was recorded, after a power failure what
- *   was durable;
+ * - whatever the archive has acknowledged is there afterwards: after a kill what was recorded, after a power failure
+ *   what was durable;
  * - every recording stops after its publisher, and becomes durable;
- * - the archive starts again by itself, and serves every client in one session.
+ * - the archive restarts automatically, and serves every client in one session.
  */
 
 import { ArchiveClient, type RecordingDescriptor } from '@aeron/archive';
@@ -141,7 +141,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
     void next.run();
   }
 
-  /** A first attempt may meet an error of the disk. The next one must succeed, without help. */
+  /** A first attempt may hit a disk error. The next one must succeed, without help. */
   async #startArchive(): Promise<void> {
     const { faults } = this.stage.host.disk;
     if (this.random.chance(FAILING_START_RATE)) {
@@ -222,7 +222,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
     }
   }
 
-  /** Forgets a recording that only a power failure may have taken away. */
+  /** Removes a recording that only a power failure may have lost. */
   #settle(stream: RecordedStream, descriptor: RecordingDescriptor | undefined): void {
     const successor = [...this.streams.values()].findLast(({ recordingId }) => recordingId === stream.recordingId);
     if (descriptor === undefined || successor !== stream) {

@@ -3,8 +3,8 @@
  * Recordings are extended, truncated, purged and replicated under a seed. A crash may interrupt each change, a sync may
  * fail, and one file may be damaged while the archive is down. What must hold after each restart:
  *
- * - a recording has the right message at each position, and all that was confirmed as durable;
- * - otherwise the archive reports damage, with a confirmed position that is not too low;
+ * - a recording has the right message at each position, and all that was acknowledged as durable;
+ * - otherwise the archive reports damage, with an acknowledged position that is not too low;
  * - a crash alone is never reported as damage, and neither is damage of the catalog or the mark file.
  */
 
@@ -20,7 +20,7 @@ import type { RunSummary } from '../simulation.ts';
 
 const LIFETIMES = 5;
 const SEGMENT_LENGTH = 64 * 1024;
-/** After this time the last confirmation is on the disk: see docs/internals/archive.md#protected-recordings. */
+/** After this time the last sync marker is on the disk: see docs/internals/archive.md#protected-recordings. */
 const CHECKPOINT_MS = 70;
 
 interface Model {

@@ -82,7 +82,7 @@ export class RecordedPublisher extends ArchiveApplication {
     }
   }
 
-  /** @returns the position behind the message. */
+  /** @returns the position after the message. */
   async #publish(publication: Publication, text: string): Promise<number> {
     for (let waitedMs = 0; waitedMs < BLOCKED_MAX_MS; waitedMs++) {
       const position = publication.offer(text);

@@ -10,11 +10,11 @@ const FILLER_LENGTH_MAX = 3000;
 export class RecordedStream {
   readonly name: string;
   readonly recordingId: number;
-  /** Stream position behind each message. */
+  /** Stream position after each message. */
   readonly #ends: number[] = [];
-  /** The archive has confirmed that it recorded everything before this position. A kill can't take it away. */
+  /** The archive has acknowledged that it recorded everything before this position. A kill can't lose it. */
   #recordedPosition = 0;
-  /** The archive has confirmed that everything before this position is on the disk. Nothing can take it away. */
+  /** The archive has acknowledged that everything before this position is on the disk. Nothing can lose it. */
   #durablePosition = 0;
 
   constructor(name: string, recordingId: number) {
@@ -30,7 +30,7 @@ export class RecordedStream {
     return this.#ends.at(-1) ?? 0;
   }
 
-  /** What a crash may not take away. */
+  /** What a crash may not lose. */
   get survivingPosition(): number {
     return Math.max(this.#recordedPosition, this.#durablePosition);
   }

@@ -16,7 +16,7 @@ const FLAGS_OFFSET = 5;
 export class RecordingModel {
   readonly recordingId: number;
   readonly startPosition: number;
-  /** Confirmed: no crash may take it away. */
+  /** Acknowledged: no crash may lose it. */
   durablePosition: number;
   /** Undefined while nothing is recorded. */
   stream: TestStream | undefined;
@@ -24,7 +24,7 @@ export class RecordingModel {
   counter: CounterReference | undefined;
   #sent: SentFrame[] = [];
   #writtenPosition: number;
-  /** What the last crash may not have taken away. */
+  /** What the last crash may not have lost. */
   #survivingPosition: number;
 
   constructor(recordingId: number, startPosition: number) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads all recordings, each with a consumer of its own, and keeps with its results how far it has got: each message
- * must come exactly once.
+ * Reads all recordings, each with its own consumer, and keeps with its results how far it has got: each message must
+ * come exactly once.
  */
 import type { ArchiveClient, Checkpoint } from '@aeron/archive';
 import { ArchiveApplication, Violation } from './archive-application.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The calls of the archive guide, with default options, from machines that have media drivers of their own. See
+ * The calls of the archive guide, with default options, from machines that have their own media drivers. See
  * docs/internals/archive.md#syncs and docs/internals/archive.md#readers-and-copies.
  */
 import { Archive, ArchiveClient, type ArchiveOptions, type RecordedPublication } from '@aeron/archive';
@@ -172,7 +172,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
         expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS);
       }
       expect((await stage.settle(ended))[0]).toEqual(range(60).map(String));
-      // The loop looks at a stopped recording once a second.
+      // The loop checks a stopped recording once a second.
       expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS + 2e9);
     },
   );

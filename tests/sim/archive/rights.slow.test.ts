@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * In an archive with keys, a recording belongs to its key, and the archive lends its own key to nobody. See
+ * In an archive with keys, a recording belongs to its key, and the archive lends its own key to no client. See
  * docs/internals/archive.md#rights.
  */
 import { ArchiveClient, type ArchiveOptions } from '@aeron/archive';

@@ -4,10 +4,10 @@
  * the machine loses power. Then everything starts again. What must hold after each crash:
  *
  * - a recording is a prefix of what was sent, frame by frame, without a gap;
- * - it has everything that was confirmed as durable, and after a kill everything that was written;
+ * - it has everything that was acknowledged as durable, and after a kill everything that was written;
  * - no human is needed, also if a call of the file system has failed during an earlier start.
  *
- * In some lives the disk fails now and then. An error that the archive itself meets ends it.
+ * In some incarnations the disk fails now and then. An error that the archive itself encounters stops it.
  */
 import { Catalog } from '@aeron/archive/storage/catalog';
 import { recoverRecordings } from '@aeron/archive/storage/recovery';
@@ -86,7 +86,7 @@ export class StorageSimulation implements SimulatedRun {
     };
   }
 
-  /** Sometimes a first attempt to start meets an error of the disk, and is given up. */
+  /** Sometimes a first attempt to start hits a disk error, and is abandoned. */
   #failToStart(): void {
     const { random } = this.world;
     if (random.chance(START_FAULT_RATE)) {

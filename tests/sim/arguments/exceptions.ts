@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the sweep of arguments leaves out or lets pass. A key is a class, an entrance such as `Aeron.connect` or
- * `*.idle`, the name of a slot, or a class or an entrance followed by the name of a slot.
+ * What the sweep of arguments leaves out or lets pass. A key is a class, an entry point such as `Aeron.connect` or
+ * `*.idle`, the name of a slot, or a class or an entry point followed by the name of a slot.
  */
 import { URI_PARAMETERS } from '@aeron/codecs/internal';
 import type { BadValue } from './sweep.ts';
@@ -96,7 +96,7 @@ export const NAMED_AS: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(Object.entries(URI_PARAMETERS).map(([key, { name }]) => [key, [name]])),
 };
 
-/** These accessors throw a RangeError for a place outside of their message, as those of a Buffer do. */
+/** These accessors throw a RangeError for a offset outside of their message, as those of a Buffer do. */
 export const THROWS_RANGE_ERROR = ['Message', 'BufferClaim'];
 
 /** These slots take an object that may have state of its own, so an unknown member is no mistake. */

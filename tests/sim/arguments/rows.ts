@@ -56,7 +56,7 @@ export async function withFixture(script: (scene: ArgumentFixture) => Promise<vo
   await simulate(options, async (simulated) => script(await openFixture(simulated)));
 }
 
-/** A member has either a service or an extension, so the extension's control comes from a cluster of its own. */
+/** A member has either a service or an extension, so the extension's control comes from a separate cluster. */
 export async function withExtension(script: (row: Row) => void): Promise<void> {
   let instance: ConsensusModuleControl | undefined;
   const extension = {

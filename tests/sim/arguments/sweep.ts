@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Calls an entrance once for each bad value in each of its slots, and judges how it answers. */
+/** Calls an entry point once for each bad value in each of its slots, and evaluates the result. */
 import { isAeronError } from '@aeron/client';
 import type { EntryPoint, Slot } from './entry-points.ts';
 import { ALSO_VALID, INT32_NAMES, NAMED_AS, NOT_SWEPT, TAKES_ANY_MEMBER, THROWS_RANGE_ERROR } from './exceptions.ts';
@@ -35,7 +35,7 @@ export type BadValue = keyof typeof BAD_VALUES;
 /** One call with one mistake. */
 export interface Probe {
   readonly entrance: EntryPoint;
-  /** Says which call it is. */
+  /** Identifies the call. */
   readonly title: string;
   /** Makes the call. */
   readonly call: () => unknown;
@@ -59,7 +59,7 @@ export function isSwept({ owner, name, member }: EntryPoint): boolean {
   return [owner, name, `*.${member}`].every((key) => NOT_SWEPT[key] === undefined);
 }
 
-/** @param overloads all overloads of the entrance. An error may name the parameter of another one. */
+/** @param overloads all overloads of the entry point. An error may name the parameter of another one. */
 export function probesOf(
   entrance: EntryPoint,
   overloads: readonly EntryPoint[],
@@ -86,7 +86,7 @@ export function probesOf(
 }
 
 /**
- * Makes the calls, all in the same turn.
+ * Makes the calls, all in the same event loop iteration.
  *
  * @returns a function that lists the faults. Call it when the calls have had the time to fail.
  */
@@ -170,7 +170,7 @@ function isAllowedByType({ name, isOptional, types }: Slot, bad: BadValue): bool
     case 'null':
       return types.has('null');
     case 'text':
-      // A text beside a number is a duration or a size.
+      // A string beside a number is a duration or a size.
       return types.has('string') && !types.has('number');
     case 'beyond int32':
       return !INT32_NAMES.test(name);

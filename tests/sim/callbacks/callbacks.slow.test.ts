@@ -258,7 +258,7 @@ describe('a promise is rejected', () => {
 describe('a service', () => {
   type Act = (cluster: Cluster, session: ClientSession | undefined) => unknown;
 
-  /** Runs a member whose service passes each message to `acts.shift()`, and then answers it. */
+  /** Runs a member whose service passes each message to `acts.shift()`, and then responds to it. */
   function withService(acts: Act[], script: (cluster: SimulatedCluster) => Promise<unknown>): Promise<unknown> {
     const service = (): ClusteredService => {
       let cluster: Cluster;

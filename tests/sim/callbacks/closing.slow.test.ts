@@ -106,7 +106,7 @@ const OPENERS: [name: string, open: Open][] = [
   ['Archive', (_, stage) => stage.archive],
 ];
 
-/** These end through the same handle as `Archive`. */
+/** These close through the same handle as `Archive`. */
 const OTHER_SERVERS = ['ArchivingMediaDriver', 'ClusterBackup', 'ClusteredServiceContainer', 'ConsensusModule'];
 
 it('each class of the API that can be closed has a row', () => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A program with default settings that uses a media driver, an archive and a cluster, all simulated. */
+/** An application with default settings that uses a media driver, an archive and a cluster, all simulated. */
 import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
 import { AERON_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
@@ -57,7 +57,7 @@ export async function openFixture() {
     cluster,
     members,
     typed,
-    /** Lets time pass for the program alone, as its computations do. */
+    /** Lets time pass for the application alone, as its computations do. */
     compute: (durationNs: number): void => {
       busyNs += durationNs;
     },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * One row for each public call that waits, and one column for each kind of fault. A cell is exercised by
- * calls.slow.test.ts, unless the row says why not. To add a kind of fault, add it to `Kind`, and write a test that
+ * calls.slow.test.ts, unless the row states why not. To add a kind of fault, add it to `Kind`, and write a test that
  * takes `rowsFor(kind)`.
  */
 import { finished } from 'node:stream/promises';
@@ -14,8 +14,8 @@ import { type CallFixture, IPC } from './call-fixture.ts';
  * - `fair`: a loop of the call lets timers and I/O run, whether the call succeeds or fails.
  * - `ends`: when the driver has gone, the call fails and says so.
  * - `delivers`: the call ends only when the receivers have what was offered.
- * - `resumes`: after a recording was rewritten, the call skips nothing in silence. rewritten-recording.slow.test.ts
- * exercises it.
+ * - `resumes`: after a recording was rewritten, the call skips nothing silently. rewritten-recording.slow.test.ts
+ *   exercises it.
  */
 export type Kind = 'fair' | 'ends' | 'delivers' | 'resumes';
 
@@ -392,7 +392,7 @@ const TYPED_CALLS: Readonly<Record<string, Row>> = {
   ),
 };
 
-/** The rows that do not say why this kind is left out. */
+/** The rows that do not state why this kind is left out. */
 export function rowsFor(kind: Kind): [name: string, row: Row][] {
   return Object.entries({ ...CALLS, ...TYPED_CALLS }).filter(([, row]) => row.except[kind] === undefined);
 }

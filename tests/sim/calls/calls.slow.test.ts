@@ -7,7 +7,7 @@ import { publicCalls } from './public-calls.ts';
 
 /** Each step of a loop computes for this long. */
 const STEP_NS = 200_000;
-/** Far more than a turn of a millisecond allows, and less than any backlog of the table. */
+/** Far more than a time slice of a millisecond allows, and less than any backlog of the table. */
 const MAX_STEPS_PER_TURN = 100;
 
 jest.setTimeout(60_000);
@@ -24,7 +24,7 @@ async function prepared(scene: CallFixture, kind: Kind): Promise<[string, Call][
   return await scene.stage.settle(Promise.all(calls));
 }
 
-/** Ends the driver, and waits until the program has noticed. */
+/** Stops the driver, and waits until the application has noticed. */
 async function loseDriver({ stage, aeron }: CallFixture): Promise<void> {
   stage.killArchive();
   await stage.settle(stage.driver.close());
@@ -52,7 +52,7 @@ async function use(call: Call, limit = Number.POSITIVE_INFINITY, onItem = (): bo
   return true;
 }
 
-/** Runs a loop that ignores errors for a few turns. @returns whether it has held up the event loop. */
+/** Runs a loop that ignores errors for a few time slices. @returns whether it has blocked the event loop. */
 async function starves(scene: CallFixture, call: Call, itemLimit: number): Promise<boolean> {
   let stepCount = 0;
   let isOver = false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Every place that takes a duration or a size takes the same texts (ADR 249). A row tells what a text has become there.
+ * Every place that takes a duration or a size takes the same strings (ADR 249). A row reports how a string was parsed
+ * there.
  */
 import { type AtomicBuffer, ChannelUri, channelUri } from '@aeron/client';
 import { clientSettings } from '@aeron/client/low-level';
@@ -116,7 +117,7 @@ describe('a call that waits', () => {
     responseStreamId: scene.newStreamId(),
   });
   const alone = ({ aeron, newStreamId }: CallFixture) => aeron.addPublication(IPC, newStreamId());
-  /** Nothing answers these. */
+  /** These get no response. */
   const CALLS: Record<string, (scene: CallFixture, timeoutMs: string) => Promise<unknown>> = {
     offerAsync: async (scene, timeoutMs) => (await alone(scene)).offerAsync('x', { timeoutMs }),
     waitForSubscriber: async (scene, timeoutMs) => (await alone(scene)).waitForSubscriber({ timeoutMs }),
@@ -124,7 +125,7 @@ describe('a call that waits', () => {
       (await aeron.addSubscription(IPC, newStreamId())).waitForImage({ timeoutMs }),
     flush: async (scene, timeoutMs) => {
       const { publication } = await scene.stream();
-      while (publication.offer(new Uint8Array(1000)) > 0) {} // until the subscriber holds it back
+      while (publication.offer(new Uint8Array(1000)) > 0) {} // until the subscriber back pressures it
       publication.offerAsync('x').catch(() => undefined); // it only gives `flush` something to wait for
       return publication.flush({ timeoutMs });
     },

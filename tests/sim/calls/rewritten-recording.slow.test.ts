@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The column `resumes` of the table of calls: each reader meets each accident after which positions are used again. */
+/** The column `resumes` of the table of calls: each reader faces each accident after which positions are used again. */
 import { ArchiveClient, type Checkpoint, FROM_START, type RecordedPublication } from '@aeron/archive';
 import { PersistentSubscription } from '@aeron/archive/low-level';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
@@ -122,7 +122,7 @@ function taking({ stage }: Scene, messages: AsyncIterable<{ text(): string }>): 
   };
 }
 
-/** A consumer that starts anew for each call, from a checkpoint that has been through JSON. */
+/** A consumer that restarts for each call, from a checkpoint that has been through JSON. */
 function restarting(scene: Scene, stored: { text?: string | undefined } = {}): Take {
   const load = async (): Promise<Checkpoint | undefined> => stored.text && JSON.parse(stored.text);
   return (count) => {
@@ -162,7 +162,7 @@ function persistent({ stage }: Scene): Take {
   };
 }
 
-/** The readers that stay open during an accident, and reconnect by themselves. */
+/** The readers that stay open during an accident, and reconnect automatically. */
 const RUNNING: Record<string, (scene: Scene) => Take> = {
   'ArchiveClient.replay': (scene) => taking(scene, scene.client().replay(0, { end: 'never' })),
   'Consumer.[Symbol.asyncIterator]': (scene) =>

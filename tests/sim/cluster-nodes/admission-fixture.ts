@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Two callers with keys of their own: `clients` is the light one, and `heavy` has another machine. */
+/** Two callers with their own keys: `clients` is the light one, and `heavy` has another machine. */
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { SEED } from '../../support/seed.ts';

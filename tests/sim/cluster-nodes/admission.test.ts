@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Overload of a clustered service: callers take turns by cost, and the heavy one is slowed down without failing. See
- * docs/internals/consensus.md#admission.
+ * Overload of a clustered service: callers are scheduled fairly by cost, and the heavy one is slowed down without
+ * failing. See docs/internals/consensus.md#admission.
  */
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, simulate, simulateWork } from '@aeron/cluster/testing';

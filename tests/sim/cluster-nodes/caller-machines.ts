@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Callers that have a key and a machine of their own. */
+/** Callers that have their own key and machine. */
 import { Aeron } from '@aeron/client';
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';

@@ -16,7 +16,7 @@ const APPOINTED_LEADER = 'aeron.cluster.appointed.leader.id';
 const NODE_STATE = '/data/cluster/node-state.dat';
 const STATE_COPIES = ['/data/cluster/member-state-0.dat', '/data/cluster/member-state-1.dat'];
 const COMMIT_FILE = '/data/archive/0.commit';
-/** After this time the confirmation of a commit is on the disk. */
+/** After this time the sync marker of a commit is on the disk. */
 const CONFIRMATION_MS = 120;
 /** Longer than a restarted quorum waits for silent members. */
 const ELECTION_MS = 6000;

@@ -9,7 +9,7 @@ import { encode } from '../../../packages/service-protocol/src/wire/encoding.ts'
 import { QUERY } from '../../../packages/service-protocol/src/wire/envelope.ts';
 import { bankV1, bankV2, pay } from './bank.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 
 const as = (name: string) => ({
   credentialsSupplier: { encodedCredentials: () => Buffer.from(name), onChallenge: () => new Uint8Array(0) },

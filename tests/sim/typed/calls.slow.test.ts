@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { openClient } from '../../../packages/typed/src/client/open-client.ts';
 import { bankV1, bankWith, pay } from './bank.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 
 const notApplied = (code: string) => ({ code, outcome: 'not-applied' });
 

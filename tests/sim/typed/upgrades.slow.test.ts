@@ -9,7 +9,7 @@ import { variants } from '../../support/variants.ts';
 import { bankV1, bankV2, bankV2Alone, bankWith, pay } from './bank.ts';
 import { runRandomBank } from './random-bank.ts';
 
-/** Only ends a test that hangs. */
+/** Only stops a test that hangs. */
 
 const upgrade = { service: bankV2, upgradeFrom: bankV1, allowsNodeFailures: true };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { measureTail } from './offered-rates.ts';
 
-/** Five seconds of a server that answers 3,800 calls a second, and pauses from 1 s to 1.5 s. */
+/** Five seconds of a server that serves 3,800 calls a second, and pauses from 1 s to 1.5 s. */
 async function timeCalls(perSecond: number): Promise<Float64Array> {
   let freeAtMs = 0;
   return Float64Array.from({ length: 5 * perSecond }, (_, index) => {

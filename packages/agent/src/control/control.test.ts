@@ -151,7 +151,7 @@ describe('control of event logging', () => {
     scene.memory.closeDirectory(scene.index);
     scene.driver.files.deleteTree(DIRECTORY);
     scene.driver.files.createDirectories(DIRECTORY);
-    scene.memory.openDirectory(DIRECTORY); // before the server notices that the other driver has ended
+    scene.memory.openDirectory(DIRECTORY); // before the server notices that the other driver has exited
     scene.server.doWork();
     expect(driverNames(await call(scene, { action: 'on', events: '55' }))).toEqual(['RESEND']);
     scene.memory.openDirectory('/dev/shm/does-not-exist');

@@ -269,7 +269,7 @@ describe('a secret', () => {
     return buffer;
   }
 
-  /** An SBE message with texts after its block. */
+  /** An SBE message with strings after its block. */
   function message(schema: number, template: number, blockLength: number, texts: string[]): Uint8Array {
     const parts = texts.map((text) => {
       const length = Buffer.alloc(4);

@@ -56,7 +56,7 @@ describe('an ArchiveClient', () => {
   it('stays connected while idle', async () => {
     const archive = await connect();
     const session = archive.session;
-    // If nobody read them, the pings of 9 minutes would fill the response stream.
+    // If they were not read, the pings of 9 minutes would fill the response stream.
     await stage.advance(12 * MINUTES_MS, 250);
     expect(await stage.settle(archive.listRecordings(0, 10))).toEqual([]);
     expect(archive.session).toBe(session);
@@ -101,7 +101,7 @@ describe('an ArchiveClient', () => {
     const { aeronDirectoryName } = stage.driver;
     const options = { aeronDirectoryName, platform: stage.platform(), errorHandler };
     const archive: ArchiveClient = await stage.settle(ArchiveClient.connect(options));
-    // The session stays open, so the client hears first that the driver has gone.
+    // The session stays open, so the client first learns that the driver has gone.
     stage.killArchive();
     await stage.settle(stage.driver.close());
     await stage.until(() => listing !== undefined);

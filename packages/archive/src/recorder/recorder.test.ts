@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the recorder does about the disk: syncs, space, deleted files, errors. */
+/** How the recorder handles the disk: syncs, space, deleted files, errors. */
 import { LogBuffers } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';

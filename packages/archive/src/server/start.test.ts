@@ -15,7 +15,7 @@ it.each(['ENOSPC', 'EIO'])(
     for (let callCount = 0; callCount < CALLS_MAX; callCount += 3) {
       stage.killArchive();
       const { faults } = stage.host.disk;
-      const starting = stage.startArchive(); // makes its first call of the disk later
+      const starting = stage.startArchive(); // makes its first disk call later
       faults.failNext({ pathIncludes: ARCHIVE_DIRECTORY, after: callCount }, code);
       const hasFailed = await starting.then(
         () => false,

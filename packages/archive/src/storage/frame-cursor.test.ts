@@ -43,7 +43,7 @@ beforeEach(() => {
   }
 });
 
-/** Replaces a segment by a reserved file that lacks the second page of a frame, and that nobody has read. */
+/** Replaces a segment by a reserved file that is missing the second page of a frame, and that was never read. */
 function tearFrame(position: number): void {
   const offset = position % TEST_TERM_LENGTH;
   const source = store.open(0, position - offset, 'read');

@@ -73,7 +73,7 @@ function recover(bootId?: string, fileSyncLevel = 0): readonly RecordingRepair[]
   return recoverRecordings(catalog, { ...platform, config, bootId });
 }
 
-/** Leaves of a segment what an interrupted write does: the first `length` bytes, and a hole. */
+/** Leaves a segment as an interrupted write does: the first `length` bytes, and a hole. */
 function cutFile(name: string, content: Uint8Array, length: number): void {
   const path = `${DIRECTORY}/${name}`;
   platform.files.deleteFile(path);

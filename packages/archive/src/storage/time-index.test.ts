@@ -19,7 +19,7 @@ describe('the time index of a recording', () => {
     platform.files.createDirectories(DIRECTORY);
   });
 
-  /** Notes [ms since 1970, position]. */
+  /** Records [ms since 1970, position]. */
   const recordPosition = (
     joinPosition: number,
     entries: readonly (readonly [epochMs: number, position: number])[],

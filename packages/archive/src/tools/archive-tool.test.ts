@@ -48,7 +48,7 @@ beforeEach(() => {
   writeMarkFile(-1);
 });
 
-/** @param activityMs when its owner gave its last sign of life. */
+/** @param activityMs when its owner wrote its last heartbeat. */
 function writeMarkFile(activityMs: number): void {
   const buffer = AtomicBuffer.allocate(16_384);
   const header = new MarkFileHeaderFlyweight().wrapAndApplyHeader(buffer, 0);
@@ -175,7 +175,7 @@ describe('verify', () => {
     const end = record(3 * SEGMENT_LENGTH - 10_000);
     expect(await run('verify 0')).toBe(true);
     corrupt('0-65536.rec', 8);
-    expect(await run('verify 0')).toBe(true); // only looks at the last segment
+    expect(await run('verify 0')).toBe(true); // only checks the last segment
     expect(await run('verify 0', { isComplete: true })).toBe(false);
     expect(output.at(-1)).toMatch(/hidden from clients.*archive-tool \/var\/archive mark-valid 0$/);
     expect(output.at(-2)).toContain('(recordingId=0, file=/var/archive/0-65536.rec) ERR: termOffset=99');

@@ -16,7 +16,7 @@ function endStream(log: MemoryLog): void {
   putEndOfStreamPosition(log.logBuffers.metadata, log.writePosition);
 }
 
-/** Runs turns until `done` says so. */
+/** Runs event loop iterations until `done` returns true. */
 async function turnUntil(fixture: SubscriptionFixture, done: () => boolean): Promise<void> {
   for (let i = 0; i < 5000 && !done(); i++) {
     await fixture.loop.runIteration(1);

@@ -6,7 +6,7 @@ import { AeronError } from '@aeron/core';
 import { bytes, settle } from '../testing/subscription-fixture.ts';
 import { type WritablePublication, writable, writableStream } from './node-streams.ts';
 
-/** A publication with a window of so many messages. */
+/** A publication with a window of this many messages. */
 class Window implements WritablePublication {
   readonly channel = 'aeron:ipc';
   readonly streamId = 1001;

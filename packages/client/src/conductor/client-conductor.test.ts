@@ -551,7 +551,7 @@ describe('invoker mode', () => {
     const id = aeron.asyncAddPublication(CHANNEL, 1);
     driver.readCommands();
     driver.world.step(1e9);
-    expect(aeron.isCommandActive(id)).toBe(false); // asking services the client, the passing of time alone does not
+    expect(aeron.isCommandActive(id)).toBe(false); // a query services the client, the passing of time alone does not
     driver.counterReady(1, 60);
     const seen: number[] = [];
     aeron.on('availableCounter', (registrationId) => seen.push(registrationId));

@@ -10,7 +10,7 @@ interface Heard {
   readonly message: Readonly<Record<string, unknown>>;
 }
 
-/** A client on a fake driver that publishes to the channels of this process, and all that they said. */
+/** A client on a fake driver that publishes to the channels of this process, and all published messages. */
 function openHeard() {
   const heard: Heard[] = [];
   const onMessage = (message: unknown, name: string | symbol) => {

@@ -392,7 +392,7 @@ describe('concurrent publications of one log', () => {
   it('pad the end of a term only once when they race for it', () => {
     const fixture = new PublicationFixture({ position: TERM_LENGTH - 64 });
     const [first, second] = [fixture.concurrent(), fixture.concurrent()];
-    // Both have looked at the tail; the first one trips the term.
+    // Both have read the tail; the first one trips the term.
     expect(first.offer(ascii(100))).toBe(ADMIN_ACTION);
     expect(second.offer('after')).toBe(TERM_LENGTH + 64);
     expect(fixture.read().map(({ text }) => text)).toEqual(['after']);

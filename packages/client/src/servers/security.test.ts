@@ -10,7 +10,7 @@ const NOBODY = new Uint8Array(0);
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** Writes down what the authenticator decides. */
+/** Records what the authenticator decides. */
 function session(sessionId: number, decisions: string[], canSend = true): SessionProxy {
   const note = (decision: string): boolean => {
     decisions.push(decision);

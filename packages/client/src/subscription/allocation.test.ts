@@ -12,7 +12,7 @@ import { ControlledAction } from './handlers.ts';
 
 const TERM_LENGTH = 512 * 1024;
 const MESSAGE_COUNT = TERM_LENGTH / 64;
-/** As many messages as the other polls take at once. */
+/** As many messages as the other polls take per call. */
 const BLOCK_LENGTH = 256;
 /** A number that is boxed in each poll takes 12 bytes or more. */
 const LESS_THAN_A_NUMBER = 8;

@@ -9,7 +9,7 @@ import { bytes, SubscriptionFixture, settle } from '../testing/subscription-fixt
 import type { Message } from './message.ts';
 import type { MessagesOptions } from './message-iterator.ts';
 
-/** Lets turns pass until `promise` has settled. */
+/** Runs the event loop until `promise` has settled. */
 async function drive<T>(fixture: SubscriptionFixture, promise: Promise<T>, maxTurns = 2000): Promise<T> {
   let isSettled = false;
   const observed = promise.finally(() => {

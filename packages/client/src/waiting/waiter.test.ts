@@ -14,7 +14,7 @@ describe('Waiter', () => {
       spins++;
     }
     expect(spins).toBe(10);
-    // Each turn of the loop brings one more look, as long as turns without time do.
+    // Each event loop iteration causes one more check, as long as iterations take no time.
     let yielder = 0;
     for (;;) {
       await loop.runIteration(0);

@@ -289,7 +289,7 @@ describe('a ClusterClient', () => {
 
   it('sends keep-alives while idle', async () => {
     await connected();
-    await stage.advance(5000, 5); // the rate is the subject
+    await stage.advance(5000, 5); // the test is about the rate
     expect(first().keepAliveCount).toBeGreaterThanOrEqual(4);
     expect(first().keepAliveCount).toBeLessThanOrEqual(6);
   });

@@ -12,7 +12,7 @@ function configuration(places: string, changeTermId: number, termId: number): Me
 
 type Side = Parameters<typeof configuration>;
 
-// Member 0 runs at `a`, and hears member 1.
+// Member 0 runs at `a`, and receives from member 1.
 it.each<[string, Side, number, Side, string, string]>([
   ['takes the change of a later term', ['abc', -1, 3], 3, ['abcd', 3, 3], '', 'adopt abcd'],
   ['keeps its members if a later leader has undone the change', ['abc', -1, 4], -1, ['ab-', 3, 3], '', 'keep abc'],

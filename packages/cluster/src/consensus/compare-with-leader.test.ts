@@ -61,7 +61,7 @@ describe('what a log needs before its member can follow a leader', () => {
       position: 1100,
       leadershipTermId: 2,
     });
-    // The leader has a term 1 that this log lacks, and none of the later ones.
+    // The leader has a term 1 that this log is missing, and none of the later ones.
     expect(compareWithLeader(terms, 1500, leaderOf(5, 1, term(5, 700)))).toEqual({
       type: 'conflictingSuffix',
       position: 900,

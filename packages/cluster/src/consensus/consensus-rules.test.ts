@@ -161,7 +161,7 @@ it.each([
 
 it('a winner announces and commits nothing before its log publication is open', () => {
   const member = new MemberHarness().campaign();
-  member.rules.step(0, vote({})); // leaves `openLogPublication` unanswered
+  member.rules.step(0, vote({})); // leaves `openLogPublication` pending
   member.sentTo(1);
   expect(member.step(appendPosition(1, LOG_POSITION)).tick().sentTo(1)).toEqual([]);
   expect(member.rules.electionState).toBe('LEADER_LOG_REPLICATION');

@@ -141,7 +141,7 @@ describe('a change of the members', () => {
 
   it('lets no member canvass while its log closes', () => {
     const member = new MemberHarness().follow();
-    member.rules.step(0, leaderOf(4)); // leaves `closeLog` unanswered
+    member.rules.step(0, leaderOf(4)); // leaves `closeLog` pending
     expect(member.step(heard(changedIn(3))).rules.electionState).toBe('INIT');
   });
 

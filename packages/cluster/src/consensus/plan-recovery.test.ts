@@ -147,7 +147,7 @@ describe('the assessment of a disk', () => {
   };
   const unread = { base: undefined, terms: [] };
   const reason = 'a reason';
-  /** For each row: details that lead to it, and what the member then lacks. The type demands all rows. */
+  /** For each row: details that lead to it, and what the member is then missing. The type requires all rows. */
   const cases: Record<DiskAssessment['row'], readonly [Partial<DiskInfo>, string | undefined][]> = {
     LOG_FOREIGN: [[{ logOrigins: { stored: '5/1', found: '5/2' } }, 'LOST']],
     LOG_MISSING: [[{ ...unread, log: undefined }, 'LOST']],

@@ -322,7 +322,7 @@ describe('leader completeness', () => {
     const member = new MemberHarness().follow();
     const grants = (logPosition: number) =>
       member.tick().grants({ candidateTermId: 5, logLeadershipTermId: 3, logPosition });
-    member.rules.step(0, leaderOf(4)); // leaves `closeLog` unanswered
+    member.rules.step(0, leaderOf(4)); // leaves `closeLog` pending
     expect(grants(END)).toBe(false);
     member.step({ type: 'logClosed', appendPosition: END + 32 });
     expect([grants(END), grants(END + 32)]).toEqual([false, true]);

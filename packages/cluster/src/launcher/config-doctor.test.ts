@@ -15,7 +15,7 @@ import { planMembers } from './port-plan.ts';
 const members = (...hosts: string[]): string => formatClusterMembers(planMembers(hosts));
 const GOOD = members('a', 'b', 'c');
 
-/** All that is not fine for member 0, on machine a. */
+/** All problems for member 0, on machine a. */
 async function problems(
   list: string,
   prepare?: (world: SimulatedWorld, platform: SimulatedPlatform) => unknown,

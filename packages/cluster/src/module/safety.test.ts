@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What the consensus rules rely on when the module feeds them and carries out their effects. The member's files are
- * real, on a simulated disk, and the test plays the archive.
+ * real, on a simulated disk, and the test fakes the archive.
  */
 import { AtomicBuffer } from '@aeron/core';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
@@ -96,7 +96,7 @@ function start(onSend: (message: object) => void = nothing) {
     probe: new RecoveryProbe(dependencies as never, links as never),
     submit: new RuleRunner(new MemberHarness().rules, { ns: 0 } as never, 0, (effect) => actions.carryOut(effect))
       .submit,
-    /** Ends the last request to the archive. */
+    /** Completes the last request to the archive. */
     respond(expected: object, relevantId = 0): void {
       expect(requests.at(-1)).toMatchObject(expected);
       const request = Object.assign(requests.at(-1) as Request, { isDone: true, relevantId });

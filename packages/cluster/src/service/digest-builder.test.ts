@@ -6,7 +6,7 @@ import { DigestBuilder, updateDigest } from './digest-builder.ts';
 
 const BYTES = Uint8Array.of(1, 2, 3);
 
-/** Entry n ends at position n, 100 ms after the one before. A snapshot is at 7, and ends behind `snapshotEnd`. */
+/** Entry n ends at position n, 100 ms after the one before. A snapshot is at 7, and ends after `snapshotEnd`. */
 function digestsOf({ start = 0, snapshotEnd = 7, snapshot = [1, 2] } = {}): ServiceDigest[] {
   const digests: ServiceDigest[] = [];
   const state = { role: 'FOLLOWER', timeUnit: 'MILLIS' } as ServiceLogState;

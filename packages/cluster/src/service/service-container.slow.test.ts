@@ -11,7 +11,7 @@ import type { Cluster } from './cluster.ts';
 import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
 import { ClusteredServiceContainer } from './service-container.ts';
 
-/** Keeps what it was told, and does what the messages say. */
+/** Records the messages that it receives, and executes them as commands. */
 class ListService implements ClusteredService {
   list: string[] = [];
   readonly events: string[] = [];

@@ -93,7 +93,7 @@ describe('client sessions', () => {
       follower.onOpened(session(id, position), 7);
     }
     leader.takeId(); // still being authenticated
-    leader.closing(5000); // silent, as only the leader knows
+    leader.closing(5000); // inactive, as only the leader knows
     leader.close(3, 'SERVICE_ACTION');
     follower.close(2, 'SERVICE_ACTION');
     leader.onClosed(2, 288);

@@ -32,7 +32,7 @@ const FIELDS: BackupResponseFields = {
 };
 
 /**
- * The message as a newer member sends it, with more bytes behind the fields that we know, in the block and in each
+ * The message as a newer member sends it, with more bytes after the fields that we know, in the block and in each
  * element.
  */
 function newerMessageError(): AtomicBuffer {

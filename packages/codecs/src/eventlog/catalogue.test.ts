@@ -5,7 +5,7 @@ import { classicParts, compileEvent } from './compiled-event.ts';
 import { driverEvents } from './driver-events.ts';
 import { event, eventIdOf, eventTable, eventTypeId, typeCodeOf } from './event-table.ts';
 
-/** Ids never change, and retired ones never come back. */
+/** Ids never change, and retired ones never return. */
 const DRIVER_IDS = `1 FRAME_IN, 2 FRAME_OUT, 3 CMD_IN_ADD_PUBLICATION, 4 CMD_IN_REMOVE_PUBLICATION, 5 CMD_IN_ADD_SUBSCRIPTION,
 6 CMD_IN_REMOVE_SUBSCRIPTION, 7 CMD_OUT_PUBLICATION_READY, 8 CMD_OUT_AVAILABLE_IMAGE, 12 CMD_OUT_ON_OPERATION_SUCCESS,
 13 CMD_IN_KEEPALIVE_CLIENT, 14 REMOVE_PUBLICATION_CLEANUP, 15 REMOVE_SUBSCRIPTION_CLEANUP, 16 REMOVE_IMAGE_CLEANUP,

@@ -178,7 +178,7 @@ describe.each([CONCURRENT, EXCLUSIVE])('$name append', (appender) => {
           expect(position).toBe(expectedPosition);
           sent.push(payload);
         });
-        // As text: comparing long byte arrays element by element takes a hundred times as long.
+        // As a string: comparing long byte arrays element by element takes a hundred times as long.
         expect(messagesOf(framesIn(log, 0)).map(asText)).toEqual(sent.map(asText));
       }),
       { numRuns: 100 },

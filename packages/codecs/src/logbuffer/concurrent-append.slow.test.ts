@@ -25,7 +25,7 @@ import { TermCleaner } from './term-cleaner.ts';
 
 const MESSAGE = new Uint8Array(1000);
 
-/** Appends until the log stands in the given term. */
+/** Appends until the log is in the given term. */
 function fillUpTo(log: PublicationLog, termCount: number): void {
   while (activeTermCount(log.metadata) < termCount) {
     if (locateTail(log) >= 0) {
@@ -102,7 +102,7 @@ interface Race {
   readonly isExclusive: boolean;
 }
 
-/** Runs producers in threads of their own; reads, cleans and moves the limit here, as subscriber and driver do. */
+/** Runs producers in separate threads; reads, cleans and moves the limit here, as subscriber and driver do. */
 async function race({ producers, messageCount, seed, isExclusive }: Race): Promise<number[]> {
   const termLength = TEST_TERM_LENGTH;
   const memory = testLogMemory(termLength);

@@ -4,7 +4,9 @@ import { TermCleaner } from './term-cleaner.ts';
 
 const TERM_LENGTH = 256;
 
-/** Notes the offset of each word that is cleared with release order, and whether other bytes were still dirty then. */
+/**
+ * Records the offset of each word that is cleared with release order, and whether other bytes were still dirty then.
+ */
 function dirtyLog(kind: 'publication' | 'image', position: number) {
   const terms = [0, 1, 2].map(() => AtomicBuffer.allocate(TERM_LENGTH));
   const zeroOffsets = () =>

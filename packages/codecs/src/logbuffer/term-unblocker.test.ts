@@ -31,7 +31,7 @@ function act(log: PublicationLog, { length, fate }: Step, message: Uint8Array): 
   return false;
 }
 
-/** Reads on from `position`; whenever nothing comes although something is claimed, the driver unblocks. */
+/** Keeps reading from `position`; whenever nothing comes although something is claimed, the driver unblocks. */
 function drain(log: PublicationLog, start: number): number[] {
   const reader = new TermReader();
   const seen: number[] = [];

@@ -11,7 +11,7 @@ import {
 } from './channel-uri-builder.ts';
 import { URI_PARAMETER_KEYS, URI_PARAMETERS, type UriParameterKey } from './uri-parameters.ts';
 
-/** A value of each parameter as a program has it, and as it is written. */
+/** A value of each parameter as an application has it, and as it is written. */
 const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string] } = {
   tags: ['1,2', '1,2'],
   endpoint: ['localhost:9999', 'localhost:9999'],

@@ -96,8 +96,7 @@ describe('CachedClock', () => {
 
 describe('agents on a simulated platform', () => {
   /**
-   * @returns the stages in the order of their visits: `a` and `b` of one agent, and `x` of another. All always have
-   * work.
+   * @returns the stages in the order of their runs: `a` and `b` of one agent, and `x` of another. All always have work.
    */
   function visitsOf(seed: number, hasFixedOrder = false): string {
     const platform = new SimulatedWorld(seed, { hasFixedOrder }).platform('host');

@@ -35,7 +35,7 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
     };
     return to.add({ doWork }, jobOptions);
   };
-  /** @returns the names of the visited jobs. */
+  /** @returns the names of the jobs that ran. */
   const pass = (stepNs = 0): string => {
     visits = '';
     clock.nowNs += stepNs;

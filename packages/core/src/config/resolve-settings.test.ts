@@ -72,7 +72,7 @@ describe('resolving settings', () => {
     expect(failure({ environment, properties: { 'aeron.term': '64k' } })).toContain(
       '(environment variable AERON_TERM)',
     );
-    const failureOfBoth = failure({ environment, properties: { 'aeron.term': 'x' } }); // as programs do for -D
+    const failureOfBoth = failure({ environment, properties: { 'aeron.term': 'x' } }); // as commands do for -D
     expect(failureOfBoth).toMatch(/^invalid setting: aeron\.term=x: .*1g$/);
   });
 

@@ -342,7 +342,7 @@ class FailingFiles {
           return member;
         }
         return (...values: unknown[]): unknown => {
-          // What releases a resource does not fail: nothing could be done about it.
+          // A call that releases a resource does not fail: nothing could be done about it.
           if (name !== 'close' && name !== 'unmap' && this.callCount++ === this.#failingCall) {
             throw Object.assign(new Error(`ENOSPC: told to fail, ${String(name)}`), { code: 'ENOSPC' });
           }
@@ -375,7 +375,7 @@ describe.each(DISKS)('a mark file on a %s disk', (name, makeDisk) => {
     }
   });
 
-  /** Starts, records an error, and ends. @returns whether the start succeeded. */
+  /** Starts, records an error, and exits. @returns whether the start succeeded. */
   async function run(on: Platform, message: string): Promise<boolean> {
     try {
       await startWithMarkFile(on, optionsIn(directory), async (markFile) => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hot paths allocate nothing. These tests have a file of their own: other tests pass so many kinds of arguments to
- * these functions that the compiler would optimise them differently.
+ * Hot paths allocate nothing. These tests have a separate file: other tests pass so many kinds of arguments to these
+ * functions that the compiler would optimise them differently.
  */
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { fenceAfterRelease, fullFence } from '../buffer/memory-order.ts';

@@ -34,7 +34,7 @@ const IDLE = new FixedIdleStrategy('test', 1_000_000);
 const STEP_NS = 10_000_000;
 const ENOUGH_STEPS = 20;
 
-/** Has the writer write three texts, then is idle. */
+/** Has the writer write three strings, then is idle. */
 class Conductor implements Agent {
   readonly roleName = 'conductor';
   readonly replies: string[] = [];
@@ -57,7 +57,7 @@ class Conductor implements Agent {
   }
 }
 
-/** Appends texts to a file. Ends itself when it is told to write `!`. */
+/** Appends strings to a file. Terminates when it is told to write `!`. */
 class Writer implements Agent {
   readonly roleName = 'writer';
   readonly #platform: Platform;

@@ -8,7 +8,7 @@ import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 
 const PARK_NS = 1_000_000;
 
-/** An agent, a clock that moves with each duty cycle and park, and an event loop that the test turns. */
+/** An agent, a clock that moves with each duty cycle and park, and an event loop that the test runs. */
 function newFixture(
   idleResult: number,
   doWork: (pass: number) => number = () => 0,
@@ -221,7 +221,7 @@ describe('ThreadOwnerRunner', () => {
     const fixture = newFixture(PARK_NS);
     fixture.runner.start();
     fixture.runner.keepAlive = false;
-    expect(fixture.turns).toHaveLength(1); // the scheduled turn was replaced
+    expect(fixture.turns).toHaveLength(1); // the scheduled iteration was replaced
     fixture.turn();
     expect(fixture.keptAlive).toEqual([true, false, false]);
     fixture.runner.keepAlive = true;
@@ -286,7 +286,7 @@ describe('ThreadOwnerRunner of an agent that waits for the event loop', () => {
     fixture.turn();
     expect(fixture.timers).toHaveLength(1);
     fixture.runner.wake();
-    fixture.runner.wake(); // does not schedule a second turn
+    fixture.runner.wake(); // does not schedule a second iteration
     expect(fixture.timers).toEqual([]);
     expect(fixture.turns).toHaveLength(1);
     fixture.turn();

@@ -7,7 +7,9 @@ import { RelayedThreads, ThreadRelay } from './thread-relay.ts';
 
 const DATA = { role: 'test' };
 
-/** Both ends. Messages are copied and arrive in a later turn, unless the server's thread has crashed. */
+/**
+ * Both ends. Messages are copied and arrive in a later event loop iteration, unless the server's thread has crashed.
+ */
 function start(spawnError?: Error) {
   const world = new SimulatedWorld(1);
   const { scheduler, threads } = world.platform('host');

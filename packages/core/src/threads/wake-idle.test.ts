@@ -30,7 +30,7 @@ function scene(countsBytes: boolean) {
     },
     { clock, wakePipes: undefined },
   );
-  /** @returns the last answer of the strategy. */
+  /** @returns the last result of the strategy. */
   const idleFor = (durationNs: number): number => {
     const endNs = nowNs + durationNs;
     let response = 0;

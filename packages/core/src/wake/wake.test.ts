@@ -20,7 +20,7 @@ function scene() {
     const schedule = new Schedule({ ...platform, watches });
     const doWork = jest.fn(() => 0);
     schedule.add({ doWork }).watch(namedWaitQueue(WakeFile.open(platform, DIRECTORY), 'events'));
-    /** Runs a pass. @returns the number of visits in it. */
+    /** Runs a pass. @returns the number of job runs in it. */
     const pass = (): number => {
       doWork.mockClear();
       schedule.doWork();

@@ -81,7 +81,7 @@ function addressBytes(address: string): string {
   return String(parseIpAddress(address));
 }
 
-/** What Java Aeron says, in the same form; where this driver differs on purpose, what it says instead. */
+/** Java Aeron's result, in the same form; where this driver differs on purpose, its own result instead. */
 function expectedColumns(columns: string[], actual: UdpChannel): string[] {
   return columns.map((column, index) => {
     const address = /^([0-9a-f.:]+)(?:%lo)? (\d+)$/i.exec(column);
@@ -113,7 +113,7 @@ const TABLE = readFileSync(join(__dirname, 'fixtures', 'udp-channels.tsv'), 'utf
   .filter((line) => line !== '' && !line.startsWith('#'))
   .map((line) => line.split('\t'));
 
-/** Accepted by Java Aeron, which then fails at the socket, or masks with bits that there are not. */
+/** Accepted by Java Aeron, which then fails at the socket, or masks with bits that do not exist. */
 const REJECTED_HERE_ONLY = [/ttl=256/, /127\.0\.0\.1\/33/];
 
 describe('the resolution of UDP channels', () => {
@@ -147,7 +147,7 @@ describe('a UDP channel', () => {
     for (const endpoint of endpoints) {
       for (const suffix of interfaces) {
         const uri = `aeron:udp?endpoint=${endpoint}${suffix}`;
-        // On a multicast channel a wildcard is a search for nothing but itself.
+        // On a multicast channel a wildcard matches only itself.
         if (!/(224|ff02).*interface=(0.0.0.0|\[::\])$/.test(uri)) {
           const { remoteData, localData, remoteControl, localControl } = resolve(uri);
           const families = [remoteData, localData, remoteControl, localControl].map(({ family }) => family);

@@ -42,7 +42,7 @@ class ConductorScene {
     }
   }
 
-  /** Replays what the receiver was told. @returns the bound addresses, and those that were bound twice at a time. */
+  /** Replays the commands to the receiver. @returns the bound addresses, and those that were bound twice at a time. */
   sockets(): { bound: string[]; clashes: string[] } {
     let open: { ids: number[]; address: string }[] = [];
     const clashes: string[] = [];
@@ -61,7 +61,7 @@ class ConductorScene {
     return { bound: open.map(({ address }) => address).sort(), clashes: clashes.sort() };
   }
 
-  /** Replays what the sender was told. @returns the ids of the destinations that remain. */
+  /** Replays the commands to the sender. @returns the ids of the destinations that remain. */
   sendDestinations(): number[] {
     let left: { id: number; place: string }[] = [];
     for (const command of this.harness.agents.commands) {

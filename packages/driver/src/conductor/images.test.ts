@@ -25,7 +25,7 @@ const FRAME = 1024;
 const available = (events: ReturnType<NetworkFixture['setup']>) =>
   events.filter(({ name }) => name === 'ON_AVAILABLE_IMAGE').map(({ fields }) => fields);
 
-/** What the next status message is to say. */
+/** The content of the next status message. */
 function scheduled({ state }: FixtureImage): { change: number; position: number; windowLength: number } {
   const change = state.readStatusMessage();
   return { change, position: state.smPosition, windowLength: state.smWindowLength };
@@ -36,7 +36,7 @@ function loss({ state }: FixtureImage) {
   return { change, termId: state.lossTermId, termOffset: state.lossTermOffset, length: state.lossLength };
 }
 
-/** What is asked for side by side. */
+/** The gaps that are requested in parallel. */
 function gaps({ state }: FixtureImage): string[] {
   const asked: string[] = [];
   while (state.takeGap()) {

@@ -28,7 +28,7 @@ function driverWith(fileSystemMiB: number, limitMiB?: number) {
   return { world, volume, config, budgets: new PeerBudgets(resources, platform.clock) };
 }
 
-/** @returns how often `add` succeeds before it is refused. */
+/** @returns how often `add` succeeds before it is rejected. */
 function countUntilRejected(add: () => unknown): number {
   for (let count = 0; ; count++) {
     try {
@@ -160,7 +160,7 @@ it.each([
     countUntilRejected(() => images.push(begun(budgets.admit(`client:${images.length % peerCount}`, 'image', wish))));
     countUntilRejected(() => budgets.admitLocal(PUBLICATION));
     const stalled = images.filter((image) => {
-      // Padding moves a stream by half a term at once.
+      // Padding moves a stream by half a term in one step.
       for (let position = 0; position < 4 * wish.termLength; position += wish.termLength / 2) {
         image.reconcile(position, position, true);
         image.extend(position + IMAGE.minWindowLength, 0, 0);

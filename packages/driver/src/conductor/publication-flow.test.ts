@@ -4,7 +4,7 @@ import { SeededRandom } from '@aeron/core/internal-testing';
 import { FRAME, publicationFlowFixture, WINDOW } from '../testing/flow-fixtures.ts';
 import { type IpcLog, TERM_LENGTH } from '../testing/ipc-log.ts';
 
-/** Asked too often for `expect`. */
+/** Called too often for `expect`. */
 function expectFrame(log: IpcLog, position: number, length: number): void {
   const found = log.frameLengthAt(position);
   if (found !== length) {

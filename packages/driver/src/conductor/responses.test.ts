@@ -42,7 +42,7 @@ describe('the sender of requests', () => {
     onSetup(SESSION);
     const image = scene.activeImage(endpointId, { streamId: RESPONSES });
     onSetup(SESSION + 1);
-    expect(scene.agents.of('add-interest')).toHaveLength(1); // nobody can take the place of a responder that is there
+    expect(scene.agents.of('add-interest')).toHaveLength(1); // an existing responder cannot be replaced
     image.state.isDeactivated = true;
     scene.elapse(2000);
     onSetup(SESSION + 1);

@@ -9,7 +9,9 @@ import { socketBufferProblems, socketBufferWarnings } from './socket-buffer-limi
 const DIRECTORY = join(__dirname, '..', '..', 'presets');
 const { host, files } = new SimulatedWorld(5).platform('host', { userName: 'ann' });
 
-/** net.core.rmem_default and its sisters as Linux comes, doubled as it reports what was set. */
+/**
+ * The Linux defaults of net.core.rmem_default and related settings, doubled because Linux reports twice the set value.
+ */
 const AS_IT_COMES = 212_992;
 const LINUX = settableLimits(
   { defaultReceive: AS_IT_COMES, maxReceive: 2 * AS_IT_COMES, defaultSend: AS_IT_COMES, maxSend: 2 * AS_IT_COMES },

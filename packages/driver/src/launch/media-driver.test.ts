@@ -260,7 +260,7 @@ describe('a driver in INVOKER mode', () => {
         },
       });
       told.length = 0;
-      // An error takes a little more than 4 KiB, so about a thousand find room in 4 MiB.
+      // An error takes a little more than 4 KiB, so about a thousand fit in 4 MiB.
       for (let i = 0; i < 1100 && told.length === 0; i++) {
         requestDriverTermination(platform, driver.aeronDirectoryName);
         driver.invoker.invoke();

@@ -46,7 +46,7 @@ describe('drivers that exchange names', () => {
     gossip.world.names.remove('dee');
     gossip.run(9 * S);
     expect(gossip.nodes.get('bob')?.known('dee')).toBe(gossip.addressOf('dee'));
-    // News of it may be two rounds of gossip old, but carries its age: no one keeps it longer than the time-out.
+    // News of it may be two rounds of gossip old, but carries its age: no driver keeps it longer than the time-out.
     gossip.run(2.5 * S);
     for (const node of gossip.nodes.values()) {
       expect([node.known('dee'), node.neighborCount, node.cacheEntryCount]).toEqual(['pending', 2, 2]);
@@ -253,7 +253,7 @@ describe('the socket of a name resolver', () => {
 describe('names from unknown hosts', () => {
   const frame = AtomicBuffer.allocate(65_536);
 
-  /** A node that nobody introduced anyone to, and a way to send it anything. */
+  /** A node without bootstrap neighbors, and a way to send it anything. */
   function listener() {
     const gossip = newGossip();
     const ann = gossip.start('ann');
@@ -288,7 +288,7 @@ describe('names from unknown hosts', () => {
     }
     gossip.run(0.05 * S);
     expect([ann.cacheEntryCount, ann.neighborCount]).toEqual([MAX_CACHE_ENTRIES, MAX_NEIGHBORS]);
-    // All but those that found room as neighbours; most of these found none in the cache either.
+    // All but those that fit into the neighbor table. Most of these did not fit into the cache either.
     expect(ann.value(INVALID_PACKETS)).toBe(5000 - (MAX_NEIGHBORS - 1));
     expect(ann.known('bob')).toBe(gossip.addressOf('bob'));
     gossip.run(12 * S);

@@ -306,7 +306,7 @@ describe('the neighbor table', () => {
 describe('the socket of the name resolver', () => {
   const target = { family: 'IPv4', address: '10.0.0.9', port: 7 } as const;
 
-  /** A socket that takes what `send` says. */
+  /** A socket whose sends return the result of `send`. */
   function socketThat(send: DatagramSocket['send']) {
     const { hosts } = newHosts();
     const seen = { shortSends: 0, errors: [] as string[] };

@@ -7,7 +7,7 @@ import { ReceiveTimestamp } from './receive-timestamp.ts';
 
 const CALLS = 30_000;
 
-/** What goes out is made from positions, which may be boxed on their way: two numbers of 16 bytes. */
+/** Outgoing frames are built from positions, which may be boxed on their way: two numbers of 16 bytes. */
 const BOXED_LENGTH = 40;
 
 describe('a duty cycle of the receiver allocates nothing', () => {

@@ -24,7 +24,7 @@ const SPAN = 4096;
 
 type Poll = Parameters<DatagramSocket['poll']>;
 
-/** Delivers several datagrams at once, as a socket with receive offload does. */
+/** Delivers several datagrams together, as a socket with receive offload does. */
 class OffloadSocket extends FuzzSocket {
   readonly batches: Uint8Array[][] = [];
   takenCount = 0;

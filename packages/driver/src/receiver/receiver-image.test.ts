@@ -261,7 +261,7 @@ describe('an invalid packet', () => {
     harness.image.state.scheduleStatusMessage({ value: 4096 }, WINDOW_LENGTH);
     const limit = TERM_LENGTH / 2;
     harness.peer.data(limit, payloadOf(32, 1));
-    harness.world.step(1 * MS); // arrived, but looked at before the image is worked
+    harness.world.step(1 * MS); // arrived, but checked before the image is processed
     harness.work();
     expect(harness.counter('FLOW_CONTROL_OVER_RUNS')).toBe(1);
     harness.peer.data(limit, payloadOf(32, 1));
@@ -367,7 +367,7 @@ describe('datagrams that arrive joined', () => {
   const frameAt = (index: number): Uint8Array => dataFrame(64 * index, payloadOf(32, index + 1));
   const changed = (frame: Uint8Array, offset: number): Uint8Array => frame.with(offset, (frame[offset] as number) ^ 1);
 
-  /** Each inner list arrives at once. */
+  /** Each inner list arrives together. */
   function outcomeOf(maxBatchSize: number, bursts: readonly (readonly Uint8Array[])[]) {
     const harness = ReceiverHarness.connected();
     harness.world.network.maxBatchSize = maxBatchSize;

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Whole streams through a bad network: the rules of the conductor's half are played by the least that makes them work.
- */
+/** Whole streams through a bad network: a minimal fake implements the conductor's half. */
 import { computeTermOffsetFromPosition, FrameType, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';

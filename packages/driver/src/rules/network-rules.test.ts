@@ -51,7 +51,7 @@ function channelOf(parameters: string): UdpChannel {
 
 const uriOf = (parameters: string): ChannelUri => ChannelUri.parse(`aeron:udp?${parameters}`);
 
-/** What a client would be told, or undefined. */
+/** The error that a client would get, or undefined. */
 function responseTo(work: () => unknown): ErrorResponse | undefined {
   try {
     work();

@@ -427,7 +427,7 @@ describe('keys', () => {
     const [keyA, keyB, keyC] = [scene.key('a'), scene.key('b'), scene.key('c')];
     const [a, b] = [scene.open('a', [keyA, keyB, keyC]), scene.open('b', [keyB, keyA])];
     scene.world.network.partitionOneWay(b.address.address, a.address.address);
-    // With uneven delays, all initiations that arrive within some seconds can be repetitions.
+    // With uneven delays, all initiations that arrive within some seconds can be duplicates.
     for (let i = 0; i < 600; i++) {
       scene.world.network.setDefaultLink({ delayNs: scene.world.random.nextInt(400) * 1e6 });
       scene.elapse(490, () => a.send('x', b.address), 70);

@@ -466,7 +466,7 @@ describe('a unicast name', () => {
       expect(times(harness, 1)).toEqual([]);
     }
     for (let i = 0; i < 8; i++) {
-      peer.sendStatusMessage({ flags: SETUP_FLAG }); // who asks for a SETUP is there too
+      peer.sendStatusMessage({ flags: SETUP_FLAG }); // a receiver that requests a SETUP counts too
       expect(times(harness, 1)).toEqual([]);
     }
     expect(times(harness, 17)).toEqual(
@@ -513,7 +513,7 @@ describe('a unicast name', () => {
     expect(publication.senderLimit).toBe(160 + 32 * 1024);
   });
 
-  /** An endpoint whose socket says how it fares on its way to another address, as one that needs time for it. */
+  /** An endpoint whose socket reports the progress of a slow reconnect to another address. */
   function onTheWay() {
     const harness = new SenderHarness();
     const { datagrams } = harness.platform;
@@ -570,7 +570,7 @@ describe('a unicast name', () => {
       peer.sendStatusMessage();
       asked.push(...times(harness, 1));
     }
-    expect(asked).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // so that any address is news
+    expect(asked).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // so that any address counts as a change
     resolve(RECEIVER_ADDRESS);
     end();
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(true)], 1]);

@@ -255,7 +255,7 @@ describe('data', () => {
     const { harness, peer, publication } = connected();
     peer.socket.close();
     publication.publish(100);
-    harness.run(1 * MS); // gone to a port where nobody listens: the next send is refused
+    harness.run(1 * MS); // sent to a port without a listener: the next send fails
     publication.publish(100);
     harness.run(1 * MS);
     expect(harness.system('SHORT_SENDS')).toBe(1);

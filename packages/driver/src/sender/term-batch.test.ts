@@ -8,7 +8,7 @@ const TERM_LENGTH = 64 * 1024;
 const MTU = 1408;
 const TYPE_OFFSET = 6;
 
-/** A term with frames of these lengths, and padding to its end if that is asked for. */
+/** A term with frames of these lengths, and padding to its end if requested. */
 function termOf(frameLengths: readonly number[], hasPadding = false): AtomicBuffer {
   const term = AtomicBuffer.allocate(TERM_LENGTH);
   let offset = 0;

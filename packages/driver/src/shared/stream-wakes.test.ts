@@ -7,7 +7,7 @@ import { StreamWakes, streamWakes } from './stream-wakes.ts';
 
 const SLOTS = [0, 31, 32, STATE_SLOT_COUNT - 1];
 
-/** @returns a function that tells which streams of which agents were woken. */
+/** @returns a function that reports which streams of which agents were woken. */
 function agents(wakesOf: (agent: (typeof STREAM_AGENTS)[number]) => StreamWakes): () => string[] {
   const schedule = new Schedule({ clock: { nanoTime: () => 0 } });
   const visits: string[] = [];

@@ -21,7 +21,7 @@ describe('window loss detector', () => {
     const detector = new WindowLossDetector(new StaticDelayGenerator(0, RETRY_NS), { request: ask, requestAgain: ask });
     const now = { ns: 0 };
     let pass = 0;
-    // Eight passes in each term: gaps of three frames are seen, asked for, repaired in the middle, asked for again,
+    // Eight passes in each term: gaps of three frames are seen, requested, repaired in the middle, requested again,
     // repaired.
     const scan = () => {
       const step = pass % 8;
@@ -35,7 +35,7 @@ describe('window loss detector', () => {
       pass = (pass + 1) | 0;
       detector.scan(term, state, now);
     };
-    // The time may be boxed on its way into what is called: numbers of 16 bytes.
+    // The time may be boxed when it is passed to a function: numbers of 16 bytes.
     expect(allocationPerCall(scan, 20_000)).toBeLessThan(56);
     expect(asked).toBeGreaterThan((3 * pass) / 2);
   });

@@ -2,7 +2,7 @@
 /**
  * A stream from a sender that resends as Java Aeron's does, over a path that loses data and NAKs, to a receiver with
  * either detector: everything arrives, nothing is sent again more often than the path allows, and losses are repaired
- * side by side.
+ * in parallel.
  */
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';

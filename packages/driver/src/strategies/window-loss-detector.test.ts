@@ -85,7 +85,7 @@ class Fixture {
   }
 }
 
-/** Every second of six frames comes, the others are asked for. @returns the first one, which is missing. */
+/** Every second one of six frames arrives, and the others are requested. @returns the first one, which is missing. */
 function askForThree(fixture: Fixture, askedNs: number): number {
   const from = fixture.hwmPosition / FRAME;
   fixture.receive(from + 1, from + 3, from + 5);
@@ -200,7 +200,7 @@ describe('window loss detector', () => {
     fixture.receive(from + 2);
     expect(fixture.pass(askedNs + 1)).toEqual([`@${from}+1`]);
     fixture.receive(from + 4);
-    expect(fixture.pass(askedNs + 2)).toEqual([]); // the second resend of the first may be under way
+    expect(fixture.pass(askedNs + 2)).toEqual([]); // the second resend of the first may be in flight
     fixture.receive(from + 7);
     fixture.pass(askedNs + 3);
     expect(fixture.pass(askedNs + 3 + DELAY_NS)).toEqual([`!@${from + 6}+1`]);

@@ -60,7 +60,7 @@ const WITHOUT_CHECK = {
   'events.deadLetters': 'it has no options',
 };
 
-/** A client whose service answers the registration, and fails each later request. */
+/** A client whose service responds to the registration, and fails each later request. */
 async function connect(isStandby = false) {
   let isConnected = false;
   const sent: Uint8Array[] = [];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The transport in virtual time. Each test plays the gateway. */
+/** The transport in virtual time. Each test fakes the gateway. */
 
 import { decode, encode } from '@aeron/service-protocol/wire/encoding';
 import {
@@ -25,9 +25,9 @@ class TransportScene {
   readonly timers = new Set<{ atMs: number; run(): void; keepsAlive: boolean | undefined }>();
   readonly reports: string[] = [];
   readonly attemptsMs: number[] = [];
-  /** The names of the commands that the gateway has got, and the other frames but pings. */
+  /** The names of the commands that the gateway received, and the other frames but pings. */
   readonly got: string[] = [];
-  /** What the gateway says to each kind of frame. */
+  /** The gateway's reply to each kind of frame. */
   readonly replies: Partial<Record<ControlFrame['type'], ControlFrame[]>> = { open: [READY], ping: [{ type: 'pong' }] };
   isDown = false;
   listener: Parameters<OpenFrameSocket>[0] | undefined;

@@ -12,7 +12,7 @@ import { encodeMessage } from './messages.ts';
 import { Producer } from './producer.ts';
 import { TopicLink } from './topic-link.ts';
 
-/** A service that reads each request as late as a failover can make it: just before it answers. */
+/** A service that reads each request as late as a failover can make it: just before it responds. */
 function lateService(rejectionOf: (commandCount: number) => string | undefined) {
   const stored: Uint8Array[] = [];
   let envelope: Envelope;

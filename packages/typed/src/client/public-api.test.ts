@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Typed services and topics stand on the public API of the cluster, and on the few names listed here (ADR 249). */
+/** Typed services and topics are built on the public API of the cluster, and on the few names listed here (ADR 249). */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 

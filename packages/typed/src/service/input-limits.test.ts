@@ -16,7 +16,7 @@ import { decodeMessage } from './typed-service.ts';
 const Line = v.object(Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`field${index}`, v.string()])));
 const nested = (depth: number): unknown => (depth === 0 ? null : { next: nested(depth - 1), kind: 'or' });
 
-/** @returns the outcome of the input on each of the four ways to a schema. */
+/** @returns the outcome of the input on each of the four paths to a schema. */
 function outcomesOf(schema: Schema, input: unknown, { caller = 'ann', limits = {} } = {}) {
   const definition = defineService({ version: 1, limits })
     .command('put', schema, () => 1)

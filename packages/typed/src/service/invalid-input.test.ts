@@ -135,17 +135,17 @@ it('an incomplete row of the table does not compile', () => {
     { kind, doc, fields, result, permission: right, grows, work },
     // @ts-expect-error It has no fields.
     { kind, doc, result, permission: right, grows, work },
-    // @ts-expect-error It has no right.
+    // @ts-expect-error It has no permission.
     { kind, doc, fields, result, grows, work },
-    // @ts-expect-error It does not say what it can make grow.
+    // @ts-expect-error It does not declare which resources it grows.
     { kind, doc, fields, result, permission: right, work },
-    // @ts-expect-error It has no price.
+    // @ts-expect-error It has no cost estimate.
     { kind, doc, fields, result, permission: right, grows },
     // @ts-expect-error It makes something grow that is no resource.
     { kind, doc, fields, result, permission: right, grows: ['files'], work },
-    // @ts-expect-error Its right is about a topic, but it names none.
+    // @ts-expect-error Its permission is about a topic, but it names none.
     { kind, doc, fields: {}, result, permission: right, grows, work },
-    // @ts-expect-error Its right is about a consumer, but it names none.
+    // @ts-expect-error Its permission is about a consumer, but it names none.
     { kind, doc, fields, result, permission: 'consume', grows, work },
   ] satisfies CallRow[];
 });

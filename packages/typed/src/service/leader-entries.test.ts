@@ -43,7 +43,7 @@ it('the entry of a publish assigns its message, and the members store no payload
   publish(Buffer.from('a secret value'));
   const [{ outcome } = {}] = worker.lateResponses;
   expect([outcome, service.leaderEntries]).toMatchObject([{ result: { leased: { offsets: [0] } } }, []]);
-  // The next leader is asked again, and has the same answer.
+  // The next leader is asked again, and has the same response.
   expect(worker.attempt(...valid('aeron.receive'))).toEqual(outcome);
   expect(Buffer.concat([...service.state.snapshot()]).includes('a secret value')).toBe(false);
 });

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How rights come and go, and what they show of topics and events. `rights-matrix.test.ts` has who may call what. */
+/**
+ * How rights are granted and revoked, and what they show of topics and events. `rights-matrix.test.ts` has who may call
+ * what.
+ */
 
 import { type Definition, defineService } from '@aeron/service-protocol/definition/service-definition';
 import type { BuiltInName, CallResult } from '@aeron/service-protocol/wire/built-in-calls';
@@ -34,7 +37,7 @@ const plain = defineService({ version: 1, topics: true, events: { placed: v.stri
 );
 const open = plain.allow('topics', () => true);
 
-/** Ann owns the topic `orders` with its shared consumer `billing`. Bob has no right yet. */
+/** Ann owns the topic `orders` with its shared consumer `billing`. Bob has no permission yet. */
 function start(definition: Definition = plain, access: object = {}) {
   const service = new TestService(plain);
   const [member, ann, bob] = [service.connect(MEMBER), service.connect('ann'), service.connect('bob')];

@@ -31,7 +31,7 @@ const consumerOf = (consumer: string) => ({
   host: '',
   pid: 1,
 });
-/** Each event is a batch of its own. */
+/** Each event is a separate batch. */
 const eventsOf = (response: unknown[] | undefined): unknown[] =>
   READ_RESULT.unpack(response?.[2]).batches.map(
     ({ records: record }) => (decode(decodeRecord(bufferOf(record), 0).value) as { data: unknown }).data,
@@ -93,7 +93,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   let nextId = 1;
   const call = (name: string, input?: unknown) =>
     send([1, nextId, clientId, SECRET, nextId++, null, name, input])?.slice(1);
-  /** A caller with an identity of its own. */
+  /** A caller with its own identity. */
   const callerOf = (principal: string) => {
     const id = send([0, 0, 1, SECRET], principal)?.[2];
     return (name: string, input?: unknown, key: string | null = null) =>

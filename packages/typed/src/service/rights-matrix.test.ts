@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tries each built-in call, for each kind of caller, on each kind of subject, and by each way in. */
+/** Tries each built-in call, for each kind of caller, on each kind of subject, and on each input path. */
 
 import { BUILT_IN_CALLS, type BuiltInName } from '@aeron/service-protocol/wire/built-in-calls';
 import type { TopicInfo } from '@aeron/service-protocol/wire/topic-values';
@@ -16,7 +16,7 @@ function stateOf({ state: { topics, scalars, announcements } }: Fixture): string
   return JSON.stringify([topicSections(topics), { ...scalars, resultHash: 0 }, [...announcements]]);
 }
 
-/** Sends the call by each way in. The log comes last, because only it may change something. */
+/** Sends the call on each input path. The log comes last, because only it may change something. */
 function observe(fixture: Fixture, each: Case) {
   const { client, state } = fixture;
   const message = messageOf(fixture, each);
@@ -28,7 +28,7 @@ function observe(fixture: Fixture, each: Case) {
   const standby = codeOf(client.askStandby(message));
   const { outcome, isInvalid } = client.log(message);
   const log = each.name === 'announce' && state.announcements.size > 0 ? 'ok' : codeOf(outcome);
-  // Whether a hello is invalid is no matter of rights. See validation.test.ts.
+  // Whether a hello is invalid does not depend on rights. See validation.test.ts.
   return { validation, fullDisk, leader, standby, log, isInvalid: isInvalid && each.name !== 'hello' };
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Validation decides more than rights. These tests are about hellos, copies, lists and a full disk. */
+/** Validation decides more than rights. These tests are about hellos, duplicates, lists and a full disk. */
 
 import { DISK_EXHAUSTED } from '@aeron/cluster/consensus/disk-levels';
 import { ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/protocol/session-header';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A control session that can send several requests at once, and keeps all that the archive sends. */
+/** A control session that can send several requests together, and keeps all that the archive sends. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Aeron, BufferClaim, type ExclusivePublication, type Subscription } from '@aeron/client';
 import {
@@ -87,7 +87,7 @@ export class ControlLink {
       return claim;
     });
     for (const claim of claims.reverse()) {
-      claim.commit(); // the first one last, so that the archive sees all at once
+      claim.commit(); // the first one last, so that the archive sees all together
     }
     await awaitAll(() => {
       this.poll();

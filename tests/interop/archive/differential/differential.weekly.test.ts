@@ -80,7 +80,7 @@ async function compare(seed: number, ours: ObservedArchive, java: ObservedArchiv
   }
 }
 
-// Our archive follows the newest release. Older ones have other codes and texts.
+// Our archive follows the newest release. Older ones have other codes and messages.
 describeUnless(NOT_NEWEST)('our archive and that of Java Aeron behave alike', () => {
   afterAll(stop);
 

@@ -160,7 +160,7 @@ export function isComparable(step: Step, state: State): boolean {
   });
 }
 
-/** Error texts that are compared only as far as this. Each archive goes on with details of its own. */
+/** Error messages that are compared only as far as this. Each archive goes on with its own details. */
 const COMMON_STARTS = [
   /^invalid detach: replay in progress -/,
   /^unable to create replay limit counter id= \d+ because of:/,

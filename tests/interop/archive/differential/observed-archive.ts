@@ -180,8 +180,8 @@ export class ObservedArchive {
   }
 
   /**
-   * A later subscription joins where the driver has last seen a subscriber, and it looks once in a duty cycle.
-   * The first reply may come before it has looked.
+   * A later subscription joins where the driver has last seen a subscriber, and it checks once in a duty cycle. The
+   * first reply may come before it has checked.
    */
   async #awaitDriverDutyCycle(): Promise<void> {
     for (let i = 0; i < 2; i++) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a replay, and tells whether more of it must come. */
+/** Reads a replay, and reports whether more of it must come. */
 import { createHash } from 'node:crypto';
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { NONE, REPLAY_STREAM_ID, type Recording, type Request } from './steps.ts';

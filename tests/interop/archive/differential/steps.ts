@@ -47,7 +47,7 @@ export interface Recording extends RecordingDescriptorFields {
   readonly end: number;
 }
 
-/** An archive with nothing under way. */
+/** An archive with nothing in progress. */
 export interface State {
   readonly recordings: readonly Recording[];
   readonly subscriptions: readonly {

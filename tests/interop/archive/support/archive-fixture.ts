@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Archives and applications of a test, which end with it whatever happens, and their directories. */
+/** Archives and applications of a test, which are closed with it whatever happens, and their directories. */
 import { rmSync } from 'node:fs';
 import {
   type ArchiveAddress,

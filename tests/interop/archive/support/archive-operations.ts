@@ -120,7 +120,7 @@ export interface ArchiveOperations {
   getStopPosition(recordingId: number): Promise<number>;
   getRecordingPosition(recordingId: number): Promise<number>;
   getMaxRecordedPosition(recordingId: number): Promise<number>;
-  /** What the counters say of the recording of a session; `counterId` is -1 when there is none. */
+  /** What the counters report for the recording of a session; `counterId` is -1 when there is none. */
   recordingCounter(sessionId: number): Promise<{ counterId: number; recordingId: number; sourceIdentity: string }>;
 
   truncateRecording(recordingId: number, position: number): Promise<number>;

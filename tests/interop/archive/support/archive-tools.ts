@@ -11,7 +11,7 @@ export interface ToolResult {
   readonly lines: readonly string[];
 }
 
-/** Runs a command on an archive directory. The answer to every question is yes. */
+/** Runs a command on an archive directory. Every prompt is confirmed. */
 export type ArchiveTool = (directory: string, command: string) => Promise<ToolResult>;
 
 export const nodeTool: ArchiveTool = (directory, command) => {
@@ -31,7 +31,7 @@ export const javaTool: ArchiveTool = async (directory, command) => {
   }
 };
 
-/** The same in a process of its own, which a command that fails ends. */
+/** The same in a separate process, which exits if a command fails. */
 export const javaToolAlone: ArchiveTool = (directory, command) => {
   const options = peerArguments(ARCHIVE_VERSION).slice(0, -1);
   return run('java', [...options, 'io.aeron.archive.ArchiveTool', directory, ...command.split(' ')]);

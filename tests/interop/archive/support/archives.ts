@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An archive with its media driver, of either implementation, on directories and ports of its own. */
+/** An archive with its media driver, of either implementation, on its own directories and ports. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { JavaHost, sharedHost } from './java-host.ts';
 
 export type ArchiveKind = 'node' | 'java';
 
-/** What both implementations are told with the same property names. */
+/** The settings that both implementations get with the same property names. */
 const DEFAULT_SETTINGS = {
   ...LONG_TIMEOUTS,
   'aeron.archive.segment.file.length': '131072',
@@ -28,18 +28,18 @@ export interface InteropArchive {
   /** Where clients on other drivers send their requests. */
   readonly controlChannel: string;
   readonly archiveId: bigint;
-  /** Ends archive and driver in order; the archive's directory stays. */
+  /** Shuts archive and driver down gracefully; the archive's directory stays. */
   close(): Promise<void>;
-  /** Kills their process; the archive's directory stays. A Java archive must have a process of its own. */
+  /** Kills their process; the archive's directory stays. A Java archive must have its own process. */
   kill(): Promise<void>;
 }
 
 export interface ArchiveStart {
   /** Properties such as `aeron.archive.file.sync.level`. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** That of an archive that has ended, to go on with what it recorded. A new one when left out. */
+  /** That of an archive that has stopped, to go on with what it recorded. A new one when left out. */
   readonly archiveDirectory?: string;
-  /** That of a driver that has ended. A new one when left out. */
+  /** That of a driver that has stopped. A new one when left out. */
   readonly aeronDirectory?: string;
   /** For an archive that is to be killed. */
   readonly hasOwnProcess?: boolean;

@@ -29,7 +29,7 @@ export class JavaHost {
     return new JavaHost(child, Number.parseInt(child.stdout, 10));
   }
 
-  /** A thread with archives and clients of its own. */
+  /** A thread with its own archives and clients. */
   async connect(): Promise<JavaPeer> {
     const socket = connect({ port: this.#port, host: '127.0.0.1', noDelay: true });
     await once(socket, 'connect');
@@ -49,7 +49,7 @@ export class JavaHost {
 
 let shared: Promise<JavaHost> | undefined;
 
-/** The process that the tests of a file share. It ends after the last of them. */
+/** The process that the tests of a file share. It exits after the last of them. */
 export function sharedHost(): Promise<JavaHost> {
   shared ??= JavaHost.start();
   return shared;

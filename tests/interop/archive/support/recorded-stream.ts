@@ -13,7 +13,7 @@ export const CHANNEL = `aeron:ipc?term-length=${TERM_LENGTH}`;
 /** Of a message of {@link SEGMENT_OF_MESSAGES}: payload and header, aligned. */
 export const FRAME_LENGTH = 1056;
 
-/** Messages of one length that fill a good segment. */
+/** Messages of one length that fill a little more than a segment. */
 export const SEGMENT_OF_MESSAGES: MessageSequence = { first: 0, count: 140, minLength: 1000, maxLength: 1000, seed: 5 };
 
 export interface RecordedStream {
@@ -24,7 +24,7 @@ export interface RecordedStream {
 }
 
 /**
- * Records a run of messages and stops.
+ * Records a sequence of messages and stops.
  *
  * @param channel that of the publication.
  */
@@ -48,7 +48,7 @@ export async function recordStream(
 }
 
 /**
- * Appends a run of messages to a recording that has stopped, and stops.
+ * Appends a sequence of messages to a recording that has stopped, and stops.
  *
  * @returns where the recording ends.
  */

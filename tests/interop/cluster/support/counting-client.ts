@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client of the counting service that checks each answer. It has a media driver of its own, so any node may die. */
+/** A client of the counting service that checks each answer. It has its own media driver, so any node may die. */
 import { ClusterClient } from '@aeron/cluster';
 import { MediaDriver } from '@aeron/driver';
 

@@ -14,7 +14,7 @@ export const LOOP = 'loop';
 const TIMER_DELAY = 20;
 
 export class CountingService implements ClusteredService {
-  /** What the log has brought, in order. */
+  /** The messages from the log, in order. */
   readonly log: string[] = [];
   count = 0;
   #cluster: Cluster | undefined;

@@ -21,7 +21,7 @@ const COUNTING_SERVICE = fileURLToPath(new URL('../programs/counting-service.mjs
 const MARK_FILES = ['archive/archive-mark.dat', 'cluster/cluster-mark.dat', 'cluster/cluster-mark-service-0.dat'];
 const SETTINGS = { ...LONG_TIMEOUTS, ...LONG_LEADER_TIMEOUTS, 'aeron.archive.segment.file.length': '4194304' };
 
-/** Starts a node of each kind. Each has processes of its own. They may not have a leader yet. */
+/** Starts a node of each kind. Each has its own processes. They may not have a leader yet. */
 export function startMixedNodes(
   kinds: readonly (NodeKind | Launcher)[],
   { properties, service = COUNTING_SERVICE }: Pick<ClusterNodesOptions, 'properties' | 'service'> = {},
@@ -70,7 +70,7 @@ export function kindOf(nodes: ClusterNodes, memberId: number): NodeKind {
 /** Kills a node, so that a Java node can start on its files at once. */
 export async function killForRestart(nodes: ClusterNodes, memberId: number): Promise<void> {
   await nodes.kill(memberId);
-  // Java Aeron would take them for those of a running node until its driver timeout, and refuse to start.
+  // Java Aeron would mistake them for those of a running node until its driver timeout, and refuse to start.
   for (const file of MARK_FILES) {
     rmSync(join(nodes.directory(memberId), file), { force: true });
   }

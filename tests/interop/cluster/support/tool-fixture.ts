@@ -43,7 +43,7 @@ export class ToolFixture implements AsyncDisposable {
       command,
       ...args,
     );
-    // Java Aeron fails with 255, and all our programs with 1 (docs/internals/testing.md#repository-checks).
+    // Java Aeron fails with 255, and all our commands with 1 (docs/internals/testing.md#repository-checks).
     return Buffer.from(hex, 'hex')
       .toString()
       .trim()

@@ -4,7 +4,9 @@ import { Violation } from '../archive-application.ts';
 
 /** What one publication has promised. */
 export interface Promised {
-  /** Messages after this position may be lost, because the publisher was told so, or did not live to be told. */
+  /**
+   * Messages after this position may be lost, because the publisher was notified, or died before it could be notified.
+   */
   upToPosition: number;
 }
 

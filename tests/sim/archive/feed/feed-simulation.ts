@@ -3,9 +3,9 @@
  * A whole feed under a seed: a publisher, a plain subscriber, an archive and late joiners. They and their drivers stop,
  * die, stand still and return. What must hold:
  *
- * - an accepted message is recorded, or its publisher is told;
+ * - an accepted message is recorded, or its publisher is notified;
  * - a late joiner gets each message once and in order, or an error with the true cause;
- * - nobody holds back a stream that they don't read.
+ * - no process blocks a stream that it doesn't read.
  */
 import { ArchiveClient } from '@aeron/archive';
 import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
@@ -167,7 +167,7 @@ export class FeedSimulation implements SimulatedRun, Feed {
     machine.isPaused = true;
     await this.#stage.advance(this.random.nextInt(this.random.pick([3000, 15_000])), 2 * STEP_MS);
     machine.isPaused = false;
-    await this.#stage.advance(1500, STEP_MS); // An archive may find now that its driver has given it up.
+    await this.#stage.advance(1500, STEP_MS); // An archive may find now that its driver has timed it out.
   }
 
   async #awaitRecovery(): Promise<void> {

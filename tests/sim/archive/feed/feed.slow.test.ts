@@ -415,7 +415,7 @@ describe('the claims and batches of a publication with autoRecover', () => {
     const { publication } = await resuming();
     const tryClaim = jest.spyOn(ExclusivePublication.prototype, 'tryClaim');
     const { claim, position } = claimOf(publication, 'held');
-    tryClaim.mock.calls[0]?.[1].abort(); // as a media driver that takes the publisher for dead
+    tryClaim.mock.calls[0]?.[1].abort(); // as a media driver that considers the publisher dead
     const wait = client.awaitDurable(0, position);
     wait.catch(() => undefined); // it may reject before the test checks it below
     await stage.advance(1000, STEP_MS);

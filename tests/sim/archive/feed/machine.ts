@@ -48,7 +48,7 @@ export class Machine {
     } satisfies ArchiveClientOptions;
   }
 
-  /** Starts what is not running, and replaces an archive that has ended because it lost its driver. */
+  /** Starts what is not running, and replaces an archive that has stopped because it lost its driver. */
   async start(): Promise<void> {
     if (this.#running.get('archive')?.server.invoker.isClosed) {
       await this.end('archive', 'kill');
@@ -61,7 +61,7 @@ export class Machine {
     }
   }
 
-  /** An archive ends together with its driver. */
+  /** An archive stops together with its driver. */
   async end(part: Part, ending: Ending): Promise<void> {
     for (const each of new Set(['archive', part] as const)) {
       const running = this.#running.get(each);

@@ -23,7 +23,7 @@ export interface Feed {
   onViolation(violation: Error): void;
 }
 
-/** One life of a program. */
+/** One incarnation of a program. */
 interface Process {
   readonly options: ArchiveClientOptions & { readonly platform: SimulatedPlatform };
   readonly signal: AbortSignal;

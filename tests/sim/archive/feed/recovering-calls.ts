@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The claims and batches of a publisher with `resume`. */
+/** The claims and batches of a publisher with `autoRecover`. */
 import type { RecoveringPublication } from '@aeron/archive';
 import { AtomicBuffer, BufferClaim } from '@aeron/client';
 import { toVector } from '@aeron/client/internal';
@@ -87,7 +87,7 @@ export class RecoveringCalls {
     }
   }
 
-  /** Faults meet an open claim. */
+  /** Faults hit an open claim. */
   async #holdClaim(pause: Pause): Promise<void> {
     const claim = new BufferClaim();
     const position = this.#claim(claim);

@@ -121,7 +121,7 @@ export class BackupFixture {
     return { platform, server };
   }
 
-  /** Starts a backup in a process of its own. */
+  /** Starts a backup in a separate process. */
   async startBackup(options: ClusterBackupOptions = {}) {
     const platform = this.#process(VAULT);
     const backup = await ClusterBackup.launch({

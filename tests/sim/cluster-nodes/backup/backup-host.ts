@@ -27,7 +27,7 @@ export class BackupHost {
     return new BackupDirectory(this.files, BACKUP).load().points;
   }
 
-  /** @returns the status and the output, or the error. */
+  /** @returns the exit code and the output, or the error. */
   run(command: string, options?: ClusterToolOptions): Promise<string> {
     const words = command === 'backup' ? [command, this.stage.endpoints] : command.split(' ');
     return this.stage.tool(VAULT, BACKUP, words, options).catch((error) => `${error.code} ${error.message}`);

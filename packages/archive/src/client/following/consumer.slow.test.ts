@@ -28,7 +28,7 @@ describe('a named consumer', () => {
     }
   };
 
-  /** Reads so many messages, deals with all of them, and ends. */
+  /** Reads and processes this many messages, and then stops. */
   const consume = async (count: number, options: Partial<ConsumeOptions> = {}, recordingId = 0): Promise<string[]> => {
     const texts: string[] = [];
     const controller = new AbortController();
@@ -38,7 +38,7 @@ describe('a named consumer', () => {
       const { value } = await stage.settle(messages.next());
       texts.push(value?.text() ?? 'end');
     }
-    const another = messages.next().catch(() => undefined); // by asking for it, the last one has been dealt with
+    const another = messages.next().catch(() => undefined); // requesting it marks the previous message as processed
     await stage.advance(10);
     controller.abort();
     await stage.settle(another);

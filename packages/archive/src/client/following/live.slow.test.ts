@@ -9,7 +9,7 @@ import { FROM_LIVE } from './follow-recording.ts';
 import { PersistentSubscription } from './persistent-subscription.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
-/** The driver takes the stream from a subscriber that keeps the publisher waiting. */
+/** The driver drops a subscriber that blocks the publisher. */
 const LOSABLE_CHANNEL = `${CHANNEL}|tether=false`;
 const STREAM_ID = 1001;
 const MESSAGE_COUNT = 1500;

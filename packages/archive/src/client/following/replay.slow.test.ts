@@ -27,7 +27,7 @@ describe('the messages of a recording', () => {
     ({ recordingId } = recorded.recording);
   });
 
-  /** Numbered messages. @returns the position behind the last one. */
+  /** Numbered messages. @returns the position after the last one. */
   const publish = async (count: number): Promise<number> => {
     let position = 0;
     for (const end = published + count; published < end; published++) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A recording can change between a reader's look at it and the start of the replay. */
+/** A recording can change between a reader's check and the start of the replay. */
 import { ArchiveFixture } from '../../testing/archive-fixture.ts';
 import { ArchiveClient } from '../archive-client.ts';
 

@@ -3,7 +3,7 @@ import { AckedPositions, findConflict, type InterruptedStream } from './recovery
 
 describe('a response about position 128', () => {
   it.each([
-    // the stage, the archive's safest stage, interrupted; then: confirmed, settled as recorded, as durable, released
+    // the stage, the archive's safest stage, interrupted; then: acknowledged, settled as recorded, as durable, released
     ['durable', 'durable', false, [128, 128, 128, true]],
     ['durable', 'durable', true, [128, 128, 128, false]],
     ['recorded', 'durable', false, [64, -1, -1, false]],

@@ -59,7 +59,7 @@ function start() {
   }
   const { disk } = world.host('archive');
 
-  /** Repeats a call in later duty cycles. @returns its last result. */
+  /** Retries a call in later duty cycles. @returns its last result. */
   const settled = <Result>(call: () => Result): Result => {
     for (let count = 0; count < 8; count++) {
       call();

@@ -22,7 +22,7 @@ function fail(): never {
   throw new Error('no user directory');
 }
 
-/** Asks everybody one question. */
+/** Asks every client one question. */
 class Questioner implements Authenticator {
   readonly #completed = new Map<number, string>();
 

@@ -228,7 +228,7 @@ it('deleting many files of several recordings blocks no client', async () => {
     expect(await client.ask('PurgeRecordingRequest', { recordingId })).toBe(FILES);
   }
   const before = countFiles();
-  await stage.advance(50); // the rate is the subject
+  await stage.advance(50); // the test is about the rate
   // One in each duty cycle, or a slow disk would hold up all clients.
   expect(before - countFiles()).toBeLessThanOrEqual(50);
   expect(before - countFiles()).toBeGreaterThan(25);

@@ -12,7 +12,7 @@ import type { ArchiveOptions } from '../archive-options.ts';
 const FRAME_LENGTH = 64;
 const TEXTS = ['first', 'second', 'third'];
 const END = TEXTS.length * FRAME_LENGTH;
-/** After this time the confirmation of a commit is on the disk. */
+/** After this time the sync marker of a commit is on the disk. */
 const CONFIRMATION_MS = 120;
 const SYNC_LEVELS: [string, ArchiveOptions][] = [
   ['by default', {}],
@@ -71,7 +71,7 @@ describe('group commit', () => {
       await stage.tick();
     }
     expect(await stage.settle(member.client.getRecordingPosition(0))).toBe(END);
-    // The running sync, and one for all that came meanwhile.
+    // The running sync, and one for all data that arrived during it.
     await stage.settle(member.client.awaitRecorded(0, publication.position), 2 * 200 + 50);
     stage.host.disk.faults.syncMs = 1;
     await member.restart('lost');
@@ -426,7 +426,7 @@ describe('damage', () => {
         await stage.tick();
       }
       await stage.settle(Promise.all([confirming, member.client.tryStopRecordingByIdentity(0)]));
-      await stage.advance(3 * syncMs); // the stop syncs the confirmation without delay
+      await stage.advance(3 * syncMs); // the stop syncs the sync marker without delay
       const cut = member.copyFiles().get('0-0.rec')?.fill(0, END);
       await member.restart('lost', () => member.replaceFile('0-0.rec', cut));
       const corruption = await member.run((session) => verifyRecording(session, 0));

@@ -202,7 +202,7 @@ describe('a replication', () => {
   });
 
   it('keeps its session with the source during a long catch-up, and then joins the live stream', async () => {
-    // Java Aeron ends a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
+    // Java Aeron closes a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
     // default.
     const { stage, source, destination } = await openStage(
       { sessionLivenessCheckIntervalNs: '1ms' },

@@ -10,7 +10,7 @@ import { ModuleLogReader } from './module-log-reader.ts';
 const COMMIT_POSITION = 1408;
 const END_POSITION = COMMIT_POSITION + 64;
 
-/** An image with one fragment behind the commit position. */
+/** An image with one fragment beyond the commit position. */
 function imageWith(flags: number): Image {
   const buffer = AtomicBuffer.allocate(32);
   new CLUSTER_SCHEMA.messages.TimerEvent.Flyweight().wrapAndApplyHeader(buffer, 0);

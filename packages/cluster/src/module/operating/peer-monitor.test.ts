@@ -3,7 +3,7 @@ import { warningLogger } from '@aeron/core/internal-testing';
 import type { Contact } from '../peers/member-inbox.ts';
 import { PeerMonitor } from './peer-monitor.ts';
 
-/** Restarts member 1 six times, with 20 s of silence each. @returns the warnings of its leader. */
+/** Restarts member 1 six times, each time unreachable for 20 s. @returns the warnings of its leader. */
 function warningsOfRestarts(upMs: number, hasStopped: boolean, inSyncFollowerIds: number[]): string[] {
   const warnings: string[] = [];
   let contact: Contact | undefined;

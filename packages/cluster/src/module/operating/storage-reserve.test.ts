@@ -4,7 +4,9 @@ import { StorageReserve } from './storage-reserve.ts';
 
 const nothing = (): void => undefined;
 
-/** The snapshots that a leader takes while a member says in every second recovery probe that it lacks room. */
+/**
+ * The snapshots that a leader takes while a member reports in every second recovery probe that it is low on disk space.
+ */
 function snapshotCountFor(memberId: number): number {
   let count = 0;
   const dependencies = {

@@ -137,7 +137,7 @@ describe('the inbox', () => {
       receive(
         encode('ReadHeartbeat', READ, {}),
         encode('NoServiceDigest', { memberId: 1, serviceId: 0, logPosition: 0 }, {}),
-        query.slice(0, query.capacity - 4), // as programs written for Java Aeron send it
+        query.slice(0, query.capacity - 4), // as applications written for Java Aeron send it
         encode('CommitPosition', COMMIT, {}),
       ),
     ).toEqual({ errors: [], types: ['reads: ReadHeartbeat', 'backups: BackupQuery', 'CommitPosition'] });

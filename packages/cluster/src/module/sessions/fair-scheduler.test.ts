@@ -12,7 +12,7 @@ const SEEDS = [1, 2, 3];
 /** A session that sends its next call when the last one is done. */
 class Client extends SessionAccount {
   costMs = 1;
-  /** The price of the next call. */
+  /** The estimated cost of the next call. */
   priceMs = 0;
   /** The service pauses for this long within the next call. */
   pauseMs = 0;

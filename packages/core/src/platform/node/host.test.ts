@@ -35,7 +35,7 @@ describe('NodeHost in a worker thread', () => {
     expect(threadId).not.toBe(host.threadId);
     expect(host.isProcessAlive(threadId)).toBe(true);
     await worker.terminate();
-    // The kernel wakes those who wait for a thread before it releases the id.
+    // The kernel wakes the waiters for a thread before it releases the id.
     for (let i = 0; i < 120_000 && host.isProcessAlive(threadId); i++) {
       await delay(1);
     }

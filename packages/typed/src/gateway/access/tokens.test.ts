@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Who gets in with a token, and for how long. The files are real, because a gateway has no platform. */
+/** Who is admitted with a token, and for how long. The files are real, because a gateway has no platform. */
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

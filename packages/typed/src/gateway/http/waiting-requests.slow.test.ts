@@ -37,7 +37,7 @@ function start() {
 }
 
 function usedBytes(): number {
-  // Buffers are freed beside the program, so only a second collection is sure to see that.
+  // Buffers are freed in the background, so only a second collection is sure to see that.
   collect();
   collect();
   const { heapUsed, arrayBuffers } = process.memoryUsage();

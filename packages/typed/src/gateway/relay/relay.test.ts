@@ -12,7 +12,7 @@ import { chooseEvicted, Relay } from './relay.ts';
 import type { UpstreamListener } from './relay-dependencies.ts';
 import { TopicTail } from './topic-tail.ts';
 
-/** A relay whose leader is the test. Each session has the id of its connection, counted from 1. */
+/** A relay for which the test acts as the leader. Each session has the id of its connection, counted from 1. */
 function start() {
   const timers = new Set<() => void>();
   const sent: string[] = [];
@@ -125,7 +125,7 @@ it('bounds the memory of empty requests that wait', () => {
   const clients = Array.from({ length: 70 }, () => connect('eve'));
   leader.onThrottled('eve', true);
   for (const { send } of clients) {
-    send(0, 0, 9000); // so many fit one read from a socket
+    send(0, 0, 9000); // this many fit one read from a socket
   }
   expect(clients.flatMap(({ heard }) => heard)).toContain('LIMIT_REACHED');
 });

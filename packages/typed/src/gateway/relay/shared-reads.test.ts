@@ -25,7 +25,7 @@ const ONE_MESSAGE = READ_RESULT.pack({
 });
 const range = (length: number) => Array.from({ length }, (_, index) => index);
 
-/** A relay whose leader and clock are the test. */
+/** A relay whose leader and clock the test controls. */
 function open() {
   const fixture = { nowMs: 0, sendMs: 0, hasCapacity: true, served: [] as string[], closeCount: 0 };
   const pendingQueries: { sessionId: number; id: number; name: string; topic: string }[] = [];

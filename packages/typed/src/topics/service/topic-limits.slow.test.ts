@@ -117,7 +117,7 @@ function start(
         messages = take({ ...of, failed: messages }).messages;
       }
     };
-    /** @returns how many messages of 100 KB the topic has taken before it refused one; at most 200. */
+    /** @returns how many messages of 100 KB the topic accepted before it refused one; at most 200. */
     const fill = (topic: string): number =>
       range(200).filter(() => codeOf('aeron.publish', { topic, records: recordOf(100_000) }) === null).length;
     return { command, codeOf, take, holdAll, failAll, fill, worker };
@@ -411,7 +411,7 @@ it('the messages that the workers of one caller hold leave space for those of an
   const counts = range(12).map((index) => hold(eve, `w${index}`));
   expect([counts[0], counts.at(-1), hold(ann, 'own')]).toEqual([10_000, 120, 10_000]);
   expect(requests.usage().inFlightMemoryBytes.identity).toBe('eve');
-  // A worker of another topic waits for that room.
+  // A worker of another topic waits for that capacity.
   const other = { ...OF, topic: 'other' };
   eve.codeOf('aeron.create', { topic: 'other', settings: {} });
   eve.codeOf('aeron.publish', { topic: 'other', records: Buffer.concat(Array(200).fill(recordOf(0))) });
@@ -445,7 +445,7 @@ it('a million waiting retries fit the default limit, and a healthy key continues
   codeOf('aeron.join', { ...OF, ...JOIN, maxDeliveries: 5 });
   const consumer = sharedConsumerOf(state.topics.get('t'), 'c');
   const { deliveries } = consumer;
-  // The way through the log would take a minute.
+  // Going through the log would take a minute.
   for (let key = 1; key <= 1_000_000; key++) {
     const row = deliveries.add(0, key, 8, false);
     deliveries.enqueue(row);

@@ -603,7 +603,7 @@ it('whatever workers report, a key has one holder, each message ends in its orde
       for (const key of range(4, 1)) {
         const ofKey = range(fixture.deliveries.scalars.nextId).filter((each) => keys[each] === key);
         const waiting = ofKey.filter((each) => open.includes(each));
-        // A worker that has failed at a message does not begin its followers, but may not have returned them yet.
+        // A worker that failed on a message does not start the following messages, but may not have returned them yet.
         const holders = [...workers.leases.values()].filter((each) =>
           fixture.deliveries.idsOf(each).includes(waiting[0] as number),
         );

@@ -5,7 +5,7 @@ import { messageCountAt } from './send-batch.ts';
 const NO_CUTTING = 0;
 const SEGMENT_LENGTH_MAX = 32768;
 
-/** Splits a run into messages. @returns number of datagrams of each message. */
+/** Splits a batch into messages. @returns number of datagrams of each message. */
 function split(lengths: readonly number[], segmentLengthMax: number): number[] {
   const run = Int32Array.from(lengths);
   const counts: number[] = [];
