@@ -189,7 +189,7 @@ export class ServiceSnapshots {
       // Interleaves copying and writing, which frees memory and shows the module that the snapshot is progressing.
       for (let step = copying.next(); step.done !== true; step = copying.next()) {
         this.#copyStep = step.value;
-        yield recording.next().value as string; // the recording can't end before the copy does
+        yield recording.next().value as string; // never finishes before the copy
       }
       this.#copyStep = '';
       onFrozen();

@@ -14,25 +14,19 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/**
- * How often the thread's CPU times are sampled. The parts of a pause are measured from the last sample, so they can
- * include up to this much time from before the pause.
- */
+/** Interval between samples of the thread's CPU times. A pause's breakdown can include this much earlier time. */
 const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
-/**
- * A pause is reported after this delay, because the runtime reports a garbage collection only in a later event loop
- * iteration.
- */
+/** Delay before a pause is reported, because Node reports a GC only in a later event loop iteration. */
 const REPORT_DELAY_NS = 100 * NS_PER_MS;
-/** Shorter pauses share one log message in each period, so that a busy machine does not flood the log. */
+/** A pause of this length is logged individually. Shorter ones are summarised once per period. */
 const LONG_PAUSE_NS = 1e9;
-/** After a long pause, this is the limit for one period. */
+/** The threshold for individual logging during the period after a long pause. */
 const REPEATED_LONG_PAUSE_NS = 5e9;
 const PERIOD_NS = 60e9;
 /** A cause is named only if it took at least this fraction of the pause. */
 const MIN_FRACTION = 0.2;
 
-/** What is known about a pause of a thread. The parts can overlap. */
+/** The breakdown of a thread pause. The durations can overlap. */
 export interface PauseInfo {
   readonly durationNs: number;
   readonly gcNs: number;
@@ -93,7 +87,6 @@ interface Stall extends Omit<PauseInfo, 'gcNs'> {
 const NO_PAUSES = { count: 0, totalNs: 0, longestNs: 0, longestText: '' as MessageText };
 
 export class PauseMonitor {
-  /** The time from which the next `poll` is due. */
   pollAtNs = 0;
   /** The end of the last stall of this thread. */
   stallEndNs = Number.NEGATIVE_INFINITY;
@@ -104,10 +97,7 @@ export class PauseMonitor {
   /** Undefined until the first `poll`, and in a simulation. */
   #watch: ThreadWatch | undefined;
   #sample: ThreadTimes | undefined;
-  /**
-   * The sample before `#sample`, if that was taken late in its pass. A stall is detected only in the next pass, and a
-   * sample from after the stall would hide what the thread did.
-   */
+  /** The previous sample, kept if `#sample` was taken late and so may already include a stall not yet detected. */
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
   #periodEndNs = Number.NEGATIVE_INFINITY;
@@ -121,10 +111,7 @@ export class PauseMonitor {
     this.#dependencies = dependencies;
   }
 
-  /**
-   * Samples the thread's times, and reports past stalls. Call it in the monitored thread, once the component has
-   * started. Earlier stalls do not matter, because nothing waits for the component yet.
-   */
+  /** Samples the thread's times, and reports past stalls. Call it in the monitored thread, after startup. */
   poll(nowNs: number): void {
     if (nowNs < this.pollAtNs) {
       return;
@@ -153,8 +140,7 @@ export class PauseMonitor {
   /** Called when a duty cycle of this thread took too long. */
   readonly onStall = (durationNs: number): void => {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
-    // A stall that was just recorded is not recorded again. A module that shares its thread can run several times in
-    // one pass, and sees the same stall each time. On a real clock, no two stalls are equally long.
+    // Ignores duplicates: a module that shares its thread can report the same stall several times in one duty cycle.
     const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
     if (!this.#isWatching || isSame || nowNs - this.stallEndNs < durationNs / 2) {
       return;
@@ -191,7 +177,7 @@ export class PauseMonitor {
     this.#watch?.close();
   }
 
-  /** The time since the last call in which the whole process was stopped, and which `nanoTime` excluded. */
+  /** Returns the time since the last call for which the process was suspended, which `nanoTime` excludes. */
   #takeExcludedNs(): number {
     const { clock } = this.#dependencies.platform;
     const newNs = Math.max(0, elapsedNs(clock) - clock.nanoTime() - this.#excludedNs);

@@ -26,7 +26,7 @@ export const CONSENSUS_SUBJECT = 'consensus';
 export type ProblemCode = AeronErrorCode | 'WAITING';
 
 /**
- * These codes can be caused by any other code, including the earlier codes in this list. So the label lists them last.
+ * Codes that can be a consequence of other problems, including earlier ones in this list. The label lists them last.
  */
 const SECONDARY_CODES: readonly ProblemCode[] = [
   'REPAIR_NEEDED',
@@ -44,7 +44,7 @@ interface OpenProblem {
   readonly text: string;
   readonly isWarned: boolean;
   readonly elapsedMs: () => number;
-  /** Logs that the problem is resolved, for each code that the subject had. */
+  /** For each code that the subject had, a callback that logs its resolution. */
   readonly ends: Map<ProblemCode, () => void>;
 }
 
@@ -77,8 +77,8 @@ export class Readiness {
       elapsedMs: logger.startTimer(),
       ends: new Map(),
     };
-    // Only the first report of a code decides, because the evidence of a startup or shutdown disappears before the wait
-    // is over.
+    // Only a code's first report uses `isUsual`, because the signs of a startup or shutdown vanish before the wait
+    // ends.
     const isWarned =
       code !== 'WAITING' &&
       (problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= EXPECTED_WAIT_MS);
@@ -102,12 +102,12 @@ export class Readiness {
     return this.#problems.get(subject)?.text;
   }
 
-  /** Whether there is any problem that is more than a `WAITING`. */
+  /** Whether there is any problem other than `WAITING`. */
   get hasFault(): boolean {
     return this.#problems.size > 0 && [...this.#problems.values()].some(({ code }) => code !== 'WAITING');
   }
 
-  /** Transfers a problem to a subject that decides when it is resolved. No-op if `from` has no problem. */
+  /** Moves a problem to another subject, which must then clear it. No-op if `from` has no problem. */
   transfer(from: string, to: string): void {
     const problem = this.#problems.get(from);
     if (problem !== undefined) {
@@ -118,7 +118,6 @@ export class Readiness {
     }
   }
 
-  /** No-op if the subject has no problem. */
   clear(subject: string): void {
     const problem = this.#problems.get(subject);
     if (problem !== undefined) {
@@ -130,7 +129,7 @@ export class Readiness {
     }
   }
 
-  /** A label is short, so the cause comes first, and a message is truncated before its code is. */
+  /** Writes the problems to the counter's label, root causes first. Truncates messages to fit, but never codes. */
   #publish(): void {
     const problems = [...this.#problems.values()].sort(
       (a, b) => SECONDARY_CODES.indexOf(a.code) - SECONDARY_CODES.indexOf(b.code),
@@ -159,17 +158,10 @@ export function readProblems(counters: CountersReader, clusterId: number): strin
   );
 }
 
-/**
- * In the label of the `CLUSTER_DISK_LEVEL` counter, this string precedes the ids of the members that are low on disk
- * space.
- */
+/** Precedes the ids of the members that are low on disk space, in the `CLUSTER_DISK_LEVEL` label. */
 export const LOW_MEMBERS_MARK = ' lowMemberIds=';
 
-/**
- * Returns a warning about members that are low on disk space. Such a member stays ready, because clients must reach it
- * to delete data.
- * @returns undefined if all members have enough space.
- */
+/** Returns a warning if members are low on disk space. They stay ready, so that clients can delete data. */
 export function readDiskWarning(counters: CountersReader, clusterId: number): string | undefined {
   const counter = findClusterCounter(counters, 'CLUSTER_DISK_LEVEL', clusterId);
   const ids = counter && counters.getCounterLabel(counter.counterId).split(LOW_MEMBERS_MARK)[1];

@@ -84,12 +84,12 @@ export class MemberHarness {
     return this.step({ type: 'tick' }, elapsedMs);
   }
 
-  /** The archive has synced the log up to `recordedPosition`. */
+  /** Reports that the archive has synced the log up to `recordedPosition`. */
   record(recordedPosition: number, polledPosition = 0): this {
     return this.step({ type: 'logProgress', recordedPosition, polledPosition });
   }
 
-  /** Requests the member's vote. */
+  /** Requests the member's vote, and returns whether it was granted. */
   grants(fields: Partial<RequestVote> = {}): boolean {
     const request = requestVote(fields);
     this.effects.length = 0;
@@ -97,7 +97,7 @@ export class MemberHarness {
     return responses.some((response) => response.type === 'Vote' && response.vote);
   }
 
-  /** All other voters report the log with which this member starts, so it campaigns if it may. */
+  /** Makes all other voters report the same log as this member, so that it becomes a candidate if allowed. */
   campaign(protocolVersion = OWN_VERSION): this {
     for (const followerMemberId of this.rules.voters.otherIds) {
       this.step(canvass({ followerMemberId, protocolVersion }));
@@ -197,7 +197,7 @@ export function commitPosition(logPosition: number, leadershipTermId = 3, leader
   return { type: 'CommitPosition', leadershipTermId, logPosition, leaderMemberId };
 }
 
-/** Member 1 leads a term that follows term 2 at `position`. It has committed nothing yet. */
+/** Returns member 1's announcement of a term that follows term 2 at `position`, with nothing committed. */
 export function leaderOf(termId: number, position = LOG_POSITION): NewLeadershipTerm {
   return {
     ...newLeadershipTerm,

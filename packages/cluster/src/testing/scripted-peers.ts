@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A consensus module and a member that do only what a test tells them. */
+/** Test doubles for a consensus module and a cluster member. */
 import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
 import type { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import {
@@ -159,7 +159,7 @@ export class ScriptedModule {
     });
   }
 
-  /** The leader is lost: the service gets no more of the log. */
+  /** Simulates the loss of the leader by revoking the log publication. */
   loseLog(): void {
     this.#openLog.publication.revoke();
   }
@@ -201,7 +201,7 @@ export class ScriptedModule {
     });
   }
 
-  /** Lets the service read up to here. */
+  /** Sets the commit position, up to which the service may read. */
   commit(position = this.logPosition): void {
     this.#commitPosition.set(position);
   }

@@ -120,11 +120,7 @@ export class ClusterTool {
   }
 }
 
-/**
- * Resolves the options of a tool.
- * @param table the settings of the tool. They must include all settings of cluster-tool.
- * @throws ConfigurationError.
- */
+/** Resolves a tool's options. `table` must include all settings of cluster-tool. @throws ConfigurationError. */
 export function createToolContext<Table extends SettingsTable>(
   directory: string,
   table: Table,

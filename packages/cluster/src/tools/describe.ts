@@ -13,8 +13,6 @@ import { withNodeArchive } from './live-node.ts';
 import { awaitMark, type Mark, NO_MARK_TEXT, readMark, readServiceMarks } from './mark-files.ts';
 import { type ClusterToolContext, fail, fieldsText, runTask } from './tool-context.ts';
 
-// `describe` and `errors` print the content of the mark files. Both work on running and on stopped nodes.
-
 const HEADER = {
   name: 'MarkFileHeader',
   templateId: 200,
@@ -146,7 +144,6 @@ function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, Par
   });
 }
 
-/** Returns the arguments of `print` for one entry of the snapshot: its text, and its fields for JSON output. */
 function entry(title: string, fields: object, more = ''): Parameters<Print> {
   return [`${title}: ${fieldsText(fields, ' ')}${more}`, { entry: title, ...fields }];
 }

@@ -19,7 +19,7 @@ const DEFAULTS = {
   'aeron.publication.unblock.timeout': '700s',
 };
 
-/** A new path for temporary files. */
+/** Returns a unique path for temporary files. */
 export function scratchDirectoryOf(call: ClusterToolContext): string {
   const { clock, files, host } = call.platform;
   const name = `cluster-tool-${host.pid}-${Math.floor(clock.nanoTime())}`;
@@ -70,7 +70,7 @@ export async function withEmbeddedArchive<Result>(
   }
 }
 
-/** These log messages are routine in a tool. Its service replays a whole log, and no client waits for it. */
+/** Log codes that are routine in a tool, whose service replays a whole log without clients. */
 const UNPRINTED_CODES: readonly LogCode[] = [
   'STARTED',
   'STOPPED',

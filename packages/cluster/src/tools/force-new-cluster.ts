@@ -22,7 +22,7 @@ import {
 import { corruptionMessage, ownLogOf, recordingsOf, stopOrInfinity } from './stored-log.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
-/** This tool reads the catalog as it is, whereas a starting archive restores it from the commit files. */
+/** Advice for a corrupt catalog, which a starting archive rebuilds from its commit files but this tool does not. */
 const START_ONCE = 'In case only the archive catalog is corrupt, start the member once, stop it, and retry';
 
 export function forceNewCluster(call: ClusterToolContext): Promise<number> {
@@ -85,7 +85,7 @@ function force(call: ClusterToolContext, record: MemberRecord, store: (incarnati
 }
 
 /**
- * Checks that the member has an intact point to start from, and all committed entries after it.
+ * Checks that the member has an intact recovery point, and all committed entries after it.
  *
  * It prints the last term and the end of the log, by which an operator chooses among the surviving members. The commit
  * position can't rank them, because a follower receives and stores it only after the leader has responded to the
@@ -155,7 +155,7 @@ function verifySnapshots(
   }
 }
 
-/** Reads the log after the snapshots, because the catalog does not have the end of a recording after a crash. */
+/** Finds the intact end of the log by reading it, because the catalog has no stop position after a crash. */
 function intactEndOf(
   { directory, print }: ClusterToolContext,
   log: ArchivedRecording,

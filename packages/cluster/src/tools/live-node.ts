@@ -55,8 +55,8 @@ export async function withNode<Result>(
 }
 
 /**
- * Shows that the command is waiting, and rejects when the node has exited or `done` is aborted. It rejects one check
- * late, so that a command that stops the node can report its own outcome.
+ * Prints progress, and rejects when the node exits or `done` is aborted. It waits one more check after an exit, so that
+ * a command that stops the node can report its own outcome.
  */
 async function watchNode(call: ClusterToolContext, isGone: () => boolean, done: AbortSignal): Promise<never> {
   for (let count = 1, wasGone = false; ; count++) {
@@ -86,8 +86,7 @@ function connect(call: ClusterToolContext, header: MarkFileHeaderFields, signal:
     signal,
     aeronDirectoryName: header.aeronDirectory,
     clientName: CLIENT_NAME,
-    // The default handler prints a stack. A fatal error closes the client, and the command then explains what that
-    // means.
+    // Prints a warning instead of a stack trace. Fatal errors are skipped, because the command reports them itself.
     errorHandler: (error) =>
       (isAeronError(error) && error.isFatal) || call.print(`warning: ${error.message}`, { warning: error.message }),
   });
@@ -99,7 +98,7 @@ export function withNodeArchive<Result>(
   act: (archive: AeronArchive) => Promise<Result>,
 ): Promise<Result> {
   const actOnArchive = async ({ aeron, header }: LiveNode): Promise<Result> => {
-    // The tool may have the member's settings, whose control channel and stream id are those for remote clients.
+    // Overrides the control channel and stream id, because the member's settings have those for remote clients.
     const archive = await AeronArchive.connect({
       aeron,
       properties: call.properties,
@@ -137,10 +136,7 @@ export function nodeVersion({ aeron: { countersReader }, header }: LiveNode): st
   return / version=(\S+)/.exec(label ?? '')?.[1];
 }
 
-/**
- * Whether the consensus module is Java Aeron's. That module lacks our additional counters, and ignores our additional
- * requests.
- */
+/** Whether the consensus module is Java Aeron's, which lacks this implementation's extra counters and requests. */
 export function isJavaMember(node: LiveNode): boolean {
   return nodeCounter(node, 'PROBLEMS') === undefined;
 }
@@ -151,22 +147,15 @@ export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterNam
 }
 
 const FRAGMENT_LIMIT = 10;
-/**
- * How long to wait for the response after a withdrawal. It is longer than a member itself waits for the outcome of a
- * withdrawn request.
- */
+/** Timeout for the response after a cancellation. It exceeds the member's own wait for the outcome. */
 const CANCEL_TIMEOUT_MS = 5000;
 
 interface ModuleRequest<Name extends ClusterMessageName, Response> {
   readonly name: Name;
   readonly fields: ClusterMessageFields<Name>;
   readonly timeoutMs: number;
-  /**
-   * The message that withdraws the request. It is sent if the command is interrupted after the request was sent. The
-   * tool then waits a little longer for the response.
-   */
+  /** The message that cancels the request, sent if the command is interrupted while it awaits the response. */
   readonly cancellation?: ClusterMessageFields<Name> | undefined;
-  /** Called when the request has been sent. */
   readonly onSent?: () => void;
   /** The handlers that decode the response. Each returns undefined if the message responds to another request. */
   readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Response | undefined>;

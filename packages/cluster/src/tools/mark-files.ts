@@ -24,10 +24,7 @@ export interface Mark {
   readonly errorLog: AtomicBuffer;
 }
 
-/**
- * Whether a consensus module or a backup has run in the directory. It waits for the mark file for as long as the
- * setting `timeoutNs` allows.
- */
+/** Waits up to `timeoutNs` for a mark file. @returns whether a module or backup has run in the directory. */
 export async function awaitMark(call: ClusterToolContext): Promise<boolean> {
   const { files } = call.platform;
   const exists = (): boolean => files.kind(markPath(call)) === 'file' && files.length(markPath(call)) > 0;
@@ -88,9 +85,8 @@ export function isStopped(call: ClusterToolContext): boolean {
 }
 
 /**
- * Whether the node's process is gone. A Java node does not lock its mark file, so `isStopped` detects its death only
- * after 10 s. This function is quicker, but can be wrong about a paused node in another container. So it must not
- * permit a change of files.
+ * Whether the node's process has exited. Faster than `isStopped`, which takes 10 s for a Java node, but can be wrong
+ * about a paused node in another container. So never rely on it before modifying files.
  */
 export function hasExited(call: ClusterToolContext, { pid }: MarkFileHeaderFields): boolean {
   const { clock, host } = call.platform;

@@ -19,10 +19,7 @@ import { type ClusterToolContext, fail, fieldsText } from './tool-context.ts';
 
 const HEADING = ['ID', 'ADDRESS', 'ROLE', 'STATE', 'BEHIND', 'LAST CONTACT', 'APP VERSION', 'BUILD', 'NEWEST LEVEL'];
 const QUERY_TIMEOUT_MS = 5000;
-/**
- * A Java member counts as unreachable after this long without contact. It is five of Java Aeron's default heartbeat
- * intervals.
- */
+/** A Java member counts as unreachable after this long without contact: five default heartbeat intervals. */
 const JAVA_CONTACT_TIMEOUT_MS = 1000;
 
 /** The cluster as one member sees it. */
@@ -129,10 +126,7 @@ function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: numbe
 
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
 
-/**
- * Queries the member for the states of all members, which it gets from its leader.
- * @returns undefined while the member is starting.
- */
+/** Queries the member for the leader's view of all members. @returns undefined while it is starting. */
 async function queryStates(call: ClusterToolContext, node: LiveNode): Promise<KnownMember[] | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
   const response = await requestFromModule<'MemberRequest', OperatorResponseFields>(call, node, {
@@ -146,10 +140,7 @@ async function queryStates(call: ClusterToolContext, node: LiveNode): Promise<Kn
   return response?.isDone ? JSON.parse(response.text) : undefined;
 }
 
-/**
- * Derives the states of the members from the response of a Java member. Only a leader knows the positions of the other
- * members.
- */
+/** Derives the member states from a Java member's response. Only a leader knows the others' positions. */
 function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, passiveMembers }: ClusterMembership) {
   const ownPosition = activeMembers.find((member) => member.memberId === memberId)?.logPosition ?? 0;
   return [...activeMembers, ...passiveMembers].map((member): KnownMember => {

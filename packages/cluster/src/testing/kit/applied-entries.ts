@@ -37,7 +37,7 @@ export class AppliedEntries {
   readonly #serviceId: number;
   readonly #checksDeterminism: boolean;
   readonly #fail: (error: Error) => void;
-  /** The newest record. At first it stands for the empty log. */
+  /** The newest record, initially a sentinel for the empty log. */
   #last: EntryRecord = {
     author: '',
     appVersion: 0,
@@ -49,7 +49,7 @@ export class AppliedEntries {
     next: [],
   };
   readonly #termEntries = new Set<string>();
-  /** Keyed by log position. It has the first snapshot of each version, because versions may differ in their formats. */
+  /** The first snapshot of each version, by log position. Versions may use different formats. */
   readonly #snapshots = new Map<number, { readonly after: EntryRecord; readonly actionLogs: ActionLog[] }>();
   /** The last entry that each member's state covers, by member id. */
   readonly #applied = new Map<number, EntryRecord>();
@@ -171,7 +171,7 @@ export class AppliedEntries {
   }
 }
 
-/** @returns -1 if there is none. */
+/** Returns the index of the first difference, or -1. */
 function firstDifference(a: ArrayLike<string>, b: ArrayLike<string>): number {
   for (let i = 0; i < Math.max(a.length, b.length); i++) {
     if (a[i] !== b[i]) {

@@ -72,20 +72,14 @@ export class NodeProcess {
   readonly paused = new Set<PartName>();
   /** A client for scripts. Undefined until the driver runs. */
   aeron: Aeron | undefined;
-  /**
-   * The counters, read directly from the CnC file, as a readiness probe does. The client `aeron` is not used for this,
-   * because it can time out while the node keeps running.
-   */
+  /** Reads the counters from the CnC file like a probe, because `aeron` can time out while the node runs. */
   countersReader: CountersReader | undefined;
   readonly #timeline: Timeline;
   readonly #plan: NodeProcessPlan;
   readonly #platform: SimulatedPlatform;
   readonly #parts: Part[] = [];
   readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
-  /**
-   * The number of duty cycles that did work, for each part. A cycle of the driver counts only if the driver's clients
-   * can notice its work.
-   */
+  /** The number of busy duty cycles per part. Driver cycles count only if clients can observe their work. */
   readonly #busyCounts = { driver: 0, archive: 0, module: 0, service: 0 };
   #notificationCount = 0;
   #traffic: DriverTraffic | undefined;
@@ -161,7 +155,7 @@ export class NodeProcess {
     this.#add(this.#invoked('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })));
     let startCount = 0;
     const planStart = (): (() => Promise<Part>)[] => {
-      // A process that was killed during a restart must not replace the services of its successor.
+      // A process that was killed during a restart must not replace the next process's services.
       platform.process.assertAlive();
       return this.#memberStarts(common, startCount++ === 0 ? firstCode : createCode());
     };
@@ -258,10 +252,7 @@ export class NodeProcess {
     }
   }
 
-  /**
-   * Whether the process has used up its CPU share of the current period. A period begins when the process first runs,
-   * not at a fixed time, because one step of the timeline may be longer than the whole share.
-   */
+  /** Whether the process used up its CPU quota. Periods start when it runs, because a step may exceed the quota. */
   #isThrottled(): boolean {
     const { nowMs } = this.#timeline;
     if (nowMs >= this.#cpuPeriodStartMs + CPU_PERIOD_MS) {
@@ -271,8 +262,8 @@ export class NodeProcess {
   }
 
   /**
-   * Stops the main thread for the time of one more sync: its driver, archive, module and timers. The calling code sees
-   * that time pass immediately, and what it sends leaves the machine afterwards.
+   * Simulates a blocking sync, which stalls the main thread's driver, archive, module and timers. The caller's clock
+   * advances immediately, and its messages are sent after the sync.
    */
   #block(): void {
     const { process } = this.#platform;
@@ -339,10 +330,7 @@ class DriverTraffic {
   }
 }
 
-/**
- * The invoker of the kit's own client, which pauses with the driver. After a long pause, it skips one step, because a
- * client that ran before the driver's next heartbeat would consider the driver dead.
- */
+/** Invokes the kit's client. After a long pause it skips a step, so that the driver can send a heartbeat first. */
 function behindItsDriver(aeron: Aeron, { clock }: SimulatedPlatform): Pick<AgentInvoker, 'invoke' | 'isClosed'> {
   const longPauseNs = (aeron.settings.driverTimeoutMs / 2) * NS_PER_MS;
   let lastNs = clock.nanoTime();

@@ -70,7 +70,6 @@ export const FAULTS: Readonly<Record<FaultName, (cluster: FaultedCluster, victim
   'slow-service': (_, victim) => victim.pause('service'),
 };
 
-/** Longer than the heartbeat timeout of a simulated cluster, so that some faults cause elections and some don't. */
 export const FAULT_NAME = Expect.oneOf(...Object.keys(FAULTS));
 export const FAULT_OPTIONS: OptionKinds<FaultOptions> = {
   message: Expect.function,
@@ -117,10 +116,7 @@ export async function runFaults(
   await cluster.snapshot();
 }
 
-/**
- * Runs one round: a fault-free period, one or two faults, and their repair. The next round does not wait until the
- * cluster has recovered.
- */
+/** Runs a fault-free period, injects one or two faults, and heals them without waiting for recovery. */
 async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): Promise<void> {
   const { random, nodes } = cluster;
   await cluster.advance(random.nextBetween(1, MAX_FAULT_FREE_MS));
@@ -140,10 +136,7 @@ async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): 
   }
 }
 
-/**
- * Takes a snapshot, and restarts one follower from it. This reveals any state that the snapshot omits. Such an omission
- * shows only if one member has loaded the snapshot and another has not.
- */
+/** Restarts one follower from a new snapshot, so that any state missing from the snapshot causes a divergence. */
 async function restartFromSnapshot(cluster: FaultedCluster): Promise<void> {
   await cluster.advance(LAST_LOAD_MS);
   await cluster.snapshot();

@@ -15,10 +15,7 @@ export function simulateWork(durationMs: number): void {
   running?.spend(durationMs * NS_PER_MS);
 }
 
-/**
- * The simulated thread of a service. Its clock runs ahead while the service works. The service then waits until the
- * clock of the simulated world has caught up.
- */
+/** A service's simulated thread. Work advances its clock, and it then waits for the world's clock to catch up. */
 export class ServiceThread {
   readonly clock: Clock;
   readonly #worldClock: Clock;

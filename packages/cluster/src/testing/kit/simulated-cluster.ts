@@ -89,15 +89,9 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly log?: (line: string) => void;
   /** @internal Lets a series of simulations use the same memory. */
   readonly memory?: MemoryPool;
-  /**
-   * @internal Runs the agents in a fixed order, so that none lags. It is for tests that count steps. See
-   * docs/internals/testing.md#simulation.
-   */
+  /** @internal Runs the agents in a fixed order, for tests that count steps. */
   readonly hasFixedOrder?: boolean;
-  /**
-   * @internal Whether the kit records and compares what the services do; default true. Instruction counting turns that
-   * off, because it makes the containers do work that those of a real node do not.
-   */
+  /** @internal Whether to record and compare service actions; default true. Off when counting instructions. */
   readonly observesServices?: boolean;
 }
 
@@ -117,7 +111,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   readonly #timeline: Timeline;
   readonly #setup: NodeSetup;
   readonly #nodes: SimulatedNode<Service>[];
-  /** The release that was deployed last. A node that is added gets it. */
+  /** The most recently deployed release, which added nodes also run. */
   #release: Release<Service>;
   #clientDriver: Promise<unknown> | undefined;
 
@@ -515,10 +509,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     }
   }
 
-  /**
-   * @internal Makes each duty cycle take this long while the cluster is idle. The cluster is idle while no stream is
-   * changing and nothing is being reported.
-   */
+  /** @internal Sets the step length while the cluster is idle, i.e. no streams change and nothing is logged. */
   setIdleStep(stepMs: number): void {
     this.#timeline.idleStepMs = stepMs;
   }

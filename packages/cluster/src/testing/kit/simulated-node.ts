@@ -200,8 +200,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     disk.faults.onCall = (operation, path) => {
       if (this.isRunning && changesDisk(operation) && path.includes(pathIncludes) && ++count === n) {
         this.#crash(kind, `operation=${operation} path=${path}`);
-        // The duty cycle still runs while the error unwinds it. So detach the files, to keep its later writes to mapped
-        // memory from reaching them.
+        // Detaches the files, so that writes to mapped memory while the error unwinds do not reach the disk.
         for (const each of this.disk.files()) {
           disk.file('stat', each).detach();
         }

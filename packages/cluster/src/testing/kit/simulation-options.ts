@@ -27,7 +27,7 @@ export interface Release<Service extends ClusteredService = ClusteredService> {
 
 export const APP_VERSION = 'aeron.cluster.app.version';
 
-/** An invalid version counts as the default here. The node reports it when it starts. */
+/** Returns the configured application version, or the default if it is invalid. The node reports that at startup. */
 export function appVersionIn(properties: Readonly<Record<string, string>>): number {
   const { appVersion } = directorySettings.rows;
   return appVersion.parse(properties[APP_VERSION] ?? '').value ?? appVersion.defaultValue;

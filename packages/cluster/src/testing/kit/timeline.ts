@@ -9,7 +9,7 @@ const MAX_STEP_MS = 16;
 /** The cluster is idle after this many steps without a `markActive`. */
 const ACTIVE_STEPS = 24;
 
-/** An error as the trace shows it, after the name of its host. */
+/** Formats an error for the trace. */
 export function reportText(error: Error): string {
   return `reports: ${error.message}${isAeronError(error) ? ` [${error.code}]` : ''}`;
 }
@@ -20,10 +20,7 @@ export class Timeline {
   readonly polledAgents = new Set<PolledAgent>();
   /** The number of times that a script was resumed. */
   resumeCount = 0;
-  /**
-   * A lower bound for the step while nothing happens in the cluster. Raising it makes the simulation faster, because
-   * one step then handles several heartbeats together.
-   */
+  /** The minimum step while the cluster is idle. A larger one is faster, because it covers several heartbeats. */
   idleStepMs = 1;
   /** The length of the current step. No agent runs again before the step has ended. */
   tickMs = 1;
@@ -61,7 +58,7 @@ export class Timeline {
     this.#log?.(line);
   }
 
-  /** Ends the run after this step. The first failure counts. */
+  /** Fails the run after this step. Only the first failure is kept. */
   fail(error: unknown): void {
     this.#failure ??= { error };
   }
@@ -96,7 +93,7 @@ export class Timeline {
       (error) => this.fail(error),
     );
     for (;;) {
-      // All promises that can settle do so before time moves. This makes a run reproducible.
+      // Drains the microtask queue before time advances, which makes the run reproducible.
       await new Promise<void>((resolve) => realTime.setImmediate(resolve));
       if (this.#failure !== undefined) {
         throw this.#failure.error;
