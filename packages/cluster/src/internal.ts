@@ -7,7 +7,7 @@ export { directorySettings } from './config/directory-settings.ts';
 export { requireFeatureLevel, SUPPORTED_LEVELS, type SupportedLevels } from './config/feature-levels.ts';
 export { socketDefaults } from './config/socket-defaults.ts';
 export { DISK_EXHAUSTED, DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel } from './consensus/disk-levels.ts';
-// The main entry exports this too, but importing that would load the consensus module and the tools.
+// Re-exported here because importing the main entry would load the consensus module and the tools.
 export { FILE_BLOCK_HEADER_BYTES } from './files/file-blocks.ts';
 export { storedMembers } from './files/member-record.ts';
 export { DEFAULT_ADDRESS, isAddress, parseMemberAddresses, replyEndpointsOf } from './launcher/port-plan.ts';

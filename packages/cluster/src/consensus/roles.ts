@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The state that a member has only while it is in one role. The state is created when the member enters the role, so
- * nothing of an earlier role remains.
- */
+/** The state that is specific to a role. It is created on entering the role, so nothing of an earlier role remains. */
 
 import type { MessageText } from '@aeron/core/internal';
 import type { Configuration } from './configuration.ts';
@@ -10,18 +7,15 @@ import { DISK_OK, type DiskLevel } from './disk-levels.ts';
 import type { TransferLeadership } from './inputs.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 
-/** The member knows no leader. */
+/** The state of a member that has no leader. */
 export class Elector {
   readonly name = 'ELECTOR';
   readonly sinceMs: number;
   /** The random delay before the member campaigns. It is chosen anew for each nomination. */
   randomDelayMs = 0;
-  /** The leader that ended its term itself, or -1. Candidates do not wait for that member's canvass message. */
+  /** The leader that stepped down voluntarily, or -1. Candidates do not wait for its canvass message. */
   stoppedLeaderId = NULL_VALUE;
-  /**
-   * The terms that this member has skipped: the Java leader of `leadershipTermId` has only empty terms from this
-   * member's last term up to `termId`.
-   */
+  /** The empty terms skipped so far, up to `termId`, as reported by the Java leader of `leadershipTermId`. */
   skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member rejects the leader of a term. */
   rejection: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
@@ -65,9 +59,7 @@ export class Follower {
 export class FollowerProgress {
   readonly memberId: number;
   readonly isVoter: boolean;
-  /**
-   * The position that the follower has acknowledged in this term, or -1. Only this position counts towards the quorum.
-   */
+  /** The position acknowledged in this term, or -1. Only this position counts towards the quorum. */
   ackedPosition = NULL_VALUE;
   /** The position that the follower last reported, in any term. */
   reportedPosition = NULL_VALUE;
@@ -79,11 +71,8 @@ export class FollowerProgress {
   diskLevel: DiskLevel = DISK_OK;
   /** Whether the follower replays the log or takes a snapshot. */
   isBusy = false;
-  /**
-   * The log position in the last `NewLeadershipTerm` sent to the follower, which may need a replay up to that position.
-   */
+  /** The log position in the last `NewLeadershipTerm` sent to the follower. Its catch-up must reach this position. */
   announcedPosition = 0;
-  /** The follower's catch-up replay. */
   catchup: { readonly endpoint: string; readonly position: number } | undefined;
   hasTerminated = false;
 
@@ -101,7 +90,7 @@ interface PendingTransfer extends TransferLeadership {
   readonly configuration?: Configuration;
 }
 
-/** The member won an election. */
+/** The state of a member that won an election. */
 export class Leader {
   readonly name = 'LEADER';
   readonly termBaseLogPosition: number;
@@ -112,10 +101,7 @@ export class Leader {
   readonly voters: readonly FollowerProgress[];
   readonly diskLatency = new DiskLatencyTracker();
   readonly clientIsolation = new ClientIsolation();
-  /**
-   * The end of the entries that the leader has sent in this term. Followers may record them before the leader's archive
-   * does.
-   */
+  /** The position up to which the leader has published. Followers may record entries before the leader does. */
   publishedPosition = 0;
   /** The commit position at the last `quorumLagging`. */
   reportedCommitPosition = NULL_VALUE;
@@ -146,25 +132,16 @@ export class Leader {
 // leadership stays where it is when all members are slow, or when clients reach no member. See
 // docs/internals/consensus.md#leadership-transfer.
 
-/**
- * An entry counts as late if the leader takes this many times as long as the followers to record it. The followers'
- * time includes the network.
- */
+/** An entry is late if the leader takes this many times as long to record it as the followers, network included. */
 const LATE_FACTOR = 3;
-/**
- * An entry is late only if the leader's disk also takes at least this much longer than the followers do. A smaller
- * difference is not worth an election.
- */
+/** The minimum extra latency for an entry to count as late. A smaller difference is not worth an election. */
 const LATE_MIN_MS = 25;
 const PERIOD_MS = 5000;
 const MIN_LATE_COUNT = 3;
 
-/**
- * Compares the leader's disk with the followers' disks. For one entry at a time, it measures how long the leader takes
- * to record the entry, and how long a quorum of the other members takes.
- */
+/** Samples how long the leader takes to record an entry, compared with a quorum of the other members. */
 export class DiskLatencyTracker {
-  /** The latency of the leader's disk for the last timed entry. */
+  /** The leader's disk latency for the last sampled entry. */
   ownMs = 0;
   /** Whether the leader's disk was much slower than the others for most entries of the last period. */
   isLost = false;
@@ -178,10 +155,7 @@ export class DiskLatencyTracker {
     return this.#entry !== undefined;
   }
 
-  /**
-   * Starts timing the first of the new entries. The last entry would be a poor sample, because flow control may keep it
-   * from the followers until the leader commits.
-   */
+  /** Samples the first of the new entries. Flow control may hold the last one back until the leader commits. */
   onAppended(nowMs: number, endPosition: number): void {
     this.#entry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
     this.#endPosition = endPosition;

@@ -17,7 +17,7 @@ export function startElection(member: Member, reason: MessageText, suffix?: Conf
   member.enter('INIT', reason);
 }
 
-/** Like `startElection`, after an error. The member backs off, and a leader lets the others campaign first. */
+/** Like `startElection`, but after an error: the member backs off, and a leader lets the others campaign first. */
 export function failElection(member: Member, reason: string): void {
   const { backoff, nowMs, settings } = member;
   if (member.electionState === 'CLOSED' && member.hasBeenInStateFor(settings.electionTimeoutMs)) {
@@ -30,10 +30,7 @@ export function failElection(member: Member, reason: string): void {
   startElection(member, reason);
 }
 
-/**
- * Leaves the current term if `termId` is later.
- * @param event the start of the reason message, to which the term is appended.
- */
+/** Starts an election if `termId` is later than the current term. @param event the prefix of the reason message. */
 export function leaveForLaterTerm(member: Member, termId: number, event: string): void {
   const { leadershipTermId, role, votes } = member;
   votes.observe(termId);

@@ -90,12 +90,12 @@ export function reject(code: Rejection['code'], details: string): Rejection {
   return { action: 'reject', code, details };
 }
 
-/** The description of a fix. The full command is appended if its only argument is the cluster directory. */
+/** Returns the description of a fix. For SALVAGE, it appends the full command. */
 export function fixText(name: Fix, path: string): string {
   return name === 'SALVAGE' ? `${FIXES[name]}: cluster-tool ${path} salvage` : FIXES[name];
 }
 
-/** @param path of the cluster directory. */
+/** Builds the error for a rejected start. @param path the cluster directory. */
 export function startRejectionError({ code, details }: Rejection, path: string): ConfigurationError {
   const { problem, fixes } = REJECTIONS[code];
   const allDetails = `${details} path=${path} rejection=${code}`.trim();

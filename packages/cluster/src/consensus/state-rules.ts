@@ -8,6 +8,5 @@ export type Handlers = {
 };
 
 export interface StateRules extends Handlers {
-  /** Runs when the state is entered. */
   readonly enter?: (member: Member) => void;
 }

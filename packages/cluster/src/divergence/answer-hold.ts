@@ -5,22 +5,16 @@
  * the meantime, the service continues with the log.
  */
 
-/**
- * Responses are released after this time at the latest, because the comparison has no result while too many members are
- * down or lagging.
- */
+/** The maximum hold time. The digest comparison has no result while too many members are down or lagging. */
 const MAX_HOLD_NS = 2e9;
 
 export class ResponseHold {
-  /**
-   * The end of the last entry whose callback failed. Each response records this value when the service sends it, and
-   * waits until `releasedPosition` has reached that value.
-   */
+  /** The end position of the last entry whose callback failed. Responses sent after it wait until it is released. */
   failedPosition = 0;
   releasedPosition = 0;
-  /** The members have compared their digests up to here. Unlike `releasedPosition`, no timeout advances it. */
+  /** The position up to which the members have compared digests. Unlike `releasedPosition`, no timeout advances it. */
   ackedPosition = 0;
-  /** While `RollbackGuard` sets this, no response leaves. */
+  /** Set by `RollbackGuard` to hold all responses. */
   isBlocked = false;
   #timedPosition = 0;
   #deadlineNs = 0;

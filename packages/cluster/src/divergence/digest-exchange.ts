@@ -7,10 +7,7 @@
 import type { Voters } from '../consensus/configuration.ts';
 import { findMismatch, matches, type ServiceDigest } from './service-digest.ts';
 
-/**
- * The number of recent digests to keep, which covers two minutes under load. A member that lags further is compared
- * when it has caught up.
- */
+/** The number of recent digests kept: about two minutes under load. A slower member is compared once caught up. */
 const KEPT_DIGESTS = 256;
 const KEPT_SNAPSHOTS = 8;
 const RETRY_DELAY_NS = 1_000_000_000;
@@ -34,16 +31,13 @@ interface ServiceDigests {
 }
 
 export class DigestExchange {
-  /**
-   * Whether this member's state has diverged, and no majority has confirmed its rebuilt state yet. Its digests carry
-   * this flag to the other members.
-   */
+  /** Whether this member diverged and no majority has confirmed its rebuilt state yet. It is sent with each digest. */
   isRebuilding = false;
   /** Whether this member has a new digest that it has not yet sent to the other members. */
   hasUnsentDigest = false;
   readonly #memberId: number;
   #voters: Voters;
-  /** Indexed by service id. A Java service, or one without the check, has no digests here. */
+  /** Indexed by service id. Java services, and services with the divergence check disabled, have no digests. */
   readonly #byService = new Map<number, ServiceDigests>();
 
   constructor(memberId: number, voters: Voters) {
@@ -64,14 +58,14 @@ export class DigestExchange {
     }
   }
 
-  /** All services that take part have reached this position. */
+  /** The minimum position of the services that report digests. */
   get logPosition(): number {
     return Math.min(...[...this.#byService.values()].map(({ logPosition }) => logPosition));
   }
 
   /**
-   * The comparisons that matter now: for each service the last mismatch, the one at the last snapshot, and the newest
-   * one. Older comparisons are not needed, because a digest covers all earlier digests since the last snapshot.
+   * The relevant comparisons of each service: the last mismatch, the one at the last snapshot, and the newest. Older
+   * ones are redundant, because a digest is cumulative since the last snapshot.
    */
   get current(): Comparison[] {
     const current: Comparison[] = [];
@@ -128,7 +122,7 @@ export class DigestExchange {
     }
   }
 
-  /** @returns the comparison, if it changed. */
+  /** Handles another member's digest message. @returns the comparison, if it changed. */
   onMessage(message: DigestMessage, links: Links): Comparison | undefined {
     const { memberId, serviceId, logPosition } = message;
     const ofService = this.#byService.get(serviceId);
@@ -224,17 +218,16 @@ export class Comparison {
     return this.isConfirmed || this.awaited.size === 0;
   }
 
-  /** Whether all members have a digest here. */
+  /** Whether all other voters have reported a digest for this position. */
   get isComplete(): boolean {
     return this.others.length === this.#voters.otherIds.length;
   }
 
   /**
-   * Records a member's response. A new digest replaces the member's earlier digest, because the member has then applied
-   * the log again.
+   * Records a member's response, replacing its earlier digest, which predates a replay of its log.
    *
    * @param other the member's digest; undefined if it has none.
-   * @returns false unless the member is a voter.
+   * @returns whether the member is a voter.
    */
   add(memberId: number, other: MemberDigest | undefined): boolean {
     if (!this.#voters.otherIds.includes(memberId)) {

@@ -4,8 +4,8 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
 
 /**
- * Builds the report of a difference between two members. If their application versions differ, the report states that
- * first, because the release is then the likely cause. The message is short, since it must fit into a counter's label.
+ * Builds the error for a divergence between two members. Differing application versions come first, as the likely
+ * cause. The message is short, because it must fit into a counter's label.
  */
 export function divergenceError(finding: MessageText, ownVersion: number, otherVersion: number): AeronError {
   if (ownVersion === otherVersion) {

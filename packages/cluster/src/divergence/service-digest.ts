@@ -4,10 +4,7 @@
  * docs/internals/recovery.md#divergence.
  */
 
-/**
- * The hashes that the members compare for one service. The fields are explained in
- * tools/codegen/tables/cluster/digest.layout.ts.
- */
+/** The hashes compared for one service. See tools/codegen/tables/cluster/digest.layout.ts for the fields. */
 export interface ServiceDigest {
   readonly serviceId: number;
   readonly appVersion: number;
@@ -32,10 +29,7 @@ export const DIFFERENCES = {
 
 export type Difference = keyof typeof DIFFERENCES;
 
-/**
- * Compares two digests of the same part of the log. Responses are not compared if the roles differ and a service knows
- * its role, because such a service may respond according to its role.
- */
+/** Compares two digests of the same log range. Ignores responses if the roles differ and a service reads its role. */
 function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const counts: Record<Difference, boolean> = {
     entryHash: true,
@@ -47,8 +41,8 @@ function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefi
 }
 
 /**
- * Finds a difference that raises an alarm even without a majority. Different responses do not count if a service knows
- * its member id, because responses that contain this id differ on every member.
+ * Finds a difference that raises an alarm even without a majority. Responses are ignored if a service reads its member
+ * id, because they may contain that id.
  */
 export function findMismatch(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const difference = compareDigests(a, b);
@@ -80,10 +74,7 @@ export function findOpposingMajority<Digest extends ServiceDigest>(
   return undefined;
 }
 
-/**
- * Whether both digests have snapshots that can be compared. That needs the same application version, because another
- * version may write the same state in another format.
- */
+/** Whether both digests have snapshots of the same application version. Other versions may use another format. */
 function haveComparableSnapshots(a: ServiceDigest, b: ServiceDigest): boolean {
   return a.hasSnapshot && b.hasSnapshot && a.appVersion === b.appVersion;
 }

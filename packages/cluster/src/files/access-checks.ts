@@ -8,10 +8,7 @@
 import { ConfigurationError, type Files, joinMessages, withFields } from '@aeron/core/internal';
 import { accessChecksOf, type MemberPolicy, POLICY_SETTINGS } from '../config/member-policy.ts';
 
-/**
- * Checks the marker files against the policy, and creates the missing ones.
- * @throws ConfigurationError if the member has lost its authenticator or authorisation service since its last start.
- */
+/** Creates the marker files for the enabled access checks. @throws ConfigurationError if a check was removed. */
 export function requireAccessChecks(files: Files, directory: string, policy: MemberPolicy): void {
   const guards = accessChecksOf(policy);
   for (const name of Object.keys(guards) as (keyof typeof guards)[]) {

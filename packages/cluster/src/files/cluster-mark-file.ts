@@ -44,12 +44,8 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'logger' | 's
   /** Set only for a CONTAINER. */
   readonly serviceId: number;
   readonly markDirectory: string;
-  /**
-   * Whether the directory is known to belong to a member. If so, a wrong type or version in the mark file is treated as
-   * corruption, and is overwritten.
-   */
+  /** Whether the directory is known to be this member's. If so, a wrong type or version is overwritten as corrupt. */
   readonly isOwn?: boolean;
-  /** The length in bytes. */
   readonly errorBufferLength: number;
   /** Page size of the media driver, in bytes. */
   readonly filePageSize: number;
@@ -57,24 +53,18 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'logger' | 's
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/**
- * The page size of mark files: a file's length is rounded up to a multiple of it. This size suits all platforms. Where
- * the system's pages are larger, only some space at the end of the file is wasted.
- */
+/** A mark file's length is rounded up to a multiple of this. It also works on systems with larger pages. */
 export const FILE_PAGE_SIZE = 4096;
-/** The offset of the lock mark, which comes after all header fields of Java Aeron. */
+/** The offset of the marker that shows that the file is locked. It follows all of Java Aeron's header fields. */
 const LOCK_MARK_OFFSET = 120;
-/** Tells waiting tools that startup failed. */
+/** The version value that tells waiting tools that startup failed. */
 const FAILED_VERSION = -1;
 
-/** Old releases of Java Aeron have no message header. */
+/** The layout used by old Java Aeron releases, which has no SBE message header. */
 const OLD_LAYOUT = layoutFrom(0);
 const LAYOUT: MarkFileLayout = layoutFrom(CLUSTER_MARK_SCHEMA.header.length);
 
-/**
- * The name of a mark file. With the extension `lnk`, it is the name of the link file, which holds the mark file's
- * directory.
- */
+/** Returns the name of a mark file (`dat`), or of the link file that holds its directory (`lnk`). */
 export function clusterMarkFileName(component: ClusterComponent, serviceId: number, extension: 'dat' | 'lnk'): string {
   return component === 'CONTAINER' ? `cluster-mark-service-${serviceId}.${extension}` : `cluster-mark.${extension}`;
 }
@@ -148,7 +138,7 @@ function layoutFrom(offset: number): MarkFileLayout {
 }
 
 /**
- * @returns the file's layout if it has the layout of old Java releases, and otherwise undefined.
+ * Validates an existing mark file. @returns its layout if that is the old Java layout, otherwise undefined.
  * @throws AeronError if another component or an incompatible release owns the file.
  */
 function checkExisting(buffer: AtomicBuffer, component: ClusterComponent): MarkFileLayout | undefined {

@@ -11,10 +11,7 @@ import { checksumsDiffer, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWin
 /** The maximum number of bytes that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/**
- * The step name that a task yields when it uses the local disk. Unlike other step names, it does not mean that the task
- * is waiting for something.
- */
+/** The step name that a task yields before local disk I/O. Unlike other steps, it does not mean waiting. */
 export const DISK_STEP = 'USE_DISK';
 
 /** A range of whole blocks, with the file's checksums at both ends of the range, where they are known. */
@@ -25,7 +22,7 @@ export interface BlockRange extends ByteRange {
   readonly isForeign?: boolean | undefined;
 }
 
-/** A sequence of intact blocks, each of which continues the block before it. `bytes` includes the block headers. */
+/** Consecutive intact blocks whose checksums form a chain. `bytes` includes the block headers. */
 export interface IntactRange extends FileBlockHeader {
   readonly bytes: Uint8Array;
 }
@@ -57,7 +54,7 @@ export function blockRangesOutside(blockRange: BlockRange, ranges: readonly Byte
 }
 
 export class FileBlockReader {
-  /** Why the copy ended before the limit. */
+  /** Why the file ended before the limit, if it did. */
   problem: string | undefined;
   readonly #name: string;
   readonly #read: ReadBytes;
@@ -94,9 +91,7 @@ export class FileBlockReader {
     return window.from <= position && position < window.to && window.headerAt(position, this.#limit) === undefined;
   }
 
-  /**
-   * Skips a corrupt block. It returns the position at which the next block may begin, or the limit if no block follows.
-   */
+  /** Skips a corrupt block. @returns where the next block may begin, or the limit if no block follows. */
   *skip(position: number): Task<number> {
     if (this.#wasSearched(position)) {
       return this.#searched.to;
@@ -112,7 +107,7 @@ export class FileBlockReader {
     return this.#searched.to;
   }
 
-  /** Whether an intact block begins before the position and ends after it. It reads the copy from its start. */
+  /** Whether the position lies inside an intact block, not at a boundary. Reads the file from its start. */
   *isWithinBlock(position: number): Task<boolean> {
     for (let start = 0; start < position; ) {
       const run = yield* this.intactRangeAt(start);
@@ -128,7 +123,7 @@ export class FileBlockReader {
     return this.#searched.from <= position && position < this.#searched.to;
   }
 
-  /** Loads a range into the window, as far as the copy has that range. */
+  /** Loads a range into the window, up to the end of the file. */
   *#load(from: number, to: number): Task<void> {
     const window = this.#window;
     const isWithin = window.from <= from && from <= window.to;
@@ -189,7 +184,6 @@ function intactRangeIn(window: FileWindow, position: number, limit: number): Int
 
 export interface FoundCorruption {
   readonly corrupt: readonly BlockRange[];
-  /** The problem, if any. */
   readonly problem: string;
 }
 
@@ -221,8 +215,7 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
   let checksum = blockRange.previousChecksum;
   let rangeStart = blockRange.from;
   /**
-   * Compares the file's checksum at position `to` with `expected`, which is the checksum that the data after `to`
-   * requires. If they differ, the range of blocks before `to` is from another incarnation.
+   * Marks the blocks before `to` as another incarnation's if their checksum is not the one that the next block expects.
    */
   const expect = (to: number, expected: number | undefined): void => {
     if (rangeStart < to && checksumsDiffer(checksum, expected)) {

@@ -27,7 +27,7 @@ export interface FileBlock {
   readonly bytes: Uint8Array | undefined;
 }
 
-/** The start of a file, or all of it. */
+/** Identifies a prefix of a file, which may be the whole file. */
 export interface FilePrefix {
   readonly length: number;
   /** The checksum of the last block in the prefix, or 0 if the prefix is empty. */
@@ -54,11 +54,7 @@ function headerChecksum(seed: number, length: number, checksum: number): number 
   return mixHashWord(mixHashWord(seed, length), checksum) >>> 0;
 }
 
-/**
- * Fills in the header of a new block that is appended after the file prefix `after`.
- *
- * @returns the checksum of the new block.
- */
+/** Writes the header of a block appended after the prefix `after`. @returns the new block's checksum. */
 export function writeHeader(
   header: DataView,
   nameHash: number,
@@ -79,7 +75,7 @@ export function writeHeader(
   return checksum;
 }
 
-/** Unverified bytes from somewhere in a file. All positions are those of the file. */
+/** A buffer with an unverified range of a file. All positions are file offsets. */
 export class FileWindow {
   readonly from: number;
   readonly to: number;
@@ -99,10 +95,7 @@ export class FileWindow {
     return this.#bytes.subarray(from - this.from, to - this.from);
   }
 
-  /**
-   * Reads the block header at `position`.
-   * @returns undefined unless the header is intact and its block ends within `limit`.
-   */
+  /** Reads the block header at `position`. @returns undefined if it is corrupt or its block exceeds `limit`. */
   headerAt(position: number, limit: number): FileBlockHeader | undefined {
     const length = position + FILE_BLOCK_HEADER_BYTES > this.to ? 0 : this.#word(position);
     if (length < FILE_BLOCK_HEADER_BYTES || length > MAX_FILE_BLOCK_LENGTH || position + length > limit) {
@@ -127,7 +120,7 @@ export class FileWindow {
     return updateCrc32(seed, bytes) === header.checksum ? header : undefined;
   }
 
-  /** The position of the first intact header from here on. */
+  /** Finds the first intact header at or after `from`. */
   findHeader(from: number, limit: number, previousChecksum?: number): number | undefined {
     const last = Math.min(this.to, limit) - FILE_BLOCK_HEADER_BYTES;
     for (let position = from; position <= last; position++) {
@@ -140,8 +133,8 @@ export class FileWindow {
   }
 
   /**
-   * Finds the end of a corrupt block from what is left of its header. Try this before searching for any intact header,
-   * because the block's data may contain bytes that look like a header.
+   * Finds the end of a corrupt block from the intact fields of its header. Prefer this to `findHeader`, because the
+   * block's data may contain bytes that look like a header.
    */
   endOfCorrupt(position: number, limit: number): number | undefined {
     const header = this.headerAt(position, limit);
@@ -194,7 +187,6 @@ export class FileWindow {
   }
 }
 
-/** Whether both checksums are known, and are not the same. */
 export function checksumsDiffer(left: number | undefined, right: number | undefined): boolean {
   return left !== undefined && right !== undefined && left !== right;
 }

@@ -8,12 +8,11 @@
  */
 import type { StoredNames } from '@aeron/core/internal';
 
-/** The list must fit into one message on a channel with the smallest term buffers. */
+/** Limits the list so that it fits into one message at the minimum term length. */
 const MAX_TERM_COUNT = 200;
 
 /**
- * After a rollback, a term's id and position repeat. So does its time, if the wall clock is behind cluster time. But a
- * driver starts its session ids at a random number.
+ * Identifies a term. After a rollback, a term's id, position and time can repeat, but its random session id differs.
  */
 export interface TermIdentity {
   readonly leadershipTermId: number;
@@ -35,7 +34,7 @@ export class LogSummary {
     this.#terms = stored?.terms ?? [];
   }
 
-  /** Returns a copy that does not change. */
+  /** Returns an immutable copy. */
   copy(): StoredSummary {
     return { terms: this.#terms };
   }

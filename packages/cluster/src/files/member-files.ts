@@ -68,29 +68,26 @@ interface PlannedChange {
   readonly record: MemberRecord;
   /** The files that are not on the disk yet, in the order in which they are written. */
   readonly names: Name[];
-  /** Whether the first copy is on the disk and the member relies on it. The change can then no longer be abandoned. */
+  /** Whether the record's first copy is on disk and in effect, so that the change can no longer be abandoned. */
   isCommitted: boolean;
-  /** The background sync of the first of these files, once it has started. */
+  /** The background sync of `names[0]`, once it has started. */
   sync?: FileSync | undefined;
   /** The reason why `poll` abandoned the change. */
   error?: Error;
 }
 
 export interface MemberFilesOptions {
-  /** Whether other voters, if there are any, can replace what is lost. */
+  /** Whether lost data may be copied from other voters, if there are any. */
   readonly canRepair: boolean;
-  /**
-   * Decides the id and the configuration with which the member starts. It returns undefined if they are not known yet.
-   * Backups and tools omit this option.
-   */
+  /** Returns the member's id and configuration, or undefined if not known yet. Backups and tools omit this option. */
   readonly identify?: (found: MemberRecord) => StoredMembership | undefined;
   /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
   readonly initialTermId?: number;
   /** Gets a warning for each file that was restored. */
   readonly onError: (error: Error) => void;
   /**
-   * Takes over the task that writes the files at startup, for a caller that must not block its thread for all of those
-   * syncs in one go. The caller must finish the task before it uses the files.
+   * Receives the task that rewrites the files at startup, so that the caller can run it step by step without blocking.
+   * The caller must finish the task before it uses the files.
    */
   readonly deferWrites?: (task: Task<void>) => void;
 }
@@ -107,28 +104,23 @@ export class MemberFiles {
   readonly #logFile: MemoryFile;
   #record: MemberRecord;
   #commitPosition: number;
-  /**
-   * The open copy of the record to which the commit position is written until the next sync. It is 'failed' after an
-   * error.
-   */
+  /** The open record file to which the commit position is written until the next sync; 'failed' after an error. */
   #commitFile: OpenFile | 'failed' | undefined;
   #commitCopy: Name = FIRST_COPY;
   /** The copies of the record, in the order in which a change writes them. */
   #copies: readonly [Name, Name] = COPY_NAMES;
   #isChanging = false;
   #batchedChanges: Changes = {};
-  /** The last change may have reached only some of the files. */
+  /** Whether the last change failed, and so may have reached only some of the files. */
   #hasFailed = false;
   /**
-   * The change that is being synced in the background. Only the first copy of the record is known to have the
-   * generation of this change. If the change is committed, its record is `#record` already.
+   * The change being synced in the background. Only the record's first copy is known to have its generation. If the
+   * change is committed, `#record` already holds it.
    */
   #background: PlannedChange | undefined;
 
   /**
-   * Verifies the files, and restores or creates them.
-   *
-   * @throws AeronError FILE_ACCESS if nothing can repair them; what `identify` throws.
+   * Verifies, restores or creates the files. @throws AeronError FILE_ACCESS if unrepairable; what `identify` throws.
    */
   constructor(
     { clock, files, host }: Pick<Platform, 'clock' | 'files' | 'host'>,
@@ -160,18 +152,15 @@ export class MemberFiles {
     return this.#background !== undefined;
   }
 
-  /** -1 if the member has never taken part in an election. */
+  /** The last term in which the member voted, or -1. */
   get candidateTermId(): number {
     return this.#record.vote.candidateTermId;
   }
 
-  /**
-   * Raises the term in which the member has voted. A lower term changes nothing. If it is called from the `editLog` of
-   * a change, the vote becomes a part of that change.
-   */
+  /** Stores a vote, unless the term is not higher. Within an `editLog` callback, it becomes part of that change. */
   propose(candidateTermId: number, logPosition: number, nowMs: number): void {
     if (candidateTermId > this.candidateTermId) {
-      // `recoverRecord` distinguishes a new vote from corruption by its different timestamp.
+      // Ensure a different timestamp, which `recoverRecord` uses to distinguish a new vote from corruption.
       const timestamp = Math.floor(nowMs) + (Math.floor(nowMs) === this.#record.vote.timestamp ? 1 : 0);
       const changes = { vote: { candidateTermId, logPosition, timestamp } };
       if (this.#isChanging) {
@@ -195,11 +184,10 @@ export class MemberFiles {
     }
   }
 
-  /** Starts a sync for `syncTimer` to measure, unless it is already measuring one. */
+  /** Starts a sync only to measure the disk's latency, unless a measurement is running. */
   measureSync(): void {
     if (!this.syncTimer.isRunning) {
       this.#writeCommit();
-      // This sync is not needed for durability. It only measures the latency.
       this.syncCommit();
     }
   }
@@ -220,8 +208,7 @@ export class MemberFiles {
   }
 
   /**
-   * Syncs the commit position in the background. The position is written alternately to the two copies of the record,
-   * so if one copy is corrupt, the other still has a recent position.
+   * Syncs the commit position in the background. It alternates between the record's two copies, in case one is corrupt.
    */
   syncCommit(): void {
     try {
@@ -251,7 +238,7 @@ export class MemberFiles {
     }
   }
 
-  /** Like `change`, but it returns when the first copy is on the disk. `poll` writes the other files. */
+  /** Like `change`, but blocks only until the record's first copy is on disk. `poll` writes the other files. */
   changeWithOneSync(changes: Changes, editLog?: () => void): void {
     const change = this.#plan(changes, editLog);
     if (change === undefined) {
@@ -261,9 +248,9 @@ export class MemberFiles {
     const { names } = change;
     const firstCopy = names.splice(0, 1);
     if (names.includes(NODE_STATE_FILE_NAME)) {
-      // A vote lies in one sector of this file, which a power failure can't tear. So both files are synced
-      // concurrently, and the vote survives the loss of either. The vote may reach the disk without the rest, which
-      // does no harm.
+      // Sync node-state.dat concurrently with the first copy, so that the vote survives the loss of either file. That
+      // is safe: the vote lies in one sector, which can't be torn, and a vote without the rest of the change does no
+      // harm.
       names.unshift(...names.splice(names.indexOf(NODE_STATE_FILE_NAME), 1));
       this.#advance(change, names.length - 1);
     }
@@ -273,11 +260,7 @@ export class MemberFiles {
     this.#beginBackground(change);
   }
 
-  /**
-   * Advances the change in the background. Call it every few milliseconds.
-   *
-   * @throws an I/O error, if the rest of a `changeWithOneSync` fails.
-   */
+  /** Advances the background change. Call it every few ms. @throws an I/O error of an already committed change. */
   poll(): void {
     this.syncTimer.poll();
     const change = this.#background;
@@ -337,7 +320,7 @@ export class MemberFiles {
     this.poll();
   }
 
-  /** Writes each file when the one before it is on the disk, without blocking. It skips the last `restCount`. */
+  /** Writes and syncs the change's files one at a time, without blocking, except for the last `skipCount`. */
   #advance(change: PlannedChange, restCount = 0): void {
     for (const { names, record } = change; names.length > restCount; names.shift()) {
       change.sync ??= this.#writeFile(record, names[0] as Name, (file) => this.syncTimer.time(file.startSync()));
@@ -351,7 +334,7 @@ export class MemberFiles {
     }
   }
 
-  /** @returns undefined if nothing changes. */
+  /** Builds the next record and lists the files to write. @returns undefined if nothing changes. */
   #plan(given: Changes, editLog?: () => void): PlannedChange | undefined {
     this.#isChanging = true;
     try {
@@ -382,10 +365,10 @@ export class MemberFiles {
   }
 
   /**
-   * Prepares a `storeInBackground` for a later change, without waiting for its syncs. If its first copy is on the disk,
-   * it is in effect from now on, like a `changeWithOneSync`. Otherwise the later change overwrites that copy.
+   * Interrupts a running `storeInBackground` for a newer change. If its first copy is on disk, it is committed.
+   * Otherwise it is abandoned, and the newer change overwrites that copy.
    *
-   * @returns the changes that the later change must include.
+   * @returns the abandoned changes, which the newer change must include.
    */
   #interruptBackground(): Changes {
     const change = this.#background;
@@ -401,8 +384,8 @@ export class MemberFiles {
   }
 
   /**
-   * Stops a `changeWithOneSync` before its second copy, because a later change follows. That change begins with the
-   * outdated copy, so the only current copy is never overwritten.
+   * Finishes a committed background change except for the record's second copy, and swaps the copies. The next change
+   * then writes the outdated copy first, so the only current copy is never overwritten.
    */
   #supersedeBackground(): void {
     const change = this.#background;
@@ -414,14 +397,11 @@ export class MemberFiles {
     }
   }
 
-  /**
-   * Completes the background change now, blocking the thread. The file that is being synced is written again, because
-   * the result of its running sync will never be checked.
-   */
+  /** Completes the background change synchronously. It rewrites the file being synced, as that sync goes unchecked. */
   #completeBackground(): void {
     const change = this.#background;
     if (change !== undefined) {
-      // If this fails after a `changeWithOneSync`, the next change must still know which copy is outdated.
+      // Keep a committed change until it is written, so that after a failure the next change knows the outdated copy.
       this.#background = change.isCommitted ? change : undefined;
       const record = { ...change.record, commitPosition: this.#commitPosition };
       this.#write(record, change.names);
@@ -437,7 +417,7 @@ export class MemberFiles {
   }
 
   /**
-   * Compares the files with the record in memory, and restores the first that differs. That can block for two syncs.
+   * Restores the first file that differs from the record in memory, which can block for two syncs.
    *
    * @returns whether it restored a file. If so, call it again in a later duty cycle.
    */
@@ -453,7 +433,7 @@ export class MemberFiles {
     return false;
   }
 
-  /** Stores the commit position in both copies. */
+  /** Completes any pending change, and stores the commit position in both copies of the record. */
   close(): void {
     try {
       this.#closeCommitFile();
@@ -512,8 +492,8 @@ export class MemberFiles {
       yield 'SYNC_RECORD';
       // keeps the corrupt file for manual inspection
       replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.corrupt`, lostLog);
-      // The record is written first, because it records that data was lost. The next write replaces the corrupt files,
-      // which are the only other evidence of that loss.
+      // Write the record first, so that the data loss is recorded before the corrupt files, its only other evidence,
+      // are replaced.
       names.unshift(worse);
     }
     for (const name of names) {
@@ -533,10 +513,7 @@ export class MemberFiles {
       : decodeRecord(this.#read(name), this.#pathOf(name))?.generation === record.generation;
   }
 
-  /**
-   * Copies into memory the invalidations that a tool made in recording.log. A tool may invalidate snapshots while the
-   * member runs, and the next write must not undo that.
-   */
+  /** Adopts the snapshot invalidations that a tool made in recording.log, so that the next write does not undo them. */
   #adoptInvalidations(): void {
     const content = this.#read(RECORDING_LOG_NAME);
     const found = classifyChange(content, this.#record) === 'edited' ? (validEntries(content) ?? []) : [];
@@ -546,10 +523,7 @@ export class MemberFiles {
     this.recordingLog.invalidate((entry) => invalidKeys.has(keyOf(entry)));
   }
 
-  /**
-   * Writes and syncs one file after the other. Files are written in place where possible, which needs one sync instead
-   * of two, and no free space.
-   */
+  /** Writes and syncs the files in order, blocking the thread. */
   #write(record: MemberRecord, names: readonly Name[]): void {
     for (const name of names) {
       this.blockingCount++;
@@ -558,9 +532,8 @@ export class MemberFiles {
   }
 
   /**
-   * Writes one file, but tolerates a full disk when recording.log must grow. The record contains all of recording.log,
-   * and the scrub completes that file later. So a member whose disk is full can still start, and can record that it
-   * deletes something.
+   * Writes one file, but tolerates a full disk when recording.log must grow, so that the member can still start and
+   * delete data. The record holds that file's content, and `scrub` completes it later.
    */
   #writeFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
     try {
@@ -575,9 +548,9 @@ export class MemberFiles {
   }
 
   /**
-   * Writes one file, in place if possible, and calls `sync` on it.
+   * Writes one file in place, which needs one sync and no free space, and calls `sync` on it.
    *
-   * @returns the result of `sync`, or undefined if the file had to be replaced. A replaced file is already on the disk.
+   * @returns the result of `sync`, or undefined if the file had to be replaced, which also syncs it.
    */
   #putFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
     const length = this.#lengthOf(name);
@@ -602,7 +575,7 @@ export class MemberFiles {
     return undefined;
   }
 
-  /** A missing file counts as empty. */
+  /** Reads a file. A missing file counts as empty. */
   #read(name: Name, maxLength = Number.POSITIVE_INFINITY): Uint8Array {
     const content = new Uint8Array(Math.min(Math.max(0, this.#lengthOf(name)), maxLength));
     return content.length === 0

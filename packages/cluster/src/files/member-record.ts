@@ -39,38 +39,29 @@ export const COPY_NAMES = ['member-state-0.dat', 'member-state-1.dat'] as const;
 export interface MemberRecord extends StartRecord {
   /** Increases with each change. */
   readonly generation: number;
-  /** A random number that the directory gets with its first record. */
+  /** A random id, assigned when the directory's first record is created. */
   readonly diskId: number;
   readonly vote: Vote;
   /** The terms and snapshots, as recording.log holds them. */
   readonly recordingLog: Uint8Array;
-  /**
-   * Ties the archive to this record. It has the id of the log's recording, and an `origin` that distinguishes this
-   * recording from those with the same id in other archives.
-   */
+  /** Identifies the log's recording. `origin` distinguishes it from recordings with the same id in other archives. */
   readonly logOrigin?: { readonly recordingId: number; readonly origin: string } | undefined;
   /** The latest term that recording.log has ever had. */
   readonly latestTermId: number;
-  /** The log of this member is committed and durable up to here, or further. */
+  /** The member's log is committed and durable at least up to this position. */
   readonly commitPosition: number;
   /** The position of the newest snapshots that corruption made unusable. */
   readonly lostSnapshotPosition?: number | undefined;
   /** The reason why the next start installs the snapshots of another member. */
   readonly repairCause?: RepairCause | undefined;
-  /**
-   * Whether the log may be missing entries that the member acknowledged. It stays true until the member has completed
-   * an election.
-   */
+  /** Whether the log may lack entries that the member acknowledged. Cleared when it completes an election. */
   readonly isRejoining: boolean;
   /**
    * Snapshots that the member started to copy, and that recording.log may not list yet. See
    * docs/internals/recovery.md#repairing-a-member.
    */
   readonly pendingCopies: readonly { readonly minRecordingId: number; readonly sessionId: number }[];
-  /**
-   * The recordings that were replaced when the member installed another member's snapshots. They are deleted when the
-   * member has caught up.
-   */
+  /** The recordings superseded by another member's snapshots. They are deleted once this member has caught up. */
   readonly retiredRecordingIds: readonly number[];
   /**
    * The log position at which a majority last disagreed with this member's services, and how many times in a row that
@@ -81,7 +72,7 @@ export interface MemberRecord extends StartRecord {
     | { readonly logPosition: number; readonly count: number; readonly otherVersion?: number | undefined }
     | undefined;
   readonly summary?: StoredSummary | undefined;
-  /** How far cluster time was last found ahead of the wall clocks, and from which position it was correct again. */
+  /** How far cluster time was last found ahead of the wall clocks, and the log position from which it was correct. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition?: number | undefined } | undefined;
 }
 
@@ -133,18 +124,15 @@ const CHECK_OFFSET = 20;
 const JSON_LENGTH_OFFSET = 24;
 const LOG_LENGTH_OFFSET = 28;
 const HEADER_LENGTH = 32;
-/**
- * The file grows in steps of this length. Most changes then fit into the existing file, so a member with a full disk
- * can usually still vote.
- */
+/** The file grows in steps of this length, so that a member with a full disk can usually still store a vote. */
 const LENGTH_STEP = 4096;
 
 let checksum: ReturnType<typeof createChecksum> | undefined;
 const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
 
 /**
- * Reconstructs the member's record from the files that were found. The newest intact copy counts. The files in Java
- * Aeron's format count only where Java Aeron or a tool has changed them.
+ * Reconstructs the member's record from the files that were found. It uses the newest intact copy. The files in Java
+ * Aeron's format override it only where Java Aeron or a tool has changed them.
  *
  * @param diskId the id to use if the directory has no record.
  * @returns the record. It has a `repairCause` if the member may have voted or acknowledged more than the record shows.
@@ -171,8 +159,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
       ? { ...record, vote }
       : lose(record, 'files in the cluster directory are corrupt, and no copy of the member record is intact');
   }
-  // Copies from different disks can't be ordered, because each disk counts its generations from 0. So either copy may
-  // be the old one.
+  // Copies from different disks can't be ordered, because each disk counts its generations from 0.
   if (intact.some((copy) => copy.diskId !== known.diskId)) {
     return lose(
       { ...known, incarnationId: undefined, origin: undefined },
@@ -234,7 +221,7 @@ export function classifyChange(
   return isEdited(known, found) ? 'edited' : 'damaged';
 }
 
-/** @returns undefined if an entry can't be read, or if the terms contradict each other. */
+/** Decodes recording.log. @returns undefined if an entry is corrupt or the terms are inconsistent. */
 export function validEntries(content: Uint8Array): Entries | undefined {
   let entries: Entries;
   try {
@@ -253,10 +240,7 @@ export function validEntries(content: Uint8Array): Entries | undefined {
   return isOrdered ? entries : undefined;
 }
 
-/**
- * Reads the copies of the record that exist, without changing any file. An element is undefined if its copy is not
- * intact.
- */
+/** Reads the existing copies of the record, with undefined for a corrupt copy. Changes no file. */
 export function readCopies(files: Files, directory: string): (MemberRecord | undefined)[] {
   return COPY_NAMES.map((name) => `${directory}/${name}`)
     .filter((path) => files.kind(path) !== 'none')
@@ -308,7 +292,7 @@ export function encodeCommitPosition(generation: number, commitPosition: number)
   return commitSlot.bytes;
 }
 
-/** @returns undefined if the copy is torn or corrupt. @throws AeronError FORMAT_TOO_NEW. */
+/** Decodes a copy of the record. @returns undefined if it is torn or corrupt. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | undefined {
   const content = skipFormatHeaders(FORMAT_HEADERS, copy, path);
   if (content === undefined) {
@@ -364,7 +348,7 @@ function keepsTerms(known: Entries, found: Entries): boolean {
   return termsOf(known).every((term) => keys.has(keyOf(term)));
 }
 
-/** Whether `found` is the result of seeding, which drops all terms and moves the newest snapshots to position 0. */
+/** Whether `onDisk` results from seeding, which drops all terms and moves the newest snapshots to position 0. */
 function isSeeded(known: Entries, found: Entries): boolean {
   const newestSeed = (entries: Entries): number =>
     Math.max(-1, ...entries.filter(isSeed).map(({ recordingId }) => recordingId));
@@ -386,10 +370,7 @@ function isEdited(known: Entries, found: Entries): boolean {
   return JSON.stringify(expected) === JSON.stringify(found);
 }
 
-/**
- * Reads the member id and the members from the record of a running member. That is safe, because at most one of the two
- * copies is being written at any time.
- */
+/** Reads the membership from a running member's record. That is safe, as only one copy is written at a time. */
 export function storedMembers(files: Files, directory: string) {
   const { memberId, configuration } = readNewestCopy(files, directory) ?? {};
   if (memberId === undefined || configuration === undefined) {

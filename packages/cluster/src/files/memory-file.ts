@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { OpenFile } from '@aeron/core/internal';
 
-/** The calls that recording.log makes to its file. */
+/** The file operations that `RecordingLog` needs. */
 export type EntryFile = Pick<OpenFile, 'length' | 'path' | 'read' | 'syncData' | 'write'>;
 
 /** A file in memory. It collects writes, so that its owner can store all of them together. */
@@ -16,7 +16,7 @@ export class MemoryFile implements EntryFile {
     this.#content = content;
   }
 
-  /** The current content. The caller may keep the array, because each write replaces it instead of changing it. */
+  /** The current content. The caller may keep it, because writes are copy-on-write. */
   get content(): Uint8Array {
     return this.#content;
   }

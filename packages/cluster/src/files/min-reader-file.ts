@@ -34,7 +34,7 @@ export class MinReaderFile {
     this.#path = `${directory}/min-reader-version-${serviceId}.dat`;
   }
 
-  /** @throws AeronError FILE_ACCESS if the file is corrupt, because it may have excluded this version. */
+  /** Reads the recorded increases. @throws AeronError FILE_ACCESS if corrupt, as the file may exclude this version. */
   read(): readonly VersionRise[] {
     const path = this.#path;
     if (this.#files.kind(path) === 'none') {
@@ -54,13 +54,13 @@ export class MinReaderFile {
     return rises;
   }
 
-  /** Returns when the rise is durable. A replay of it writes nothing. @throws AeronError FILE_ACCESS. */
+  /** Durably records an increase of `minReaderVersion`. Idempotent. @throws AeronError FILE_ACCESS. */
   add({ appVersion, minReaderVersion, logPosition }: VersionRise): void {
     const rise = { appVersion, minReaderVersion, logPosition };
     const known = this.read();
     try {
       if (known.some((each) => covers(each, rise))) {
-        // The last run may have been killed between its rename and this sync.
+        // Sync anyway: the previous process may have been killed between its rename and its directory sync.
         this.#files.syncDirectory(this.#directory);
         return;
       }
@@ -74,7 +74,7 @@ export class MinReaderFile {
   }
 }
 
-/** Whether `rise` rejects every start that `other` rejects. */
+/** Whether `rise` makes `other` redundant: it rejects every start that `other` rejects. */
 function covers(rise: VersionRise, other: VersionRise): boolean {
   return rise.minReaderVersion >= other.minReaderVersion && rise.logPosition >= other.logPosition;
 }

@@ -25,10 +25,7 @@ const FIRST_ENTRY_OFFSET = 8;
 const ALIGNMENT = 8;
 const CANDIDATE_TERM_LENGTH = 24;
 const USED_LENGTH = FIRST_ENTRY_OFFSET + 2 * NODE_STATE_FRAME_BLOCK_LENGTH + CANDIDATE_TERM_LENGTH;
-/**
- * The highest plausible term id. No cluster has this many elections, and random bytes almost always give a higher
- * number.
- */
+/** The maximum plausible term id. Random bytes almost always exceed it. */
 const MAX_TERM_ID = 2 ** 40;
 
 const { templateId: CANDIDATE_TERM } = NODE_STATE_SCHEMA.messages.CandidateTerm;
@@ -36,7 +33,7 @@ const { templateId: FOOTER } = NODE_STATE_SCHEMA.messages.NodeStateFooter;
 
 export interface Vote {
   readonly candidateTermId: number;
-  /** End of the member's log at that time. */
+  /** The end of the member's log when it voted. */
   readonly logPosition: number;
   /** Milliseconds since 1970. */
   readonly timestamp: number;
@@ -44,10 +41,7 @@ export interface Vote {
 
 export const NO_VOTE: Vote = { candidateTermId: -1, logPosition: -1, timestamp: -1 };
 
-/**
- * Encodes the content of node-state.dat.
- * @param length the length of the result. By default, the result ends with the footer.
- */
+/** Encodes node-state.dat. @param length the padded length; by default the result ends with the footer. */
 export function encodeNodeState(vote: Vote, length = USED_LENGTH): Uint8Array {
   const content = AtomicBuffer.allocate(length);
   content.putInt32(NODE_STATE_HEADER_VERSION_OFFSET, CLUSTER_PROTOCOL_VERSION);
@@ -59,7 +53,7 @@ export function encodeNodeState(vote: Vote, length = USED_LENGTH): Uint8Array {
   return content.bytes;
 }
 
-/** @returns undefined if the file is corrupt, or of another major version. */
+/** Decodes node-state.dat. @returns undefined if it is corrupt or has another major version. */
 export function decodeNodeState(bytes: Uint8Array): Vote | undefined {
   const content = AtomicBuffer.allocate(bytes.length + USED_LENGTH);
   content.bytes.set(bytes);
@@ -81,7 +75,7 @@ function termAt(content: AtomicBuffer, frameOffset: number): CandidateTermFlywei
   return new CandidateTermFlyweight().wrapWithoutHeader(content, frameOffset + NODE_STATE_FRAME_BLOCK_LENGTH);
 }
 
-/** @returns the offset of the next entry. */
+/** Writes a frame header. @returns the offset of the next entry. */
 function writeFrame(content: AtomicBuffer, offset: number, templateId: number, blockLength: number): number {
   const frame = new NodeStateFrameFlyweight().wrap(content, offset);
   frame.blockLength = blockLength;
@@ -93,7 +87,7 @@ function writeFrame(content: AtomicBuffer, offset: number, templateId: number, b
   return offset + align(frame.frameLength);
 }
 
-/** Iterates over the entries up to the footer. @returns -1 if the term or the footer is missing. */
+/** Returns the offset of the candidate term entry, or -1 if it or the footer is missing. */
 function findCandidateTerm(content: AtomicBuffer, length: number): number {
   const frame = new NodeStateFrameFlyweight();
   let termOffset = -1;

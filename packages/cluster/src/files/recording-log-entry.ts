@@ -37,7 +37,6 @@ export interface RecordingLogEntry {
   readonly archiveEndpoint: string;
 }
 
-/** Entries begin at multiples of this. */
 export const ENTRY_ALIGNMENT = 64;
 const INVALID_FLAG = 1 << 31;
 const REMOVED = -1;
@@ -47,19 +46,14 @@ const TYPE_NAMES: ReadonlyMap<number, RecordingLogEntryType> = new Map(
   Object.entries(RECORDING_LOG_ENTRY_TYPES).map(([name, value]) => [value, name as RecordingLogEntryType]),
 );
 
-/** Bytes of an entry in the file, up to the next one. */
+/** The length of an entry in the file, including padding. */
 export function entryLength({ type, archiveEndpoint }: Pick<RecordingLogEntry, 'type' | 'archiveEndpoint'>): number {
   const length =
     type === 'STANDBY_SNAPSHOT' ? ENDPOINT_OFFSET + archiveEndpoint.length : RECORDING_LOG_ENTRY_BLOCK_LENGTH;
   return Math.ceil(length / ENTRY_ALIGNMENT) * ENTRY_ALIGNMENT;
 }
 
-/**
- * Reads the entry at `offset`.
- *
- * @returns undefined for an entry that was removed.
- * @throws RangeError if the entry is corrupt.
- */
+/** Reads the entry at `offset`. @returns undefined if it was removed. @throws RangeError if it is corrupt. */
 export function decodeEntry(buffer: AtomicBuffer, offset: number): RecordingLogEntry | undefined {
   const fields = new RecordingLogEntryFlyweight().wrap(buffer, offset);
   const { entryType } = fields;
@@ -83,7 +77,6 @@ export function decodeEntry(buffer: AtomicBuffer, offset: number): RecordingLogE
   };
 }
 
-/** @returns the bytes of the entry as they are written to the file. */
 export function encodeEntry(entry: RecordingLogEntry): Uint8Array {
   const length = entryLength(entry);
   if (length > MAX_ENTRY_LENGTH) {
@@ -134,12 +127,10 @@ function decodeEndpoint(buffer: AtomicBuffer, offset: number): string {
   return buffer.getAscii(offset + ENDPOINT_OFFSET, length);
 }
 
-// Rules that choose snapshots among the entries of a recording log.
-
 /** The snapshots of one position: first that of the consensus module, then those of the services by id. */
 export type SnapshotEntries = readonly [RecordingLogEntry, ...RecordingLogEntry[]];
 
-/** The complete and valid sets, oldest first. */
+/** Returns the complete and valid snapshot sets, oldest first. */
 export function snapshotSets(
   entries: readonly RecordingLogEntry[],
   serviceCount: number,
@@ -172,10 +163,7 @@ export function latestSnapshots(entries: readonly RecordingLogEntry[]): Snapshot
   return snapshotSets(snapshots, Math.max(CONSENSUS_MODULE_ID, ...ids) + 1).at(-1);
 }
 
-/**
- * Selects the snapshot set for a backup query: the newest set at or before `logPosition`. If there is no such set, it
- * selects the oldest set.
- */
+/** Selects the snapshot set for a backup query: the newest at or before `logPosition`, or else the oldest. */
 export function snapshotsForQuery(
   entries: readonly RecordingLogEntry[],
   serviceCount: number,
@@ -185,10 +173,7 @@ export function snapshotsForQuery(
   return sets.findLast(([module]) => module.logPosition <= logPosition) ?? sets[0] ?? [];
 }
 
-/**
- * The newest snapshot set of each standby, if that set is newer than the local snapshots. The result is sorted in the
- * order in which to try the sets.
- */
+/** The newest snapshot set of each standby, if newer than the local snapshots. Newest first. */
 export function standbyCandidates(entries: readonly RecordingLogEntry[], serviceCount: number): SnapshotEntries[] {
   const localPosition = snapshotSets(entries, serviceCount).at(-1)?.[0].logPosition ?? -1;
   const newest = new Map(

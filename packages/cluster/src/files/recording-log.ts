@@ -39,7 +39,6 @@ export const RECORDING_LOG_NAME = 'recording.log';
 const OPEN = -1;
 const REMOVED = -1;
 
-/** A new term. */
 export interface NewTerm {
   /** The recording of the log. All terms are in one recording. */
   readonly recordingId: number;
@@ -48,7 +47,6 @@ export interface NewTerm {
   readonly timestamp: number;
 }
 
-/** An entry with its offset in the file. */
 interface StoredEntry {
   readonly offset: number;
   entry: RecordingLogEntry;
@@ -153,15 +151,12 @@ export class RecordingLog {
     return found.map(({ entry }) => entry);
   }
 
-  /** Removes the snapshots that are in a recording. */
+  /** Removes the snapshot entries that refer to a recording. */
   removeSnapshot(recordingId: number): void {
     this.#remove((entry) => entry.type === 'SNAPSHOT' && entry.recordingId === recordingId);
   }
 
-  /**
-   * Removes the snapshots beyond a log position. Marking them as invalid is not enough, because a later validation
-   * would make them valid again.
-   */
+  /** Removes the snapshots after a log position. Merely invalidating them could be undone by a later validation. */
   removeSnapshotsAfter(position: number): void {
     for (const { type, logPosition, recordingId } of this.entries) {
       if (type === 'SNAPSHOT' && logPosition > position) {
@@ -170,11 +165,7 @@ export class RecordingLog {
     }
   }
 
-  /**
-   * Marks the snapshots at the newest position as unusable, so that the next start uses older ones.
-   *
-   * @returns false if there are none.
-   */
+  /** Invalidates the newest snapshots, so that the next start uses older ones. @returns false if there are none. */
   invalidateLatestSnapshots(): boolean {
     const newest = this.entries
       .filter(({ type, isValid, serviceId }) => type !== 'TERM' && isValid && serviceId === CONSENSUS_MODULE_ID)
@@ -214,8 +205,8 @@ export class RecordingLog {
   }
 
   #append(entry: RecordingLogEntry): void {
-    // A full disk may have left a partial entry at the end of the file, and the new entry overwrites it. If the new
-    // entry came after it, the gap would be filled with zeros, and the partial entry would be read as a term.
+    // Overwrite any partial entry that a full disk left at the end of the file. Appending after it would zero-fill the
+    // gap, and the partial entry would then be read as a term.
     const offset = this.#stored.reduce(
       (end, stored) => Math.max(end, stored.offset + entryLength(stored.entry)),
       Math.max(0, alignEntry(this.#file.length() - (RECORDING_LOG_ENTRY_BLOCK_LENGTH - 1))),
@@ -237,8 +228,7 @@ export class RecordingLog {
   }
 
   /**
-   * Marks entries as removed. Each aligned part of a long entry gets its own mark, because readers don't know the
-   * length of a removed entry, and would mistake its other parts for entries.
+   * Marks entries as removed. Every aligned slot of a long entry is marked, because readers skip one slot at a time.
    */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
     for (const { offset, entry } of this.#stored.filter((stored) => isRemoved(stored.entry))) {

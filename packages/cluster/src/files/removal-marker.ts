@@ -16,7 +16,7 @@ export function isRemoved(files: Files, directory: string): boolean {
   return files.kind(`${directory}/${NAME}`) !== 'none';
 }
 
-/** Deletes the marker. Call it before the directory belongs to a cluster again. */
+/** Deletes the marker. Call it before the directory is reused for a cluster. */
 export function clearRemovalMarker(files: Files, directory: string): void {
   if (isRemoved(files, directory)) {
     files.deleteFile(`${directory}/${NAME}`);

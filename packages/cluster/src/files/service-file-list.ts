@@ -31,10 +31,7 @@ import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
 /** A file as a snapshot lists it. The file on the disk may be longer. */
 export interface ListedFile extends FilePrefix {
   readonly name: string;
-  /**
-   * The abandoned ranges: they are no longer verified, repaired or needed. Abandoning a range does not change the
-   * file's checksum.
-   */
+  /** The ranges that are no longer verified, repaired or needed. They still count in the file's checksum. */
   readonly abandoned: readonly ByteRange[];
 }
 
@@ -52,10 +49,7 @@ const LINE = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
 const ABANDONED_LINE = /^(\d{1,15})-(\d{1,15})$/;
 /** The version of the list and of the files that it names. */
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
-/**
- * A snapshot stores the list of files in several entries. A new entry begins when the last one has reached this length,
- * so that each entry fits into one message even with the minimum term length.
- */
+/** A snapshot splits the file list into entries of about this length, so each fits a message at any term length. */
 const ENTRY_LENGTH = 4000;
 const CORRUPTION_TEXT = 'a service file is corrupt';
 const FILES_PER_STEP = 200;
@@ -85,7 +79,7 @@ export function filePath(directory: string, name: string, kind: FileKind = 'dat'
   return `${directory}/${storedName(name, kind)}`;
 }
 
-/** The names for which the directory has a file of each kind. */
+/** Lists the service file names in the directory, grouped by file extension. */
 export function namesOnDisk(files: Files, directory: string): Record<FileKind, Set<string>> {
   const names = { dat: new Set<string>(), unverified: new Set<string>(), needed: new Set<string>() };
   for (const stored of files.kind(directory) === 'directory' ? files.list(directory) : []) {
@@ -102,10 +96,7 @@ function nameOfStem(stem: string): string {
   return stem.replace(/\+([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/**
- * Returns and deletes the corruption reports that readers of these files have sent to the archive. The reports are not
- * verified.
- */
+/** Returns and deletes the unverified corruption reports that remote readers of these files sent to the archive. */
 export function takeCorruptionReports(files: Files, directory: string): { name: string; position: number }[] {
   const path = `${directory}/${CORRUPTION_REPORTS_NAME}`;
   if (files.kind(path) === 'none') {
@@ -131,7 +122,7 @@ export function markFile(files: Files, directory: string, name: string, kind: Ex
   files.open(filePath(directory, name, kind), 'open-or-create').close();
 }
 
-/** The strings of the `ServiceFileList` entries of a snapshot. */
+/** Formats a file list as the `ServiceFileList` entries of a snapshot. */
 export function formatFileList(listed: readonly ListedFile[]): string[] {
   const entries: string[] = [];
   for (const { name, length, checksum, abandoned } of listed) {
@@ -174,7 +165,7 @@ export function neededBlockRanges({ length, checksum, abandoned }: ListedFile, a
   return blockRangesOutside({ from: after.length, to: length, previousChecksum: after.checksum, checksum }, abandoned);
 }
 
-/** Reads block ranges of a file, by default all of it. */
+/** Checks block ranges of a file for corruption; by default all needed ranges. */
 export function inspectFile(
   files: Files,
   directory: string,
@@ -225,7 +216,7 @@ export function fileCorruptionText(directory: string, name: string, problem: str
   return `${CORRUPTION_TEXT}: path=${filePath(directory, name)}: ${problem}`;
 }
 
-/** What an operator can do if no member delivers a block. */
+/** Returns the operator advice for a block that no member can supply. */
 export function fileFix(clusterDirectory: string): string {
   return `To repair it from a backup, run: cluster-tool ${clusterDirectory} repair BACKUP_DIR`;
 }

@@ -64,8 +64,7 @@ export type NodePart = (typeof NODE_PARTS)[number];
 export const SINGLE_THREAD_DEFAULTS = {
   'aeron.threading.mode': 'INVOKER',
   'aeron.archive.threading.mode': 'INVOKER',
-  // An idle driver may shift its heartbeats by this long, so that it sends several in one wake-up. That matters,
-  // because each heartbeat also wakes a peer.
+  // An idle driver may delay heartbeats by this long to batch them, because each one also wakes a peer.
   'aeron.driver.dormant.park.period': '50ms',
 } as const;
 
@@ -79,10 +78,7 @@ export interface ClusterNodeOptions {
   /** The parts to run in this process. A part that is left out runs in another process. */
   readonly parts: readonly NodePart[];
   readonly sources: NodeSources;
-  /**
-   * The modules of the services. If there are several, the services get the ids 0, 1, and so on. If the list is empty,
-   * the module comes from the settings.
-   */
+  /** The service modules, in the order of their service ids. If empty, the module comes from the settings. */
   readonly serviceModules: readonly string[];
   /** URL of bin/service-thread. */
   readonly serviceThreadModule: string;
@@ -92,10 +88,7 @@ export interface ClusterNodeOptions {
   readonly logger: ComponentLogger;
   /** Aborts a new member's wait for its cluster. */
   readonly signal?: AbortSignal;
-  /**
-   * This function is called and awaited before each start of the consensus module. It is needed for services in another
-   * thread, because they must restart together with the module.
-   */
+  /** Awaited before each start of the consensus module, so that services in another thread can restart with it. */
   readonly beforeModuleStart?: () => Promise<void>;
 }
 
@@ -123,8 +116,7 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
   closed.catch(() => undefined); // the caller may attach its handler later
   let transfer: Promise<void> | undefined;
   const prepareClose = async (): Promise<void> => {
-    // On a follower, `transfer` stays undefined. So a later `close` retries, and transfers leadership if the member has
-    // become the leader by then.
+    // On a follower `transfer` stays undefined, so a later `close` transfers leadership if the member leads by then.
     transfer ??= closing ?? node.transferLeadership();
     await transfer;
   };
@@ -140,9 +132,8 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
 }
 
 /**
- * Lets members with synchronised clocks wake at the same moments. A member is then still awake when the heartbeats of
- * its peers arrive. Unsynchronised clocks only cost extra wake-ups. Clients do not align, because thousands would send
- * simultaneously.
+ * Aligns timers to the wall clock, so that members wake together and are awake when each other's heartbeats arrive.
+ * Clients do not align, because thousands would send simultaneously.
  */
 export function alignTimers({ clock, watches }: ThreadPlatform, epochMs: number): void {
   const zeroMs = epochMs - clock.nanoTime() / NS_PER_MS;
@@ -155,7 +146,7 @@ function expectedMemberId(sources: NodeSources, platform: Platform): number | un
   try {
     return storedMembers(platform.files, clusterDirectoryName).memberId;
   } catch {
-    // The directory is new or corrupt, which the module handles.
+    // The directory is new or corrupt, which the consensus module handles later.
     return join.length === 0 ? clusterMemberId : undefined;
   }
 }
@@ -224,8 +215,9 @@ class NodeLauncher implements Reloadable {
   }
 
   /**
-   * An application module in this thread, such as an authenticator, would keep its old code. And a cluster directory
-   * that is deleted at each start would not match the archive that keeps running.
+   * Whether the services can be reloaded in this process. Not if this thread imported application code, such as an
+   * authenticator, which would stay stale; nor if a start deletes the cluster directory while the archive keeps
+   * running.
    */
   get canReload(): boolean {
     return this.#module?.config.deleteClusterOnStart === false && !hasImportedConfigured();
@@ -260,11 +252,7 @@ class NodeLauncher implements Reloadable {
     ];
   }
 
-  /**
-   * Transfers leadership before a shutdown. If the transfer fails, the other members elect a leader as they do after a
-   * crash.
-   * @returns undefined if no transfer is needed.
-   */
+  /** Transfers leadership before a shutdown, and logs a failure. @returns undefined if no transfer is needed. */
   transferLeadership(): Promise<void> | undefined {
     const module = this.#module;
     if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
@@ -309,10 +297,7 @@ class NodeLauncher implements Reloadable {
     return flushBeforeClose(driver, driver.invoker);
   }
 
-  /**
-   * The archive is the first part to bind an address of the member. If it can't, the module never starts, and so never
-   * checks the addresses.
-   */
+  /** Starts the archive. If it can't bind, logs the address errors that the consensus module would have reported. */
   async #startArchive(): Promise<Part> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const addresses = new AddressCheck(memberEndpoints(config), this.#platform);
@@ -347,8 +332,7 @@ class NodeLauncher implements Reloadable {
       platform: this.#platform,
       callingThread: 'invoked',
     });
-    // A member listens at startup, because its disk may be older than a cluster that lists its address. That is
-    // impossible if this process was the leader with the same disk until a moment ago.
+    // Skip the bootstrap delay if this process was the leader a moment ago, because its disk can't be outdated.
     const bootstrapDelayNs = this.#wasLeader ? 0 : plan.config.bootstrapDelayNs;
     this.#wasLeader = false;
     const module = await ConsensusModule.launchPlanned({ ...plan, config: { ...plan.config, bootstrapDelayNs } });
@@ -384,8 +368,8 @@ class NodeLauncher implements Reloadable {
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**
- * While the module has a backlog, it runs up to this many duty cycles before driver and archive run. That gives them
- * larger batches, and their system calls cost about the same for a large batch as for a small one.
+ * While the module has a backlog, it runs up to this many duty cycles in a row. Driver and archive then get larger
+ * batches, which need fewer system calls.
  */
 const MODULE_CYCLES = 16;
 const BACKLOG_WORK_COUNT = 10;
@@ -393,7 +377,7 @@ const BACKLOG_WORK_COUNT = 10;
 export class NodeAgent implements Agent {
   readonly roleName = 'cluster-node';
   readonly schedule: Schedule;
-  /** Whether the event loop must keep running. It must while the parts start, because they await promises. */
+  /** Whether the event loop must keep running, as it must while the parts start. */
   needsEventLoop = true;
 
   constructor(ports: ScheduleDependencies) {

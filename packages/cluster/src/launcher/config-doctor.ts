@@ -63,7 +63,7 @@ function checkMemberCount({ members: { length }, clusterMemberId, join }: Consen
 
 export interface NetworkFindings {
   readonly findings: readonly Finding[];
-  /** The consensus endpoints of the other members, as far as they resolve. */
+  /** The resolved consensus endpoints of the other members. */
   readonly others: readonly MemberAddress[];
 }
 
@@ -126,7 +126,6 @@ export interface MemberAddress {
   readonly address: SocketAddress;
 }
 
-/** @param others the consensus endpoints of the other members. */
 async function checkSecurity(
   { config, driver }: { readonly config: ConsensusModuleConfig; readonly driver: DriverConfig },
   others: readonly MemberAddress[],
@@ -184,10 +183,7 @@ async function tryHandshake(keys: KeyInspection, { memberId, address }: MemberAd
     : found('ok', `member ${memberId} responded with key ${peer}, and trusts this node`);
 }
 
-/**
- * Collects recent security problems from the driver's error log. A driver can't tell an unknown peer why it is
- * rejected, so it writes the reason only to that log.
- */
+/** Collects recent security problems from the driver's error log, the only place that says why a peer was rejected. */
 function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform): Finding[] {
   const findings: Finding[] = [];
   try {
@@ -242,7 +238,7 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
-  // Logs that release their pages use only the memory that is available.
+  // With sparse logs whose pages can be freed, memory use shrinks to what is available.
   const canShrink = driver.termBufferSparseFile && host.canFreePages;
   const minBytes = cncFileLength(driver) + 2 * control;
   if (freeBytes >= (canShrink ? minBytes : peak)) {

@@ -33,12 +33,12 @@ export interface DevClusterOptions {
   /** Where the first service of the first node accepts a debugger. The other services get the following ports. */
   readonly inspectAddress: HostAndPort | undefined;
   readonly serviceCount: number;
-  /** If it is set, it gets the URL of each module that a node loads or looks for. */
+  /** Receives the URL of each module that a node loads or tries to resolve. */
   readonly onImport?: (url: string) => void;
   /** Properties for all nodes, in addition to those that the development cluster sets itself. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Also gets the output of the nodes. */
+  /** The logger, which also receives the output of the nodes. */
   readonly logger: StandardLogger;
 }
 
@@ -55,18 +55,17 @@ const DEFAULTS = {
   'aeron.cluster.leadership.transfer.on.signal': 'false', // all nodes stop together
 } as const;
 
-/** The time at a breakpoint would count as work, and cause a snapshot that an edit of the code can't replay. */
+/**
+ * Disables snapshots by replay time. Time at a breakpoint would trigger one, and edited code could not replay past it.
+ */
 const INSPECT_DEFAULTS = { 'aeron.cluster.snapshot.replay.time': '0' } as const;
 
 const SHARED_MEMORY = '/dev/shm';
 const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
-/**
- * A service that is paused at a breakpoint or stuck in an endless loop never exits on its own, and the developer is
- * waiting.
- */
+/** A short kill timeout for watch and debug mode, where a service may be paused or stuck in an endless loop. */
 const DEVELOPER_KILL_AFTER_MS = 2000;
-/** Preparing for the next reload briefly uses a CPU core, so it waits until the first calls have completed. */
+/** The delay before preparing the next reload, so that its CPU use does not slow the first calls. */
 const PREPARE_AFTER_MS = 700;
 
 export class DevCluster {
@@ -78,7 +77,7 @@ export class DevCluster {
   readonly #start: (id: number) => ChildProcess;
   readonly #killAfterMs: number;
   readonly #directory: string;
-  /** The only node, while its services run and can be replaced within its process. */
+  /** The node of a single-node cluster, while its services are loaded and can be reloaded in-process. */
   #loadedNode: ChildProcess | undefined;
 
   constructor(options: DevClusterOptions) {
@@ -123,8 +122,8 @@ export class DevCluster {
   }
 
   /**
-   * Closes the consensus module and the services of a single node, while its process keeps running. Several nodes don't
-   * do that, because the driver of a follower can hold on to the port of the old log.
+   * Closes the consensus module and the services of a single node, while its process keeps running. This is limited to
+   * single-node clusters, because a follower's driver can keep the old log's port bound.
    *
    * @returns false if there are several nodes, or if the node has exited, is still starting, or has lost its directory.
    * Then `close` the cluster.
@@ -179,7 +178,7 @@ function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
-/** Resolves with false if the node exited instead. A node that takes too long is killed. */
+/** Asks a node to unload its services, and kills it on timeout. Resolves with false if the node exited. */
 function unloadNode(node: ChildProcess, killAfterMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const timer = realTime.setTimeout(() => node.kill('SIGKILL'), killAfterMs);
@@ -195,10 +194,7 @@ function unloadNode(node: ChildProcess, killAfterMs: number): Promise<boolean> {
   });
 }
 
-/**
- * The settings that differ between the nodes, or by which the nodes find each other. The user can't override them,
- * because a single value can't serve all nodes.
- */
+/** The per-node settings and the member list. The user can't override them. */
 function nodeProperties(id: number, clusterMembers: string, options: DevClusterOptions) {
   return {
     'aeron.dir': driverDirectory(id, options),
@@ -228,7 +224,7 @@ function startNode(
   const [command = process.execPath, ...args] = program;
   const node = spawn(command, [...args, ...defines], {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    // Ctrl-C must not reach the nodes: this process stops them, and a second signal would prevent a graceful shutdown.
+    // Detach, so that Ctrl-C does not reach the nodes. This process shuts them down gracefully.
     detached: true,
     windowsHide: true,
     env: {
@@ -240,7 +236,7 @@ function startNode(
     },
   });
   node.once('exit', (_code, signal) => {
-    // The files of a killed driver would stay in shared memory, unnoticed.
+    // Remove a killed driver's files, which would otherwise stay in shared memory.
     if (signal !== null) {
       removeIfAbandoned(nodePlatform().files, places['aeron.dir']);
     }

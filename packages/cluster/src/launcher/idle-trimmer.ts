@@ -4,7 +4,7 @@ import { realTime, trimMalloc } from '@aeron/core/internal';
 
 /** A process counts as idle if it has used less CPU time than this between two checks. */
 const IDLE_CPU_US = 100_000;
-/** A trim takes longer in a larger process, so it waits until the size has changed by this fraction. */
+/** Trim only after the resident size changed by this fraction, because trimming a large process is slow. */
 const TRIM_STEP_FRACTION = 0.01;
 const CHECK_INTERVAL_MS = 1000;
 
@@ -25,7 +25,7 @@ export function trimWhenIdle(): void {
       const residentLength = process.memoryUsage.rss();
       cpuUs = user + system;
       if (isIdle && Math.abs(residentLength - trimmedLength) >= TRIM_STEP_FRACTION * residentLength) {
-        // A process that has shrunk has collected garbage, which frees memory of the C library too.
+        // Trim after a shrink too, because garbage collection also frees malloc'd memory.
         trimMalloc();
         trimmedLength = process.memoryUsage.rss();
       }

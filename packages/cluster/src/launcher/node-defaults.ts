@@ -16,10 +16,7 @@ export interface NodeSources {
 /** The archive segments in the disk reserve: two for the log, and one each for the snapshots of module and service. */
 const RESERVED_SEGMENTS = 4;
 
-/**
- * The defaults that bound disk usage and restart time. A node uses them only if it knows that all its services take
- * snapshots.
- */
+/** The defaults that bound disk usage and restart time. Used only if all services are known to take snapshots. */
 export const SNAPSHOT_DEFAULTS = {
   'aeron.cluster.snapshot.log.bytes': '128m',
   'aeron.cluster.snapshot.interval': '3600s',

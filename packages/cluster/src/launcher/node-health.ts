@@ -44,7 +44,7 @@ export interface NodeHealth extends Health {
   readonly commitPosition?: number;
 }
 
-/** Does nothing without an endpoint. @returns a part that never exits on its own. @throws as `serveProbes`. */
+/** Serves the health probes, if an endpoint is set. @returns a part that never exits. @throws as `serveProbes`. */
 export async function serveNodeProbes(
   endpoint: string | undefined,
   sources: NodeSources,
@@ -128,7 +128,7 @@ function stateProblem(moduleState: string, electionState: string | undefined): s
 
 export const SERVICE_PREFIX = 'aeron_service_';
 
-/** A member that does not run has no counters, but the alert rules need these samples. */
+/** Returns the samples that the alert rules need while the member is stopped and has no counters. */
 function stoppedMemberLines(labels: CounterLabels): string[] {
   const roles = CLUSTER_ROLES.map((role) => ({ value: 0, labels: { ...labels, role } }));
   return [
@@ -138,8 +138,7 @@ function stoppedMemberLines(labels: CounterLabels): string[] {
 }
 
 function serviceLines(counters: CountersReader): string[] {
-  // For each label, only the newest counter is shown. The counters of a killed service stay for some seconds alongside
-  // those of its successor.
+  // Keep only the newest counter per label, because a killed service's counters linger for some seconds.
   const samples = new Map<string, { readonly registrationId: number; readonly line: string }>();
   const metrics = readCounters(counters, SERVICE_METRIC_TYPE_ID, (id) => ({
     label: counters.getCounterLabel(id),
