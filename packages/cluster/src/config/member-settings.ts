@@ -14,7 +14,7 @@ export const electionSettings = settingsTable(
     startupCanvassTimeoutNs: duration({
       property: 'aeron.cluster.startup.canvass.timeout',
       doc:
-        'Time that a starting member waits for all other members before a majority is enough for an election. ' +
+        'Time that a starting member waits for all other members before it starts an election with only a quorum. ' +
         'Unset: 60s, or 3s if the member has a log, no member runs Java Aeron, and the heartbeat timeout is also unset.',
     }),
     bootstrapDelayNs: duration({

@@ -70,7 +70,10 @@ export const REJECTIONS = {
     problem: 'this directory is new, and the cluster does not list this address under the configured member id',
     fixes: ['JOIN'],
   },
-  MOVED: { problem: 'this member has a different address in the cluster', fixes: ['OWN_ADDRESS', 'JOIN'] },
+  MOVED: {
+    problem: "this member's address differs from the one in the cluster configuration",
+    fixes: ['OWN_ADDRESS', 'JOIN'],
+  },
   NO_SOURCE: { problem: 'this member cannot be repaired from any other member', fixes: ['SALVAGE', 'RESTORE'] },
   NO_LOG: {
     problem: "this member's archive directory is missing or unreadable, and cannot be repaired from any other member",
