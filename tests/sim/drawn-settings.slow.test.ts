@@ -13,7 +13,7 @@ it('a cluster works with all settings that have once broken it', () =>
     'aeron.reliable.stream': 'false',
     'aeron.udp.channel.incoming.interceptors': 'fixed-loss',
     'aeron.udp.channel.transport.bindings.fixed.loss.args': 'term-id=0|term-offset=1024|length=4096',
-    // Members and backups took one of these for the other.
+    // Members and backups mistook one of these for the other.
     'aeron.archive.control.stream.id': '11',
     'aeron.archive.local.control.stream.id': '12',
   }));
@@ -24,7 +24,7 @@ it.each(['{host}', '0.0.0.0'])('a driver with keys at %s may be its own bootstra
     'aeron.driver.resolver.name': 'driver-of-{host}',
     'aeron.driver.resolver.interface': `${host}:8050`,
     'aeron.driver.resolver.bootstrap.neighbor': 'node0:8050,node1:8050',
-    // The run checks for errors before its failover, and a silent peer is reported after 10 s.
+    // The run checks for errors before its failover, and an unreachable peer is reported after 10 s.
     'aeron.cluster.bootstrap.delay': '12s',
   }),
 );

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The driver frees a counter, and perhaps gives its id away, before each single read of those who look at it. */
+/** The driver frees a counter, and perhaps reuses its id, before each single read by its readers. */
 import { recordingCounter } from '@aeron/archive/common/archive-counters';
 import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import { healthOf } from '@aeron/cluster/launcher/node-health';

@@ -13,7 +13,7 @@ function fixture() {
 describe('the late joiner of the samples', () => {
   it('gets a snapshot, and then exactly the updates that follow it', () => {
     const { got, sessions, image } = fixture();
-    sessions.onSnapshot(image, messageAt(1), 99); // it lacks an update before the join position
+    sessions.onSnapshot(image, messageAt(1), 99); // it is missing an update before the join position
     for (const position of [200, 300, 400]) {
       sessions.onUpdate(image, messageAt(position));
     }
@@ -49,7 +49,7 @@ describe('the late joiner of the samples', () => {
     for (let position = 200; position <= 2000; position += 100) {
       sessions.onUpdate(image, messageAt(position, 2 * 1024 * 1024));
     }
-    sessions.onSnapshot(image, messageAt(1), 1000); // some updates behind it were dropped
+    sessions.onSnapshot(image, messageAt(1), 1000); // some updates after it were dropped
     expect(got).toEqual([]);
     sessions.onSnapshot(image, messageAt(2), 1900);
     expect(got).toEqual(['snapshot 2', 'update 2000']);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * `npm run sim`: simulates whole systems seed by seed, or fuzzes. Prints its progress, how much it ran, and how to
- * repeat a failure.
+ * reproduce a failure.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

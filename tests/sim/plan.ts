@@ -39,7 +39,7 @@ export interface Plan {
   readonly messageLengthMax: number;
   /** Virtual time that exceeds the sum of all timeouts of the drivers. */
   readonly settleNs: number;
-  /** Timeouts of the drivers for silent clients, and for the return of a rejected image. */
+  /** Timeouts of the drivers for inactive clients, and for the return of a rejected image. */
   readonly clientLivenessTimeoutMs: number;
   readonly imageLivenessTimeoutMs: number;
   /** Time without a driver after which its clients time out. Longer than the others. */

@@ -29,7 +29,7 @@ export interface SeedTotals {
 
 /**
  * @param onSeed called after each seed, with the totals so far.
- * @param runners work side by side, each on one seed at a time.
+ * @param runners work in parallel, each on one seed at a time.
  * @throws what is no failure of a seed.
  */
 export async function runSeeds(

@@ -132,8 +132,8 @@ function confirmDestinationsEarly(): void {
 
 describe('a race between conductor and sender', () => {
   /**
-   * These seeds have a publication with manual destinations. The first one meets the race. The others stand in for it
-   * if a change of the driver's timing moves its lags.
+   * These seeds have a publication with manual destinations. The first one hits the race. The others stand in for it if
+   * a change of the driver's timing moves its lags.
    */
   const RACE_SEEDS = [39, 1, 13, 31, 22, 29, 33, 47];
   /** A run without faults removes more destinations while messages flow. */

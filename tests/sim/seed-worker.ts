@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs seeds in another process. A seed that ends or blocks that process has failed, and the next one gets a new
+ * Runs seeds in another process. A seed that terminates or blocks that process has failed, and the next one gets a new
  * process.
  */
 

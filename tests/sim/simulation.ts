@@ -3,8 +3,8 @@
  * One run: a world, its drivers and clients, stepped in an order that the seed decides, in one thread and in virtual
  * time.
  *
- *     safety     actions at random, faults among them; invariants are looked at after each step
- *     liveness   no more faults, everybody is served: all must come to rest in exactly the state that the model expects
+ *     safety     actions at random, faults among them; invariants are checked after each step
+ *     liveness   no more faults, every node runs: all must come to rest in exactly the state that the model expects
  *     end        all close; nothing may remain
  */
 

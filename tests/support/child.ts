@@ -33,7 +33,7 @@ export interface ChildOptions extends SubprocessOptions {
   readonly command?: readonly string[];
 }
 
-/** Tests check how programs end, so execa neither ends a process nor judges its exit status. */
+/** Tests check how programs exit, so execa neither kills a process nor judges its exit status. */
 const DEFAULTS = { buffer: false, cleanup: false, extendEnv: false, reject: false };
 
 /** A running program of any kind, with its output. */
@@ -56,7 +56,7 @@ export class Subprocess {
         this.#printed.both += text;
       });
     }
-    // The process may end during a write. The listener of execa would then discard the rest of its output.
+    // The process may exit during a write. The listener of execa would then discard the rest of its output.
     started.stdin?.removeAllListeners('error').on('error', () => undefined);
     started.once('close', () => {
       this.#isRunning = false;
@@ -110,7 +110,7 @@ export class Subprocess {
     return this.#printed.both;
   }
 
-  /** @throws Error with its output if it ends first. */
+  /** @throws Error with its output if it exits first. */
   async untilPrinted(pattern: RegExp): Promise<void> {
     const describe = () => `the child has not printed ${pattern}: ${this.output}`;
     await until(() => pattern.test(this.output) || !this.#isRunning, describe);
@@ -130,7 +130,7 @@ export class Subprocess {
     process.kill(-this.pid, signal);
   }
 
-  /** Sends the signal, and waits for the end. */
+  /** Sends the signal, and waits for the exit. */
   kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<Ended> {
     this.signal(signal);
     return this.ended;

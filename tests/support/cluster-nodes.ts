@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The one class that starts real clusters for tests. It owns their ports, directories and processes. A `Launcher` says
- * what runs for a node. By default that is the program aeron-cluster with all its parts.
+ * The one class that starts real clusters for tests. It owns their ports, directories and processes. A `Launcher`
+ * determines what runs for a node. By default that is the program aeron-cluster with all its parts.
  */
 
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -135,7 +135,7 @@ export class ClusterNodes implements AsyncDisposable {
     return [...this.addresses.keys()];
   }
 
-  /** The nodes that were started and not ended, in the order of their ids. */
+  /** The nodes that were started and not stopped, in the order of their ids. */
   get runningIds(): number[] {
     return this.memberIds.filter((memberId) => this.#nodes.has(memberId));
   }
@@ -243,7 +243,7 @@ export class ClusterNodes implements AsyncDisposable {
     this.#add(memberId, { attached });
   }
 
-  /** Runs `aeron-cluster node` with the settings of a member. Nobody watches the process, but `close` kills it. */
+  /** Runs `aeron-cluster node` with the settings of a member. The process is not supervised, but `close` kills it. */
   spawn(memberId: number, properties: Properties = {}, args: readonly string[] = []): Child {
     const defines = definesOf({
       ...SETTINGS,
@@ -275,24 +275,24 @@ export class ClusterNodes implements AsyncDisposable {
     return child;
   }
 
-  /** Announces that a node will end, so that this is no failure. @returns its end. */
+  /** Announces that a node will exit, so that this is no failure. @returns its exit. */
   expectEnd(memberId: number): Promise<Ended> {
     const { ended } = this.node(memberId);
     this.#nodes.delete(memberId);
     return ended;
   }
 
-  /** Ends a node at once (kill -9). @returns the end of its own process, if it has one. */
+  /** Kills a node (kill -9). @returns the exit of its own process, if it has one. */
   kill(memberId: number): Promise<Ended | undefined> {
     return this.#end(memberId, 'kill');
   }
 
-  /** Ends a node in order. @returns the end of its own process, if it has one. */
+  /** Stops a node gracefully. @returns the exit of its own process, if it has one. */
   stop(memberId: number): Promise<Ended | undefined> {
     return this.#end(memberId, 'stop');
   }
 
-  /** Ends all nodes in order, so that each also deletes a driver directory that lies outside `rootDirectory`. */
+  /** Stops all nodes gracefully, so that each also deletes a driver directory that lies outside `rootDirectory`. */
   async stopAll(): Promise<void> {
     await Promise.all(this.runningIds.map((memberId) => this.stop(memberId)));
   }
@@ -330,7 +330,7 @@ export class ClusterNodes implements AsyncDisposable {
   /**
    * Waits for a condition.
    *
-   * @throws Error with the reports of all nodes if it takes too long, or if a node ends unexpectedly.
+   * @throws Error with the reports of all nodes if it takes too long, or if a node exits unexpectedly.
    */
   until<T>(condition: Parameters<typeof until<T>>[0], description: string, limitMs = LIMIT_MS): Promise<T> {
     const checked = () => {
@@ -423,7 +423,7 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   #spawn(script: string, args: readonly string[], options: ChildOptions = {}): Child {
-    // With npm_command a server ends when this process is killed.
+    // With npm_command a server exits when this process is killed.
     const env = {
       ...process.env,
       npm_command: 'exec',

@@ -72,7 +72,7 @@ function blocksOf(page: string): readonly Block[] {
 }
 
 /**
- * A page belongs to the first topic that matches its path. Topics run side by side, so pages with the same ports must
+ * A page belongs to the first topic that matches its path. Topics run in parallel, so pages with the same ports must
  * share one.
  */
 const TOPICS = {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Preloaded by `node --require` into a process that runs as root on Linux: gives up all capabilities, so that file
+ * Preloaded by `node --require` into a process that runs as root on Linux: drops all capabilities, so that file
  * permissions apply to it as to any other user. It stays root in name, so it can still read the clone and Node itself,
  * wherever they are.
  */

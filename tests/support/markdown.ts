@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Code blocks of a page. The words after the language say how they are tested:
+ * Code blocks of a page. The words after the language specify how they are tested:
  *
  *     ```ts                      a program: types are checked, it runs to its end and prints something
  *     ```js                      the same without types
@@ -9,7 +9,7 @@
  *     ```html, ```python         the same, with `<!-- name.html -->` or `# name.py`
  *     ```sh                      commands, run by bash; each must succeed
  *     ```sh terminal             long-running commands: the reader keeps them running in a separate terminal
- *     ```sh terminal="cluster"   the same in a named terminal, where the reader first ends what runs there
+ *     ```sh terminal="cluster"   the same in a named terminal, where the reader first stops what runs there
  *     ```text output             output of the blocks above, with `…` for varying parts; plain `text` is not tested
  *     ```sh not-run="reason"     not run, with the reason
  *     ```ts project="nest"       a file or a command of a project that needs more packages; tests/deployment runs it

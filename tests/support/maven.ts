@@ -10,7 +10,7 @@ const JAVA_MINIMUM = 17;
  */
 export const JAVA_AERON_VERSION = process.env['AERON_JAVA_VERSION'] || '1.47.4';
 
-/** @returns what this machine lacks to build and run Java programs, or undefined. */
+/** @returns what this machine is missing to build and run Java programs, or undefined. */
 export function missingTools(): string | undefined {
   const { stderr } = execa.sync('java', ['-version'], { reject: false });
   const version = Number(/version "(\d+)/.exec(stderr)?.[1] ?? 0);

@@ -60,7 +60,7 @@ export class Namespaces {
     run('tc', '-n', this.#names[side], 'qdisc', 'replace', 'dev', side, 'root', ...discipline);
   }
 
-  /** Removes the namespaces. All processes in them must have ended. */
+  /** Removes the namespaces. All processes in them must have exited. */
   close(): void {
     for (const name of Object.values(this.#names)) {
       spawnSync('ip', ['netns', 'del', name]);

@@ -79,7 +79,7 @@ export class PageRunner {
     }
   }
 
-  /** Presses Ctrl-C in each terminal, the last one first. @throws Error if a program does not end. */
+  /** Presses Ctrl-C in each terminal, the last one first. @throws Error if a program does not exit. */
   async close(): Promise<void> {
     for (const terminal of [...this.#terminals.keys()].reverse()) {
       await this.#interrupt(terminal);

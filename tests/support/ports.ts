@@ -57,7 +57,7 @@ export async function freeAddress(): Promise<string> {
   return `localhost:${ports.at(-PORTS_PER_MEMBER)}`;
 }
 
-/** Searches take turns, because two at once would never find ports in a row. */
+/** Searches run one at a time, because two concurrent ones would never find consecutive ports. */
 let search: Promise<string> = Promise.resolve('');
 
 /** @returns the port above that of `freeAddress`, which suits every row of tests/system/programs/starts.mjs. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What Linux says about processes in /proc. */
+/** What Linux reports about processes in /proc. */
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** Clock ticks per second. Constant in Linux' user interface. */
@@ -16,7 +16,7 @@ export interface Footprint {
   readonly proportionalBytes: number;
 }
 
-/** All values are NaN if the process has ended, and on other systems than Linux. */
+/** All values are NaN if the process has exited, and on other systems than Linux. */
 export function processFootprint(pid: number): Footprint {
   try {
     const status = read(pid, 'status');
@@ -40,7 +40,7 @@ function exactCpuMs(pid: number): number {
   return times.reduce((sum, ns) => sum + ns, 0) / NS_PER_MS;
 }
 
-/** Includes the threads that have ended, but has a resolution of 10 ms. */
+/** Includes the threads that have exited, but has a resolution of 10 ms. */
 export function totalCpuMs(pid: number): number {
   const fields = statFields(pid);
   return ((Number(fields[11]) + Number(fields[12])) * 1000) / TICKS_PER_SECOND;
@@ -97,6 +97,6 @@ function ifReadable<Value>(readValue: () => Value): Value | undefined {
   try {
     return readValue();
   } catch {
-    return undefined; // the process has ended or belongs to another user, or the system lacks the file
+    return undefined; // the process has exited or belongs to another user, or the system lacks the file
   }
 }

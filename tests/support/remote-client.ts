@@ -52,7 +52,7 @@ export class RemoteClient {
     void child.ended.then((ended) => this.#onEnd(ended));
   }
 
-  /** @throws RemoteError if the client reports an error; Error if its process has ended. */
+  /** @throws RemoteError if the client reports an error; Error if its process has exited. */
   async call<T = unknown>(operation: string, parameters: Readonly<Record<string, unknown>> = {}): Promise<T> {
     const id = this.#nextId++;
     let timer: NodeJS.Timeout | undefined;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ts from 'typescript';
 
-/** Adds a word to each text of the source that has at least four words in a row. */
+/** Adds a word to each string of the source that has at least four words in a row. */
 export function reworded(source: string): string {
   const ends: number[] = [];
   const visit = (node: ts.Node): void => {

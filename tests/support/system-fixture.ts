@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Everything that a system test starts and creates: drivers and clients as processes that use the built packages, and
- * directories in shared memory. `close` ends and deletes all of it, also after a failure.
+ * directories in shared memory. `close` stops and deletes all of it, also after a failure.
  */
 
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -101,14 +101,14 @@ export class SystemFixture {
     return child;
   }
 
-  /** Reads the driver's counters. Closed with the stage. */
+  /** Reads the driver's counters. Closed with the fixture. */
   view(directory: string): DriverView {
     const view = DriverView.open(directory);
     this.#views.add(view);
     return view;
   }
 
-  /** Ends all processes and deletes all files. */
+  /** Stops all processes and deletes all files. */
   async close(): Promise<void> {
     for (const view of this.#views) {
       view.close();
@@ -124,7 +124,7 @@ export class SystemFixture {
   }
 }
 
-/** @throws Error if the process ends before. */
+/** @throws Error if the process exits before. */
 async function untilServing(driver: Child, directory: string): Promise<Child> {
   await until(
     () => servingPid(directory) === driver.pid || !driver.isRunning,
@@ -136,7 +136,7 @@ async function untilServing(driver: Child, directory: string): Promise<Child> {
   return driver;
 }
 
-/** Runs a test with a new stage. */
+/** Runs a test with a new fixture. */
 export async function withFixture(test: (stage: SystemFixture) => Promise<void>): Promise<void> {
   const stage = new SystemFixture();
   try {
@@ -146,7 +146,7 @@ export async function withFixture(test: (stage: SystemFixture) => Promise<void>)
   }
 }
 
-/** Shuts down a driver and waits for its end. */
+/** Shuts down a driver and waits for its exit. */
 export async function stopDriver(driver: Child): Promise<void> {
   driver.signal('SIGTERM');
   await driver.ended;

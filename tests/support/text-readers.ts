@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The functions that read the channels and error texts of peers, and texts that are made to slow them down. */
+/** The functions that read the channels and error messages of peers, and strings that are made to slow them down. */
 
 import { errorLogMessage, formatLogMessage } from '@aeron/base/internal';
 import { ChannelUri, channelsWithAeronUnits, parseIpAddress } from '@aeron/codecs/internal';
@@ -50,7 +50,7 @@ export function textOf({ start }: TextReader, unit: string, length: number): str
   return start.padEnd(length - end.length, unit) + end;
 }
 
-/** Reads a text. A refusal is as good as a result. */
+/** Reads a string. A refusal is as good as a result. */
 export function readOrReject({ read }: TextReader, text: string): unknown {
   try {
     return read(text);

@@ -46,20 +46,20 @@ export const SHORT_UNBLOCK_TIMEOUT_MS = 3500;
 
 /** For a test whose subject is a timeout. It takes only the row of what it waits for. */
 export const SHORT_TIMEOUTS = {
-  /** A driver gives up a silent client, and unblocks its claims. */
+  /** A driver times out an inactive client, and unblocks its claims. */
   client: {
     'aeron.client.liveness.timeout': `${SHORT_TIMEOUT_MS}ms`,
     'aeron.publication.unblock.timeout': `${SHORT_UNBLOCK_TIMEOUT_MS}ms`,
   },
-  /** A client or a new driver gives up a silent driver. */
+  /** A client or a new driver times out an inactive driver. */
   driver: { 'aeron.driver.timeout': String(SHORT_TIMEOUT_MS) },
-  /** A receiver gives up a silent sender. */
+  /** A receiver times out an inactive sender. */
   sender: { 'aeron.image.liveness.timeout': '2s' },
-  /** A sender gives up a silent receiver. */
+  /** A sender times out an inactive receiver. */
   receiver: { 'aeron.publication.connection.timeout': '2s', 'aeron.flow.control.receiver.timeout': '2s' },
-  /** A follower gives up a silent leader. */
+  /** A follower times out an unreachable leader. */
   leader: { 'aeron.cluster.leader.heartbeat.timeout': '5s', 'aeron.cluster.startup.canvass.timeout': '10s' },
-  /** A leader gives up a silent client. */
+  /** A leader times out an inactive client. */
   session: { 'aeron.cluster.session.timeout': '5s' },
 } as const satisfies Record<string, Properties>;
 

@@ -16,7 +16,7 @@ export interface Host {
   readonly command: readonly string[];
 }
 
-/** Settings of the drivers of a scene. */
+/** Settings of the drivers of a fixture. */
 export interface UdpFixtureOptions {
   readonly threadingMode: 'SHARED' | 'SHARED_NETWORK' | 'DEDICATED' | 'INVOKER';
   readonly datagramTransport: 'dgram' | 'batch' | 'offload' | 'auto';
@@ -82,7 +82,7 @@ export class UdpFixture {
     return this.#peers;
   }
 
-  /** Adds a driver with its client. @param settings added to those of the scene. */
+  /** Adds a driver with its client. @param settings added to those of the fixture. */
   async peer(hostIndex: number, settings: DriverSettings = {}, directory = this.stage.newDirectory()): Promise<Peer> {
     const { address, command } = present(this.#hosts[hostIndex]);
     const driver = await this.#startDriver(directory, settings, command);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One stream under test, with its publications and subscriptions in the processes of a scene. */
+/** One stream under test, with its publications and subscriptions in the processes of a fixture. */
 import type { RemoteClient } from './remote-client.ts';
 import type { Peer, UdpFixture } from './udp-fixture.ts';
 

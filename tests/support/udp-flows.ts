@@ -340,7 +340,7 @@ export const FLOWS_OF_EACH_END_POINT: readonly string[] = [
 /** Names of all flows. */
 export const FLOWS: readonly string[] = Object.keys(ALL);
 
-/** Runs a flow on a scene, also concurrently with others. @throws Error if anything fails. */
+/** Runs a flow on a fixture, also concurrently with others. @throws Error if anything fails. */
 export async function playFlow(name: string, scene: UdpFixture): Promise<void> {
   const play = ALL[name];
   if (play === undefined) {

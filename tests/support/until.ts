@@ -15,7 +15,7 @@ const MAX_IDLE_MS = 100;
  * one leaves the processor to the processes that it waits for.
  *
  * @param sinceMs `Date.now()` at the start of the wait, or at its last progress.
- * @param shortestMs the least pause.
+ * @param shortestMs the minimum pause.
  */
 export function pause(sinceMs: number, shortestMs = 0): Promise<void> {
   const waitedMs = Date.now() - sinceMs;

@@ -38,7 +38,7 @@ describe('an embedded driver', () => {
 
   const WAYS = ['ends its thread', 'throws'] as const satisfies readonly CrashMode[];
   const crashes = CELLS.flatMap((cell) => WAYS.map((way) => ({ ...cell, way })));
-  // Each cell once, and the ways in turn.
+  // Each cell once, and the crash kinds in rotation.
   it.each(variants(crashes, (_, index) => [0, 3].includes(index % 4)))(
     'with threading mode $threadingMode whose agent $agent $way',
     async ({ threadingMode, agent, way }) => {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A media driver and an archive that were launched together: in the hands of the application, and when one of them
- * ends.
+ * A media driver and an archive that were launched together: controlled by the application, and when one of them stops.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -30,7 +30,7 @@ const FIELDS = [
 ];
 const RANDOM_FILES = 40;
 
-/** A stage with the CnC file of a driver that has just ended. Its heartbeat has expired. */
+/** A fixture with the CnC file of a driver that has just exited. Its heartbeat has expired. */
 let stage: SystemFixture;
 let sound: string;
 

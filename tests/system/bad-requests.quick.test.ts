@@ -124,7 +124,7 @@ describeUnless(NOT_POSIX)('a publication is rejected for', () => {
   ])('%s than that of the publication that it would share', async (_what, parameters, words) => {
     const channel = `aeron:ipc?${parameters}`;
     const error = await rejection(() => aeron.addPublication(channel, STREAM));
-    expect(error.errorCode).toBe('GENERIC_ERROR'); // as Java Aeron answers
+    expect(error.errorCode).toBe('GENERIC_ERROR'); // as Java Aeron responds
     expect(error.message).toMatch(words);
     expect(error.message).toContain(channel);
   });

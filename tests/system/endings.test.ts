@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How ordinary programs end: their last messages arrive, and a lost driver is an error. */
+/** How ordinary applications exit: their last messages arrive, and a lost driver is an error. */
 import { freePort } from '../support/ports.ts';
 import { withFixture } from '../support/system-fixture.ts';
 import { until } from '../support/until.ts';

@@ -92,7 +92,8 @@ describe('the log of a driver', () => {
     }));
 
   /**
-   * Events that no driver logs. Programs log texts, as the tests below do. For host names see docs/reference/EVENTS.md.
+   * Events that no driver logs. Programs log strings, as the tests below do. For host names see
+   * docs/reference/EVENTS.md.
    */
   const NEVER = ['TEXT_DATA', 'NAME_RESOLUTION_HOST_NAME'];
   const EXPECTED = Object.keys(driverEvents.rows).filter((name) => !NEVER.includes(name));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Programs that end without closing their client. The driver's liveness timeout is longer than these tests may take, so
- * a subscriber can only disappear because its client has said so, or because the driver has noticed the end of its
- * thread.
+ * Applications that exit without closing their client. The driver's liveness timeout is longer than these tests may
+ * take, so a subscriber can only disappear because its client announced it, or because the driver has noticed the exit
+ * of its thread.
  */
 import { Child } from '../support/child.ts';
 import { Loopback, type LoopbackNode } from '../support/loopback.ts';

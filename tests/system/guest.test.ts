@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The packages are good guests in the process of an application. */
+/** The packages do not interfere with the process of an application. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a developer meets on a Mac, under the emulation in tests/platforms/macos. The weekly run also runs `npm start`
- * and `npm test` there, with the network and the user of a Mac.
+ * What a developer encounters on a Mac, under the emulation in tests/platforms/macos. The weekly run also runs `npm
+ * start` and `npm test` there, with the network and the user of a Mac.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

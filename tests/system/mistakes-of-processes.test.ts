@@ -71,7 +71,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
         /(the driver process exited: pid=|no driver heartbeat detected: ageMs=)\d+.*: start a driver \(npx --no-install aeronmd\)/,
       );
       const { stdout } = await runTool('driver-tool', directory, 'pid');
-      expect(stdout.trim()).toBe(String(driver.pid)); // its process has ended
+      expect(stdout.trim()).toBe(String(driver.pid)); // its process has exited
       await stopDriver(await stage.startDriver(directory));
     });
   });

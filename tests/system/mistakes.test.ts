@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes the mistakes that newcomers make. Each must lead to an error message, or to a line of a tool, that says what is
- * wrong and what to do. docs/guides/operating/troubleshooting.md lists all of them, which the last test checks.
+ * Makes the mistakes that newcomers make. Each must lead to an error message, or to a line of a tool, that states what
+ * is wrong and what to do. docs/guides/operating/troubleshooting.md lists all of them, which the last test checks.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

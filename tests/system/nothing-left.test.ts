@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * However a program or a worker thread ends, its shared memory, ports and locks are gone at once, or with the next
+ * However a program or a worker thread exits, its shared memory, ports and locks are gone at once, or with the next
  * start.
  */
 import { existsSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { variants } from '../support/variants.ts';
 
 jest.setTimeout(180_000);
 
-/** How the process must end, as it would without Aeron, and whether it can still delete its files. */
+/** How the process must exit, as it would without Aeron, and whether it can still delete its files. */
 const ENDINGS = {
   SIGINT: { end: { signal: 'SIGINT' }, deletes: false },
   SIGTERM: { end: { signal: 'SIGTERM' }, deletes: false },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A breakpoint or a long callback does not end a program whose driver is in its own process. pauses.weekly.test.ts has
- * the default timeouts.
+ * A breakpoint or a long callback does not terminate an application whose driver is in its own process.
+ * pauses.weekly.test.ts has the default timeouts.
  */
 
 import { describeOnLinux, expectToSurvivePauses } from '../support/starts.ts';

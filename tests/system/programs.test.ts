@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What all programs agree on (docs/reference/PROGRAMS.md). They come from the package.json files, so a new one needs a
+ * What all commands agree on (docs/reference/PROGRAMS.md). They come from the package.json files, so a new one needs a
  * row here.
  */
 
@@ -22,12 +22,14 @@ const PROGRAMS: Record<string, string> = Object.fromEntries(
 );
 const STACK_FRAME = /^\s+at .*:\d+/m;
 
-/** Command lines. A word in capitals is a path of the stage: see `PATHS`. */
+/** Command lines. A word in capitals is a path of the fixture: see `PATHS`. */
 interface Row {
   readonly badValue: string;
   /** A missing directory, a damaged file, or no driver. */
   readonly failures: readonly string[];
-  /** Each prints JSON. A text says which test covers that instead. Absent for a server whose output is only a log. */
+  /**
+   * Each prints JSON. A string states which test covers that instead. Absent for a server whose output is only a log.
+   */
   readonly reports?: readonly string[] | string;
   /** One basic setting, and one other. */
   readonly settings?: readonly [string, string];
@@ -166,9 +168,7 @@ it.each(variants(Object.entries(ROWS), ([name]) => name === 'aeron-stat' || !nam
   },
 );
 
-/**
- * Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run weekly.
- */
+/** Each case starts a process. The others have their own tests in CI, such as tools.test.ts, and all run weekly. */
 const IN_CI = ['aeron-archive', 'aeron-key'];
 
 describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
@@ -186,7 +186,7 @@ describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
     it('names the file of a failure without a stack, and exits with code 1', async () => {
       for (const line of failures) {
         const { code, stderr } = await start(name, line).ended;
-        // The error is a record if a part of the server, such as its driver, has started.
+        // The error is a log message if a part of the server, such as its driver, has started.
         const error = new RegExp(`^(\\S+ ERROR )?${name}(\\[0\\])?: .*${stage.directory}`, 'm');
         expect([code, stderr]).toEqual([1, expect.stringMatching(error)]);
         expect(stderr).not.toMatch(STACK_FRAME);

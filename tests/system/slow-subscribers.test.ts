@@ -22,7 +22,7 @@ beforeAll(async () => {
 
 afterAll(() => loopback.close());
 
-/** Publishes far more than a subscriber that does not poll can hold up. */
+/** Publishes far more than a subscriber that does not poll can hold. */
 async function publishManyWindows(publication: Publication, onTurn = (): void => undefined): Promise<void> {
   const target = publication.position + 10 * publication.termBufferLength;
   await yieldUntil('the publisher to go on', () => {

@@ -8,6 +8,6 @@ it('all of @aeron/thin-client stays small in a browser, and needs no globals of 
   expect(code).toContain('aeron.publish');
   expect(code).not.toContain('a signed 32-bit integer'); // from the table `Expect`, which the thin client does not use
   reportSize('the compressed bundle of the thin client', gzipSync(code).length, 55);
-  // `setImmediate` may be the name of a property, because the client looks whether it exists.
+  // `setImmediate` may be the name of a property, because the client checks whether it exists.
   expect(code.match(/(?<![\w.])(Buffer\b|setImmediate(?![:"])|process\.(?!getBuiltinModule)\w+)/g)).toBeNull();
 });

@@ -37,7 +37,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-/** A listener whose relay answers pings, and sends all other frames back. */
+/** A listener whose relay responds to pings, and sends all other frames back. */
 async function start(options: GatewayOptions = {}) {
   const sessions = new Set<unknown>();
   const pong = encodeControlFrame({ type: 'pong' });
@@ -322,7 +322,7 @@ onLinux('a stopped process keeps its session only while its own kernel reaches t
     return performance.now();
   };
   await freeze(direct.url, direct.sessions);
-  // A tunnel does not pass on TCP keep-alives, so the gateway takes a stopped client for a dead machine.
+  // A tunnel does not pass on TCP keep-alives, so the gateway mistakes a stopped client for a dead machine.
   for (let count = 0; count < 2; count++) {
     const sinceMs = await freeze(await tunnelTo(tunnelled.port, 0), tunnelled.sessions);
     await until(() => tunnelled.sessions.size === 0, 'the end of the session');

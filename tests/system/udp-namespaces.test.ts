@@ -140,8 +140,8 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     const publication = await flow.publication(scene.near, channel);
     await flow.connected([publication], [subscription]);
     const view = scene.stage.view(scene.near.directory);
-    // It drops all but three datagrams of what comes at once, so that frames arrive one by one while the conductor
-    // looks for them; but a driver that has to wait for its turn may send no more than that at first.
+    // It drops all but three datagrams of what comes in a burst, so that frames arrive one by one while the conductor
+    // looks for them; but a driver that has to wait for the CPU may send no more than that at first.
     await until(async () => {
       await flow.transfer([publication], [subscription], 300);
       return view.system('RETRANSMITS_SENT') > 0;

@@ -30,7 +30,7 @@ async function scene(stage: SystemFixture) {
   return { directory: join(directory, 'wake'), start, ping };
 }
 
-/** The FIFO stays full while the returned descriptor is open and nobody reads. */
+/** The FIFO stays full while the returned descriptor is open and no process reads. */
 function fillWakePipe(path: string): number {
   const descriptor = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
   writeSync(descriptor, new Uint8Array(FIFO_CAPACITY));

@@ -15,7 +15,7 @@ function filesOf(directory: string, pattern: RegExp): string[] {
     .map((name) => join(root, directory, name));
 }
 
-/** The tests stand in the last column. */
+/** The tests are in the last column. */
 function testsNamedIn(page: string): string[] {
   return (readFileSync(page, 'utf8').match(TABLE_OF_INVARIANTS) ?? [])
     .flatMap((table) => table.split('\n'))

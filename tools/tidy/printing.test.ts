@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** All programs print through a few places, and those clean the text with the one function of `printable.ts`. */
+/** All programs print through a few places, and those sanitise the text with the one function of `printable.ts`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listFiles } from './source-files.ts';
@@ -9,7 +9,7 @@ const SOURCES = listFiles(ROOT, ['.ts'])
   .filter((path) => /^packages\/[^/]+\/src\//.test(path) && !/\.test\.ts$|\/(testing|fixtures|generated)\//.test(path))
   .map((path) => ({ name: path.replace(/^packages\/|src\//g, ''), text: readFileSync(join(ROOT, path), 'utf8') }));
 
-/** The files that write to the console, and what cleans their text. */
+/** The files that write to the console, and what sanitises their text. */
 const PRINTERS = {
   'agent/bin/install-once.ts': 'it prints only what is wrong with its own settings',
   'agent/register.ts': 'it prints only what is wrong with its own settings',

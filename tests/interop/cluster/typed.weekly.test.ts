@@ -12,7 +12,7 @@ const SOURCE = join(__dirname, '..', '..', '..', 'samples', 'src', 'ledger', 'le
 it('a typed service runs under a Java module, where queries go through the log, and continues under ours', async () => {
   await using nodes = await startMixedNodes(['Java module, our service'], { service: SOURCE });
   const node = 0;
-  // As with `peers`, the client opens a path. No member takes it here.
+  // As with `members`, the client opens a path. No member takes it here.
   const open = () =>
     connect(v2, {
       ingressEndpoints: nodes.ingressEndpoints,

@@ -23,7 +23,7 @@ const INGRESS_OFFSET = 2;
 /** Much less than real routers allow. */
 const FLOW_TIMEOUT_NS = 3e9;
 
-/** The options by which a client reaches these members, as `connect` derives them from `peers`. */
+/** The options by which a client reaches these members, as `connect` derives them from `members`. */
 export type Reach = (nodes: readonly SimulatedNode[]) => ClusterConnectOptions;
 
 /** Gives the nodes the settings of `serve`, from their next start on. */
@@ -69,7 +69,7 @@ const SLACK_LENGTH = 8192;
  * For a time, all that the clients send to the reply endpoints has the source address of a third party that never
  * answers. Their requests go on as before.
  *
- * @returns the bytes that the third party has got.
+ * @returns the bytes that the third party received.
  * @throws if that is more than three times what was forged.
  */
 export async function forgeSources(cluster: SimulatedCluster, durationMs: number): Promise<number> {

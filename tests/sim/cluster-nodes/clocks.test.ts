@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What wrong wall clocks do to cluster time, and so to timers and idempotency keys. */
+/** How skewed wall clocks affect cluster time, and so to timers and idempotency keys. */
 import type { ClusterClient } from '@aeron/cluster';
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';

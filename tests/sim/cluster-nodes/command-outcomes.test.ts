@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What cluster-tool says about the members, and about a change that was interrupted, is true. */
+/** What cluster-tool reports about the members, and about a change that was interrupted, is true. */
 import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter } from './counter-service.ts';

@@ -39,7 +39,7 @@ it('overdue attempts keep their permits while others succeed, but do not block t
     const blocked = { ...shared, egressChannel: 'aeron:udp?endpoint=clients:7000' };
     // A client with port 0 would first ask the system for a window, and so join the queue later.
     const healthy = { ...shared, egressChannel: 'aeron:udp?endpoint=clients:7001' };
-    // The first attempt sees a success. The last two fill the other turns, and are not overdue during this test.
+    // The first attempt sees a success. The last two fill the other permits, and are not overdue during this test.
     const patient = { ...blocked, messageTimeoutNs: 60e9 };
     const ahead = [blocked, healthy, patient, patient].map((options) => cluster.connect(options));
     const startMs = cluster.nowMs;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Two damaged files on one member. It is the only other member with the last answered message, and the leader is down.
- * So it must not elect a leader with the member that lags, unless it still has that message.
+ * Two damaged files on one member. It is the only other member with the last acknowledged message, and the leader is
+ * down. So it must not elect a leader with the member that lags, unless it still has that message.
  */
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { variants } from '../../support/variants.ts';
@@ -18,7 +18,7 @@ const PATHS = [
   'cluster/member-state-1.dat',
   'cluster/node-state.dat',
 ];
-/** Longer than a restarted quorum waits for silent members. */
+/** Longer than a restarted quorum waits for unreachable members. */
 const ELECTION_MS = 6000;
 
 /** The first file is replaced by an older copy. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Older archive files bring back an entry that a deposed leader has cut off. It is not one of the next term. */
+/** Older archive files bring back an entry that a deposed leader truncated. It is not one of the next term. */
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, hasReported } from './counter-service.ts';
@@ -18,7 +18,9 @@ function hasDeadEntry({ disk }: Node): boolean {
   return disk.files().some((path) => path.endsWith('.rec') && Buffer.from(disk.copy(path).data).includes(DEAD));
 }
 
-/** @returns the files from before the cut. The node is down, has cut the entry off, and knows the next term. */
+/**
+ * @returns the files from before the truncation. The node is down, has truncated the entry, and knows the next term.
+ */
 async function depose(cluster: Cluster, node: Node, paths: readonly string[]) {
   const client = await cluster.connect();
   await count(client);

@@ -10,7 +10,7 @@ function ifNoResponse(error: { code?: string }): undefined {
   }
 }
 
-/** Sends new messages to a tally service until one is answered. @returns the virtual time that this took. */
+/** Sends new messages to a tally service until one gets a response. @returns the virtual time that this took. */
 export async function expectService(
   cluster: SimulatedCluster,
   client: ClusterClient,

@@ -35,7 +35,7 @@ export class FileFixture {
     this.#client = await this.cluster.connect();
   }
 
-  /** Only reads are repeated after a failover. */
+  /** Only reads are retried after a failover. */
   async call(text: string): Promise<string> {
     const options = { idempotent: !text.startsWith('append'), timeoutMs: 60_000 };
     const response = await this.#client.request(text, (message) => message.text().startsWith(`${text}: `), options);
@@ -70,7 +70,7 @@ export class FileFixture {
   }
 
   /**
-   * Notes the calls of one kind that a node makes to the service's files until its next start.
+   * Records the calls of one kind that a node makes to the service's files until its next start.
    *
    * @returns their file names.
    */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Disks in the wrong place or from the wrong time. No member gives up what it knows to be committed. */
+/** Disks in the wrong place or from the wrong time. No member discards what it knows to be committed. */
 import { ClusterTool } from '@aeron/cluster';
 import { type FileCopy, type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, expectCount, hasReported, TOGGLE } from './counter-service.ts';
@@ -8,7 +8,7 @@ type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
 type Node = SimulatedNode<Counter>;
 
-/** Longer than a restarted quorum waits for silent members. */
+/** Longer than a restarted quorum waits for unreachable members. */
 const ELECTION_MS = 6000;
 
 function run(seed: number, script: (cluster: Cluster, roles: [Node, Node, Node]) => Promise<void>): Promise<unknown> {
@@ -124,7 +124,7 @@ it('a log that starts afresh from a snapshot is not mixed with the old log of a 
     await expectCount(cluster, 1);
   }));
 
-/** The leader is killed. The only other member with the last answers has gone back to before them. */
+/** The leader is killed. The only other member with the last acknowledged entries is rolled back to before them. */
 async function goBack(cluster: Cluster, [leader, witness, lagging]: Node[] & [Node, Node, Node], directory: string) {
   const client = await cluster.connect();
   await count(client);

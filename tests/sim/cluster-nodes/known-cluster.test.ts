@@ -16,13 +16,13 @@ const only = ({ address }: SimulatedNode) => ({
   ingressEndpoints: `0=${address.replace(/\d+$/, (port) => String(Number(port) + 2))}`,
 });
 
-/** Makes the member a cluster of its own, as an operator does who believes that the others are lost. */
+/** Makes the member a separate cluster, as an operator does who believes that the others are lost. */
 async function fork(cluster: SimulatedCluster, node: SimulatedNode): Promise<void> {
   await node.stop();
   cluster.permitLoss();
   const options = { platform: cluster.world.platform(node.host.name), print: () => undefined };
   expect(await new ClusterTool('/data/cluster', options).run('force-new-cluster')).toBe(0);
-  cluster.partition(node); // it would refuse to start if it heard them
+  cluster.partition(node); // it would refuse to start if it could reach them
   node.start();
   await cluster.until(() => node.isReady && node.role === 'LEADER');
   cluster.heal();
@@ -55,7 +55,7 @@ it('clients stay with their incarnation while one of its members responds, and r
     await cluster.settle();
     await fork(cluster, forked);
 
-    // The forked member is the only one that takes sessions until the others are back, and they are full at first.
+    // The forked member is the only one that accepts sessions until the others are back, and they are full at first.
     [first, second].map((node) => node.losePower());
     for (const node of [first, second]) {
       node.properties[MAX_SESSIONS] = '1';

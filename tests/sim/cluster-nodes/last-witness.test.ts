@@ -18,7 +18,7 @@ const STATE_COPIES = ['/data/cluster/member-state-0.dat', '/data/cluster/member-
 const COMMIT_FILE = '/data/archive/0.commit';
 /** After this time the sync marker of a commit is on the disk. */
 const CONFIRMATION_MS = 120;
-/** Longer than a restarted quorum waits for silent members. */
+/** Longer than a restarted quorum waits for unreachable members. */
 const ELECTION_MS = 6000;
 /** After a shorter one, a start waits until its mark files are stale. */
 const REBOOT_MS = 10_500;
@@ -100,10 +100,10 @@ it('a commit takes one sync on each member, and the other syncs go by time', () 
     const [commitCount, startMs] = [100, cluster.nowMs];
     for (let index = 0; index < commitCount; index++) {
       await client.request('x'.repeat(index % 2 === 0 ? 10 : 500), () => true);
-      // An answer needs only a majority. A third member that lags would sync two entries at once.
+      // An answer needs only a majority. A third member that lags would sync two entries together.
       await cluster.until(() => syncs.every((paths) => paths.filter((path) => path === SEGMENT).length > index));
     }
-    // The confirmation is synced every 100 ms, and the member's record every second.
+    // The sync marker is synced every 100 ms, and the member's record every second.
     const maxOtherCount = Math.ceil((cluster.nowMs - startMs) / 100) + Math.ceil((cluster.nowMs - startMs) / 1000);
     expect(maxOtherCount).toBeLessThan(commitCount / 3);
     for (const paths of syncs) {

@@ -480,7 +480,8 @@ it('a follower does not wait for a part of the log that the leader can no longer
     { 'aeron.cluster.log.channel': 'aeron:udp?term-length=256k' },
   ));
 
-// A catch-up needs the follower's archive and its service. A request to a blocked archive would even end the member.
+// A catch-up needs the follower's archive and its service. A request to a blocked archive would even terminate the
+// member.
 it.each([
   ['archive', 13_000],
   ['service', 4000],

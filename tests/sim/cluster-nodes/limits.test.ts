@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sizes and losses that a cluster must bear, on whole nodes in virtual time. Each run also compares all entries,
+ * Sizes and losses that a cluster must survive, on whole nodes in virtual time. Each run also compares all entries,
  * answers and snapshots of all members.
  */
 import { simulate } from '@aeron/cluster/testing';

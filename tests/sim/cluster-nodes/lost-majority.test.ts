@@ -66,7 +66,7 @@ it.each(survivors)('a %s that has missed calls bootstraps a new cluster, which r
     await client.add();
     const kept = (await client.status()).checkpoint;
     await cluster.settle();
-    await cluster.advance(200); // the survivor stores the commit position in its own time
+    await cluster.advance(200); // the survivor stores the commit position after a delay
     await expect(force(cluster, survivor)).rejects.toThrow('stop it first');
     survivor.kill();
     await client.add();

@@ -82,7 +82,7 @@ it('one member grows to three, and all are replaced, while a client keeps its se
     await cluster.until(() => !initialMember.isRunning);
     await expectService(cluster, client);
     const { leadershipTermId } = await cluster.awaitLeader();
-    initialMember.disk.delete('/data/cluster/removed.txt'); // as if it had not heard of its removal
+    initialMember.disk.delete('/data/cluster/removed.txt'); // as if it had not learned of its removal
     initialMember.start();
     await cluster.until(() => !initialMember.isRunning);
     expect([initialMember.failure, cluster.leader?.leadershipTermId]).toEqual([undefined, leadershipTermId]);
@@ -226,7 +226,7 @@ it('rejects a change that would cost the quorum, and replaces a dead member', ()
 it('a member without a majority names the unreachable voters, also to a tool that would remove them', () => {
   const lines: string[] = [];
   return run({ stepMs: 20, log: (line) => lines.push(line) }, async (cluster) => {
-    // A leader would answer for itself until it has noticed the loss.
+    // A leader would respond for itself until it has noticed the loss.
     const leader = await cluster.awaitLeader();
     const survivor = cluster.nodes.find((node) => node !== leader) as Node;
     const lost = cluster.nodes.filter((node) => node !== survivor);
@@ -393,7 +393,7 @@ describe('an initial member that has lost its disk, and whose settings name no p
         2,
       ]);
 
-      // Their silence does not make it forget them, nor does a restart.
+      // It keeps them although they are unreachable, also after a restart.
       const others = cluster.nodes.slice(1);
       others.map((node) => node.kill());
       initialMember.start();

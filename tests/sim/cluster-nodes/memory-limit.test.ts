@@ -78,7 +78,7 @@ it('the sessions of one address fill its quota, and the first rejected one learn
 
 const LONG_RESPONSE = new Uint8Array(2_000_000);
 
-/** Answers a message of one byte with a long one, and all others with themselves. */
+/** Responds to a message of one byte with a long one, and all others with themselves. */
 const echo = (): ClusteredService => ({
   onSessionMessage: (session, _time, buffer, offset, length) =>
     length === 1 ? session?.send(LONG_RESPONSE) : session?.send(buffer, offset, Math.min(length, 100)),
@@ -164,7 +164,7 @@ it('without any free memory, sessions still close, and a leader whose log is blo
       await cluster.connect(),
     ];
     sharedMemoryOf(cluster).used += 26 * MIB;
-    // The log moves much further than its least window.
+    // The log moves much further than its minimum window.
     for (let count = 0; count < 20; count++) {
       await client.request(new Uint8Array(30_000), () => true);
     }

@@ -9,7 +9,7 @@ type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
 type Node = SimulatedNode<Counter>;
 
-/** Longer than a restarted quorum waits for silent members. */
+/** Longer than a restarted quorum waits for unreachable members. */
 const ELECTION_MS = 6000;
 /** The member syncs and checks its files in the first second after an election. */
 const REST_MS = 1500;
@@ -81,7 +81,7 @@ it('a member whose log has a later term than its old recording.log does not foll
     await count(client);
     await cluster.advance(REST_MS);
     const older = cluster.nodes.map(({ disk }) => disk.copy('/data/cluster/recording.log'));
-    // The leader hears the others until their ballot, so it stays in office for 3 s more.
+    // The leader receives from the others until their ballot, so it stays leader for 3 s more.
     for (const node of others) {
       cluster.partitionOneWay(deposed, node);
     }

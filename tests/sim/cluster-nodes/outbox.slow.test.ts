@@ -35,7 +35,7 @@ async function withArchive<T>(cluster: SimulatedCluster, use: (archive: ArchiveC
   return await use(archive);
 }
 
-/** Ends the relay before it has confirmed its last batch, unless that batch is empty. */
+/** Stops the relay before it has acknowledged its last batch, unless that batch is empty. */
 function relayBatches(cluster: SimulatedCluster, maxCount: number): Promise<void> {
   return withArchive(cluster, async (archive) => {
     await using client = await cluster.connect();

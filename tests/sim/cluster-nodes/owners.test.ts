@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A session belongs to whoever has opened it, also without an authenticator. */
+/** A session belongs to the client that opened it, also without an authenticator. */
 
 import { once } from 'node:events';
 import { Archive } from '@aeron/archive';

@@ -8,7 +8,7 @@ type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
 type Node = SimulatedNode<Counter>;
 
-/** Longer than a restarted quorum waits for silent members. */
+/** Longer than a restarted quorum waits for unreachable members. */
 const ELECTION_MS = 6000;
 
 function run(script: (cluster: Cluster, leader: Node, follower: Node) => Promise<void>): Promise<unknown> {

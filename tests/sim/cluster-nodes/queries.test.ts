@@ -8,7 +8,7 @@ import type { AtomicBuffer } from '@aeron/core';
 import { variants } from '../../support/variants.ts';
 import { createCounter, hasReported } from './counter-service.ts';
 
-/** Messages are `write id` or `read id`. Answers are `id count way`. */
+/** Messages are `write id` or `read id`. Responses are `id count way`. */
 function createRegister() {
   const counter = createCounter();
   const respond = (way: string, session: ClientSession | undefined, text: string): void =>
@@ -96,7 +96,9 @@ it('a query waits for a service that is behind', () =>
     expect(await responses).toEqual([1, '1 barrier']);
   }));
 
-/** The old leader is cut off, and stalls while the others elect and write. The reader hears only the old leader. */
+/**
+ * The old leader is partitioned, and stalls while the others elect and write. The reader reaches only the old leader.
+ */
 function readFromDeposedLeader(): Promise<unknown> {
   return simulate({ service }, async (cluster) => {
     const reader = await connect(cluster, { egressChannel: `aeron:udp?endpoint=clients:${READER_PORT}` });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Damaged files on whole nodes. The kit fails a run in which a node ends, or a service gets a changed entry. */
+/** Damaged files on whole nodes. The kit fails a run in which a node exits, or a service gets a changed entry. */
 import type { ClusterClient } from '@aeron/cluster';
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { readProblems } from '@aeron/cluster/status/readiness';
@@ -111,7 +111,7 @@ const CORRUPTIONS: Record<string, (disk: Node['disk'], path: string, offset: num
   older: (disk, path, _, older) => disk.restore({ ...older, path }),
 };
 
-/** In CI, a file gets a flipped bit, and the log is also cut and replaced by an older copy. */
+/** In CI, a file gets a flipped bit, and the log is also truncated and replaced by an older copy. */
 function corruptionsOf(file: string) {
   return variants(
     Object.entries(CORRUPTIONS),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client repeats its connect request while it has no answer. The leader may have opened the session by then. */
+/** A client retries its connect request while it has no answer. The leader may have opened the session by then. */
 
 import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
@@ -7,7 +7,7 @@ import { responseChannelOf } from '../../../packages/cluster/src/client/cluster-
 import { offerConnectRequest } from '../../../packages/cluster/src/client/session-request.ts';
 import { createCounter as service } from './counter-service.ts';
 
-/** Longer than a client waits before it repeats its request. */
+/** Longer than a client waits before it retries its request. */
 const OVERDUE_MS = 4500;
 
 const sessionCount = ({ leader }: SimulatedCluster) => leader?.counter('OPEN_SESSIONS')?.get();

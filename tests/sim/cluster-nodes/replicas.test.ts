@@ -51,7 +51,7 @@ it('a standby with the key of a replica follows, but neither adds itself, change
       standby.start();
       await cluster.until(() => !standby.isRunning);
       expect(standby.failure?.message).toContain('not authorised to add itself');
-      // ALLOW_ALL does not give the key of a client the right of a member.
+      // ALLOW_ALL does not give the key of a client the permission of a member.
       await expect(client.addMember(standby.address, { standby: true })).rejects.toThrow('not authorised');
 
       const voter = await cluster.awaitLeader();

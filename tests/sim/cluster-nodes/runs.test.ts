@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Bursts of messages pass the ingress, the log and the egress in runs. Short terms cut those runs at random places. */
+/**
+ * Bursts of messages pass the ingress, the log and the egress in batches. Short terms split those batches at random
+ * positions.
+ */
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
 import { SeededRandom } from '@aeron/core/internal-testing';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member that lacks a part of its service's files gets it from the others. See
+ * A member that is missing a part of its service's files gets it from the others. See
  * docs/internals/recovery.md#service-files.
  */
 import { hasReported } from './counter-service.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Slow is not dead: on slow machines and networks, with keys and the timeouts that ship, work ends and is not started
- * over.
+ * Slow is not dead: on slow machines and networks, with keys and the timeouts that ship, work finishes and is not
+ * started over.
  */
 import type { ClusteredService } from '@aeron/cluster';
 import { ELECTION_STATES } from '@aeron/cluster/consensus/states';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A service that uses all that a service can use: answers, messages to the log, timers, random numbers and snapshots.
+ * A service that uses all that a service can use: responses, messages to the log, timers, random numbers and snapshots.
  */
 
 import type { BackgroundSnapshot, ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';

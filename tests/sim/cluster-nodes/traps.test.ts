@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clocks, names, cut clients and equal snapshots, on whole nodes in virtual time. docs/concepts/cluster-faults.md
- * explains each case.
+ * Clocks, names, partitioned clients and equal snapshots, on whole nodes in virtual time.
+ * docs/concepts/cluster-faults.md explains each case.
  */
 import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';

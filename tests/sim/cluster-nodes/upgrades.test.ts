@@ -49,7 +49,7 @@ it('a rolling upgrade to another minor version stops at the first member, and on
     await cluster.settle();
     expect(await count(await cluster.connect())).toBe(3);
 
-    first.wipeDisk(); // it must begin behind the old entries
+    first.wipeDisk(); // it must begin after the old entries
     await cluster.recover();
     expect([first.isRunning, first.service.count]).toEqual([true, 3]);
   }));
@@ -78,7 +78,7 @@ describe('a snapshot of a newer version', () => {
   const follower = ({ nodes }: Counters) => nodes.find(({ role }) => role === 'FOLLOWER') as Counters['nodes'][0];
   type Counters = SimulatedCluster<ReturnType<typeof createCounter>>;
 
-  /** The ways in which a member comes by a snapshot. */
+  /** The ways in which a member gets a snapshot. */
   const WAYS: Record<string, (cluster: Counters) => Counters['nodes'][0]> = {
     'from its own disk': follower,
     'as a copy after the loss of its disk': (cluster) => {

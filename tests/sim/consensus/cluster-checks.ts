@@ -63,7 +63,9 @@ export class ClusterChecks {
     expectThat(false, `(a) member ${memberId}: ${reason}`);
   }
 
-  /** Finds a loss before it happens: whoever could be elected with these disks must have all applied entries. */
+  /**
+   * Finds a loss before it happens: any member that could be elected with these disks must have all applied entries.
+   */
   checkElectable(): void {
     const last = this.applied.entries.at(-1);
     for (const [memberId, { log, logEnd }] of this.#disks.entries()) {

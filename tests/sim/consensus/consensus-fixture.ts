@@ -50,7 +50,7 @@ type FuseEvent = 'disk write' | 'state change';
 export interface FixtureOptions {
   readonly memberCount: number;
   readonly settings?: Partial<ConsensusSettings>;
-  /** False damages all members: their votes are not synced. */
+  /** False sabotages all members: their votes are not synced. */
   readonly syncsVotes?: boolean;
   /** Members that behave like Java members. */
   readonly javaMemberIds?: readonly number[];
@@ -77,13 +77,13 @@ export class ConsensusFixture {
   isStormy = false;
   /** Counts events down. The member that causes the last one crashes right after it. */
   fuse: { readonly event: FuseEvent; count: number } | undefined;
-  /** Leaders whose log entries reach nobody, while their other messages do. */
+  /** Leaders whose log entries reach no member, while their other messages do. */
   readonly blockedLogSenders = new Set<number>();
   /** How long a sync takes at each member. */
   readonly syncsMs: number[];
   /** Stands first when there is a choice. Only scripts set it. */
   preferredLeaderId: number | undefined;
-  /** Members whose clocks are wrong: how fast they go. */
+  /** Members whose clocks are skewed: how fast they go. */
   readonly clockRates: number[];
   readonly #settings: Partial<ConsensusSettings>;
   readonly #clocksMs: number[];
@@ -168,7 +168,7 @@ export class ConsensusFixture {
     }
   }
 
-  /** The member starts by itself, as soon as it knows enough of the others. */
+  /** The member starts automatically, as soon as it knows enough of the others. */
   replaceDisk(memberId: number): void {
     const disk = this.disks[memberId] as MemberDisk;
     this.crash(memberId, 'power');
@@ -226,7 +226,7 @@ export class ConsensusFixture {
     }
   }
 
-  /** The service of a leader answers a client. Some answers are lost. */
+  /** The service of a leader responds to a client. Some responses are lost. */
   respond(_memberId: number, entry: LogEntry, operation: Operation, result: number): void {
     if (!this.random.chance(this.network.lossRate)) {
       this.checks.onAcknowledged(entry, operation, result);

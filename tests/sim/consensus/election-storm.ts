@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Elections that seldom end. In each round some members run until the n-th disk write or change of election state,
- * and then some crash. Logs therefore stay different over many terms, which calm periods between faults would prevent.
+ * Elections that seldom end. In each round some members run until the n-th disk write or change of election state, and
+ * then some crash. Logs therefore stay different over many terms, which quiet periods between faults would prevent.
  */
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';

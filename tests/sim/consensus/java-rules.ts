@@ -99,7 +99,7 @@ class LogJoin {
     this.#joinPosition = appendPosition < logPosition ? logPosition : NONE;
   }
 
-  /** @returns false if the leader has not said where the next term ends. */
+  /** @returns false if the leader has not reported where the next term ends. */
   planCopy(message: NewLeadershipTerm, appendPosition: number): boolean {
     const { nextLeadershipTermId, nextLogPosition, nextTermBaseLogPosition } = message;
     const isInTerm = appendPosition < nextTermBaseLogPosition;
@@ -125,7 +125,7 @@ class LogJoin {
   }
 }
 
-/** The time of the present step, and the timeouts and repetitions of the present election state. */
+/** The time of the present step, and the timeouts and retries of the present election state. */
 class StateClock {
   nowMs = 0;
   enteredMs = 0;
@@ -217,7 +217,7 @@ export class JavaRules implements ConsensusView {
     if (this.electionState === 'INIT') {
       this.#init(input);
     } else if (this.electionState === 'LEADER_INIT') {
-      // It waits for its services, and hears and says nothing.
+      // It waits for its services, and receives and sends nothing.
       this.#onJoined(input);
     } else {
       this.#onInput(input);
@@ -733,7 +733,7 @@ export class JavaRules implements ConsensusView {
     }
   }
 
-  /** Whoever reported a position counts, whatever the term. */
+  /** Any member that reported a position counts, whatever the term. */
   #quorumPosition(): number {
     const positions = this.#others.map((member) => (this.#isActive(member) ? Math.max(0, member.logPosition) : 0));
     return Math.min(this.#log.appendPosition, quorumPosition([this.#log.appendPosition, ...positions]));

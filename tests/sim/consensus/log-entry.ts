@@ -52,7 +52,7 @@ export class EntryLog {
     this.entries.push(entry);
   }
 
-  /** @returns what was cut off. */
+  /** @returns what was truncated. */
   truncate(position: number): readonly LogEntry[] {
     return this.entries.splice((position - this.startPosition) / ENTRY_LENGTH);
   }

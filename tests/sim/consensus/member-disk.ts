@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a simulated member has on its disk. A loss of power takes everything that was not synced. */
+/** What a simulated member has on its disk. A loss of power discards everything that was not synced. */
 import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
 import type { RecoveryEntry } from '@aeron/cluster/consensus/plan-recovery';
 import type { LogEnd } from '@aeron/cluster/consensus/quorum';
@@ -51,7 +51,7 @@ export class MemberDisk {
     this.#syncedPosition = this.log.endPosition;
   }
 
-  /** @param isSynced false damages the member: its vote may be forgotten. */
+  /** @param isSynced false sabotages the member: its vote may be lost. */
   storeCandidateTerm(candidateTermId: number, isSynced: boolean): void {
     this.#candidateTermId = candidateTermId;
     if (isSynced) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One life of a member: the real consensus rules, and a small adapter that carries out their effects on a simulated
- * disk, log and service. It ends with a crash or in order; then the disk is all that remains.
+ * One incarnation of a member: the real consensus rules, and a small adapter that carries out their effects on a
+ * simulated disk, log and service. It ends with a crash or gracefully; then the disk is all that remains.
  */
 import { type ConsensusView, createConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, JoinLogAsFollower, ReplicateLog } from '@aeron/cluster/consensus/effects';
@@ -16,12 +16,12 @@ import type { LogImage, Publication } from './publication.ts';
 import { EMPTY_REGISTER } from './register-service.ts';
 import { SimulatedService } from './simulated-service.ts';
 
-/** A follower takes the stream for dead after this. */
+/** A follower considers the stream dead after this. */
 const IMAGE_TIMEOUT_MS = 400;
 const COPY_RATE = 20;
 const LIVE_DELAY_MS = 1;
 
-/** Something that takes time. @returns the input that tells its end, when it has come. */
+/** Something that takes time. @returns the input that signals its end, when it has come. */
 type Task = () => Input | undefined;
 
 export class MemberProcess {
@@ -290,8 +290,8 @@ export class MemberProcess {
     this.#isReading = false;
     this.replayedTo.clear();
     this.#stage.close(this.publication, 'ended');
-    // While a slow member cuts its log, a later leader may commit the same entries with a quorum of others. Nothing is
-    // lost then.
+    // While a slow member truncates its log, a later leader may commit the same entries with a quorum of others.
+    // Nothing is lost then.
     const appliedPosition = this.#stage.checks.applied.endPosition;
     this.#operation = this.#delayed(() => {
       this.#isRecording = false;
@@ -306,7 +306,7 @@ export class MemberProcess {
           disk.truncateTerms(truncateTermId);
           this.#stage.burnFuse(this, 'disk write');
         }
-        // A Java member may have recorded entries that it has not confirmed, and then forget their term.
+        // A Java member may have recorded entries that it has not acknowledged, and then forget their term.
         if (!this.#stage.javaMemberIds.includes(memberId)) {
           this.#stage.checks.onTruncated(
             memberId,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clusters with members of both kinds. A Java leader may lose entries in such weather, as
- * docs/interop.md explains; what must hold is that the cluster recovers, and that members of this implementation apply
- * nothing wrong.
+ * Clusters with members of both kinds. A Java leader may lose entries at such fault rates, as docs/interop.md explains;
+ * what must hold is that the cluster recovers, and that members of this implementation apply nothing wrong.
  */
 import { ClusterSimulation } from './cluster-simulation.ts';
 

@@ -19,7 +19,7 @@ function started(...args: ConstructorParameters<typeof ScriptedCluster>): Script
   return cluster;
 }
 
-/** @returns for how long nobody took requests. */
+/** @returns for how long no member accepted requests. */
 function transferLeadership(cluster: ScriptedCluster, from: number, to: number): number {
   const startMs = cluster.nowMs;
   const entry = cluster.write(from);

@@ -6,7 +6,7 @@ export class Publication {
   readonly sessionId: number;
   readonly leaderMemberId: number;
   readonly log: EntryLog;
-  /** 'ended': closed in order, so that followers see the end of the stream. 'lost': nothing comes any more. */
+  /** 'ended': closed gracefully, so that followers see the end of the stream. 'lost': nothing comes any more. */
   state: 'open' | 'ended' | 'lost' = 'open';
 
   constructor(sessionId: number, leaderMemberId: number, position: number) {

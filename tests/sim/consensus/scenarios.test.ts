@@ -6,7 +6,7 @@
 import { SETTINGS } from './consensus-fixture.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
-/** Longer than a leader may be silent, several times. */
+/** Longer than a leader may be unreachable, several times. */
 const LONG_MS = 3000;
 
 describe("Raft's figure 8: an entry of an old term is on a majority, and yet not committed", () => {
@@ -26,8 +26,8 @@ describe("Raft's figure 8: an entry of an old term is on a majority, and yet not
     cluster.until('the election of member 4', () => cluster.member(4).rules.role === 'LEADER');
     cluster.kill(4);
 
-    // Member 1 is elected next. Members 2 and 3 copy the old entry and say so, but hear nothing more: they don't store
-    // the term.
+    // Member 1 is elected next. Members 2 and 3 copy the old entry and say so, but receive nothing more: they don't
+    // store the term.
     cluster.partition([1, 2, 3]);
     cluster.preferredLeaderId = 1;
     cluster.until('a copy of the old entry at members 2 and 3', () => cluster.has(2, old) && cluster.has(3, old));
@@ -63,7 +63,7 @@ describe("Raft's figure 8: an entry of an old term is on a majority, and yet not
     expect(cluster.isApplied(old)).toBe(false);
     cluster.until('the old entry in use', () => cluster.isApplied(old));
 
-    // Whoever comes next has it.
+    // Any next leader has it.
     cluster.kill(1);
     cluster.reunite();
     expect(cluster.isApplied(old)).toBe(true);
@@ -83,7 +83,7 @@ it('does not count the longer log of a returning leader as a copy of the new one
   const entry = cluster.write(1);
   cluster.until('an entry that only member 1 has', () => cluster.has(1, entry));
 
-  // Member 2 says how long its log is. It must give up its own entries before its position means anything.
+  // Member 2 says how long its log is. It must discard its own entries before its position means anything.
   cluster.start(2);
   cluster.until('an answer of member 2', () => cluster.isApplied(entry));
   expect(cluster.has(2, entry)).toBe(true);
@@ -108,8 +108,8 @@ it('does not support an earlier leader after a vote for a later one', () => {
   cluster.until('the election of member 2', () => cluster.member(2).rules.role === 'LEADER');
   expect(cluster.member(1).rules.electionState).toBe('FOLLOWER_BALLOT');
 
-  // Before member 1 hears of the new leader it hears the old one. With its help that one could commit what the new one
-  // doesn't have.
+  // Before member 1 hears of the new leader it receives from the old one. With its help that one could commit what the
+  // new one doesn't have.
   cluster.partition([0, 1], [2]);
   const entry = cluster.write(0);
   for (let count = 0; count < 100; count++) {
@@ -153,7 +153,7 @@ describe('partial partitions', () => {
   it('a bridged partition keeps one leader', () => {
     const cluster = new ScriptedCluster(5);
     cluster.elect(0, 1, 2, 3, 4);
-    // 0 and 1 - 2 - 3 and 4: only member 2 reaches everybody.
+    // 0 and 1 - 2 - 3 and 4: only member 2 reaches all members.
     for (const left of [0, 1]) {
       for (const right of [3, 4]) {
         cluster.network.cut(left, right);
@@ -235,7 +235,7 @@ it('lets another member lead when the log of the leader fails', () => {
   cluster.member(0).handle({ type: 'logFailed', reason: 'the port is taken', isEndOfStream: false });
   const failedMs = cluster.nowMs;
   cluster.until('another leader', () => cluster.leaders.some(({ memberId }) => memberId !== 0));
-  // Without waiting until the old one has been silent for long.
+  // Without waiting until the old one has been unreachable for long.
   expect(cluster.nowMs - failedMs).toBeLessThan(SETTINGS.leaderHeartbeatTimeoutMs);
   cluster.reunite();
 });

@@ -53,7 +53,7 @@ export class ScriptedCluster extends ConsensusFixture {
     }
   }
 
-  /** A client writes to this leader. @returns the entry, which nobody else has yet. */
+  /** A client writes to this leader. @returns the entry, which no other member has yet. */
   write(memberId: number): LogEntry {
     const operation = { operationId: ++this.#value, value: this.#value, acknowledgedPosition: 0 };
     if (!this.member(memberId).offer(operation)) {

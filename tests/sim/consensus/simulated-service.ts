@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The service of one member: applies the log up to the commit position, takes snapshots, and ends where it is told to.
+ * The service of one member: applies the log up to the commit position, takes snapshots, and terminates where it is
+ * told to.
  */
 import type { Input } from '@aeron/cluster/consensus/inputs';
 import type { SeededRandom } from '@aeron/core/internal-testing';

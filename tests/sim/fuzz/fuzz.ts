@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Fuzzing in rounds. Each round has its own agents and a seed that repeats it. After each round the memory is measured,
- * because everything that the round has used must be free again.
+ * Fuzzing in rounds. Each round has its own agents and a seed that reproduces it. After each round the memory is
+ * measured, because everything that the round has used must be free again.
  */
 
 import { setFlagsFromString } from 'node:v8';
@@ -24,7 +24,7 @@ const SHARES = [
   { name: 'handshake', share: 0.01, fuzz: fuzzHandshake },
   { name: 'commands', share: 0.005, fuzz: fuzzCommands },
 ] as const;
-/** Each round ends with so many moves of the hostile client. */
+/** Each round ends with this many moves of the hostile client. */
 const HOSTILE_MOVE_COUNT = 60;
 /** The first rounds allocate what stays: code, tables, and caches of the engine. */
 const WARM_UP_ROUNDS = 2;

@@ -20,7 +20,7 @@ const CONNECT_TIMEOUT_MS = 60_000;
 const DELAY_MS = 2;
 const SLOW_STEP_MS = 0.3;
 const SLOW_MS = 3000;
-/** The promises of the guides. Of the 15 s for a spare, one is left for the cluster. */
+/** The guarantees of the guides. Of the 15 s for a spare, one is left for the cluster. */
 const LEAVE_GATEWAY_MS = 5000;
 const NOTICE_DEAD_CLIENT_MS = 14_000;
 const MAX_PROVIDER_OUTAGE_MS = 20_000;
@@ -99,7 +99,7 @@ class SimulatedSocket {
   isClosedAtGateway = false;
   isClosedAtClient = false;
   #segmentCount = 0;
-  /** The kernel of a living client sends a keep-alive between any two reviews. */
+  /** The kernel of a living client sends a keep-alive between any two checks. */
   readonly #liveness = new Liveness({
     isProxied: false,
     isPaused: () => this.toGateway.isPaused,
@@ -213,7 +213,7 @@ class SimulatedGateway {
     this.relay = new Relay(host, (listener) => new GatewayUpstream(host, listener, connect));
   }
 
-  /** @param isSilent whether its machine has gone, so that nobody resets the connections. */
+  /** @param isSilent whether its machine has gone, so that the connections are not reset. */
   kill({ isSilent = false } = {}): void {
     this.platform.crash();
     for (const socket of isSilent ? [] : this.sockets) {
@@ -232,7 +232,7 @@ export class Gateways {
   /** When the event loop of a client has last run again after a block. */
   readonly #unblockedMs = new WeakMap<SimulatedPlatform, number>();
   #fail: (error: Error) => void = () => undefined;
-  /** Rejects when a client or a gateway notices a silent peer too late. */
+  /** Rejects when a client or a gateway notices an unreachable peer too late. */
   readonly failed = new Promise<never>((_, reject) => {
     this.#fail = reject;
   });
@@ -289,7 +289,7 @@ export class Gateways {
     };
   }
 
-  /** Causes one fault, which heals by itself. @returns its name. */
+  /** Causes one fault, which heals automatically. @returns its name. */
   strike(): string {
     const { random } = this.#cluster;
     const kind = random.pick([
@@ -322,7 +322,7 @@ export class Gateways {
     return kind;
   }
 
-  /** Fails the run unless the condition holds after the delay. A process that dies or is blocked is excused. */
+  /** Fails the run unless the condition holds after the delay. A process that dies or is blocked is exempt. */
   #expect(platform: SimulatedPlatform, delayMs: number, holds: () => boolean, problem: string): void {
     const sinceMs = this.#cluster.nowMs;
     const check = (): void => {

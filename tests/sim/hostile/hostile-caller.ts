@@ -27,9 +27,9 @@ import { decode, encode } from '@msgpack/msgpack';
 import { chooseInput, GUESSES, type Known } from './call-inputs.ts';
 
 const SECRET = 7;
-/** This many rounds run side by side. */
+/** This many rounds run concurrently. */
 const WAVE_COUNT = 40;
-/** Some queries wait, and some copies get no answer. So it goes on after this much silence. */
+/** Some queries wait, and some duplicates get no answer. So it goes on after this long without a response. */
 const TIMEOUT_MS = 400;
 const PADDING = new Uint8Array(12_000);
 /** Invalid requests that share a list with a valid command. */
@@ -128,7 +128,7 @@ export class HostileCaller {
     const inputOf = chooseInput(this.#random, name, isGreedy);
     if (kind === 'request') {
       const [type] = Object.entries(REQUEST_NAMES).find(([, each]) => each === name) ?? [];
-      // With a random id, the answer to this request would be taken for that of another call.
+      // With a random id, the answer to this request would be mistaken for that of another call.
       return (id) => [
         Number(type),
         ...Object.entries(inputOf({ ...GUESSES, ...HELLO_FIELDS })).map(([field, value]) =>

@@ -45,7 +45,7 @@ export interface HostileSession {
   readonly clusterSessionId: number;
   readonly leadershipTermId: number;
   readonly stream: RawStream;
-  /** What the service has answered last. */
+  /** The last response of the service. */
   response: Uint8Array | undefined;
 }
 
@@ -54,7 +54,7 @@ export interface HostileOptions {
   readonly random: SeededRandom;
   /** `host:port` of the socket. */
   readonly endpoint: string;
-  /** `host:port` of somebody who never answers. */
+  /** `host:port` of a host that never answers. */
   readonly victim: string;
   readonly ingresses: readonly SocketAddress[];
   readonly archives: readonly SocketAddress[];
@@ -73,7 +73,7 @@ export class HostileClient {
   /** Bytes of the datagrams that have named the victim. */
   reflectedLength = 0;
   openedCount = 0;
-  /** The texts of error frames and of refused sessions. */
+  /** The messages of error frames and of refused sessions. */
   readonly rejections = new Set<string>();
   readonly #options: HostileOptions;
   readonly #random: SeededRandom;
@@ -232,7 +232,7 @@ export class HostileClient {
     return buffer.bytes.subarray(0, message.encodedLength);
   }
 
-  /** Speaks for the sessions of others, and for sessions that never were. */
+  /** Impersonates the sessions of others, and for sessions that never were. */
   #guessIds(stream: RawStream, count: number): void {
     const random = this.#random;
     const known = [...this.#sessions.values()].at(-1);

@@ -39,12 +39,12 @@ const INVALID_LENGTH = 160 * KIB;
 const INVALID_LENGTH_PER_MS = 2;
 /** These need more than the 8 KiB that a consumer gets without any quota, which is enough for 120 messages. */
 const BAD_COUNT = 300;
-/** The quota is a quarter of the reserve. Letters that were sent back get a fifth more, and one may exceed that. */
+/** The quota is a quarter of the reserve. Redriven dead letters get a fifth more, and one may exceed that. */
 const DEAD_LETTERS_LENGTH = 1.2 * (RESERVE_LENGTH / 4) + 32 * KIB;
 const WAIT = { timeoutMs: 5000 };
 /** A key can have 1000 counters. A driver closes one in each duty cycle, which takes several steps if it lags. */
 const CLOSING_MS = 1000 * 4 * STEP_MS;
-/** Both lists are written by hand, so that a wrong right in the table does not excuse itself. */
+/** Both lists are written by hand, so that a wrong permission in the table is not hidden. */
 const FREE_CALLS: readonly BuiltInName[] = ['hello', 'status', 'aeron.topics', 'aeron.precheck', 'aeron.stop'];
 const READING_CALLS: readonly BuiltInName[] = [
   'aeron.topic',
@@ -264,7 +264,7 @@ function expectSpace({ id, host }: SimulatedNode): void {
   expectThat(capacity - used >= RESERVE_LENGTH / 4, () => `the disk was filled: member=${id} free=${capacity - used}`);
 }
 
-/** The owner would seldom notice a missing quota, because few attacks also use the room of the log and snapshots. */
+/** The owner would seldom notice a missing quota, because few attacks also use the space of the log and snapshots. */
 async function expectFewMessages(operator: Client): Promise<void> {
   const length = (await operator.topics())
     .filter(({ name, owner }) => owner === HOSTILE_HOST && !name.endsWith('/dead'))
@@ -280,7 +280,7 @@ async function expectFewDeadLetters(operator: Client): Promise<void> {
   expectThat(length <= DEAD_LETTERS_LENGTH, () => `the dead letters of the key exceed its quota: length=${length}`);
 }
 
-/** The owner can always read. It can publish too, unless the disk was short of space from the start. */
+/** The owner can always read. It can publish too, unless the disk was low on space from the start. */
 async function expectService(diary: Topic, { disk }: PermissionsPlan): Promise<void> {
   await diary
     .publish('note', WAIT)

@@ -27,7 +27,7 @@ export interface StreamSpec {
   readonly streamId: number;
   readonly sessionId: number;
   readonly termLength: number;
-  /** It is silent from then on. */
+  /** It sends nothing from then on. */
   readonly endMs: number;
 }
 

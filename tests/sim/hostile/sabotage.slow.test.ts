@@ -16,7 +16,7 @@ jest.setTimeout(600_000);
 
 afterEach(() => jest.restoreAllMocks());
 
-/** @param suits saves the time of the seeds that can't meet the fault. */
+/** @param suits saves the time of the seeds that can't hit the fault. */
 async function expectFinding(invariant: string, suits: (plan: PermissionsPlan) => boolean): Promise<void> {
   let failures = '';
   for (let seed = 1, count = 0; count < MAX_RUN_COUNT && !failures.includes(`[${invariant}]`); seed++) {

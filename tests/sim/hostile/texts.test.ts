@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The time to read a channel or an error text of a peer follows its length. */
+/** The time to read a channel or an error message of a peer follows its length. */
 import { nodePlatform } from '@aeron/core/internal';
 import { HOSTILE_UNITS, readOrReject, TEXT_READERS, textOf } from '../../support/text-readers.ts';
 

@@ -11,7 +11,9 @@ import { allowedBytesOf, HOST, LimitedDriver, type MemorySizes, MIB } from './li
 const repliesTo = (address: string, termLength: string): string =>
   `aeron:ipc?owner=address:${address}|term-length=${termLength}`;
 
-/** A server answers a peer with long messages on many streams, all within one duty cycle, and the peer reads none. */
+/**
+ * A server responds to a peer with long messages on many streams, all within one duty cycle, and the peer reads none.
+ */
 export async function leaveResponsesUnread(world: SimulatedWorld, sizes: MemorySizes): Promise<string> {
   const driver = await LimitedDriver.launch(world, sizes);
   const honest = [driver.add(repliesTo('10.0.0.8', '8m')), driver.add('aeron:ipc?term-length=8m')];
@@ -35,7 +37,7 @@ export async function leaveResponsesUnread(world: SimulatedWorld, sizes: MemoryS
   for (const stream of honest) {
     driver.transferLong(stream, MIB);
   }
-  // When the peer reads again, each of its streams gets its turn.
+  // When the peer reads again, each of its streams is served.
   driver.until(
     'the answers',
     () => {

@@ -31,7 +31,7 @@ it('random streams and the attacks of a peer stay within drawn sizes, and others
 
 it('500 nearly idle streams fit 512 MiB', async () => {
   const { driver, add } = await launch({ fileSystemMiB: 512, limitMiB: 2048 });
-  // The terms are short only to spare the memory of the simulation. An idle log books the same for longer ones.
+  // The terms are short only to spare the memory of the simulation. An idle log reserves the same for longer ones.
   driver.transfer(add(500, `${UDP}|term-length=512k`), 1);
   expect(driver.usedBytes()).toBeLessThan(100 * MIB);
   expect(driver.errors).toEqual([]);
@@ -50,7 +50,7 @@ it.each([{ limitMiB: 80 }, { limitMiB: 81 }, { limitMiB: 4096 }, {}])(
 
 it("idle images with long windows don't spend the quota of their peer, and a busy one gets its window", async () => {
   const { driver, add } = await launch({ fileSystemMiB: 50 });
-  // Their least windows take 7 MiB of a quota of 19. If whole windows took the half for growth, none could grow.
+  // Their minimum windows take 7 MiB of a quota of 19. If whole windows took the half for growth, none could grow.
   const streams = add(40, `${UDP}|term-length=2m|rcv-wnd=1m|so-rcvbuf=1m`);
   for (let step = 0; step < 250; step++) {
     streams.at(-1)?.send(4096, 64);
@@ -127,7 +127,7 @@ it.each([{ limitMiB: 64 }, { fileSystemMiB: 26 }])(
 it('when the budget is exceeded, only publishers that do not request memory are stopped', async () => {
   const { world, driver, repeat } = await launch({ fileSystemMiB: 64 });
   const ours = driver.add(LONG_IPC);
-  // The driver takes a client without wake pipes for a Java or C client.
+  // The driver treats a client without wake pipes as a Java or C client.
   const options = { aeronDirectoryName: DIRECTORY, useConductorAgentInvoker: true };
   const foreign = Aeron.connectNow({ ...options, platform: { ...world.platform(HOST), wakePipes: undefined } });
   driver.aeron.asyncAddSubscription('aeron:ipc', 99);

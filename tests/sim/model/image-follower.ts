@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Follows an image fragment by fragment and compares it with the model of its stream: every byte, in order, without
- * repetitions, gaps or foreign messages.
+ * duplicates, gaps or foreign messages.
  */
 import type { Header, Image } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';

@@ -32,7 +32,7 @@ export interface HeldCounter {
 interface PendingAdd {
   readonly kind: 'publication' | 'exclusive' | 'subscription' | 'counter' | 'static';
   readonly registrationId: number;
-  /** Expected text of the refusal, for requests that must be refused. */
+  /** Expected message of the refusal, for requests that must be refused. */
   readonly rejection: RegExp | undefined;
   readonly sentNs: number;
   /** Virtual time at which the client could first see the answer. */
@@ -175,7 +175,7 @@ export class ClientNode {
     this.invoke(); // before the application continues, because its counters may belong to others now
   }
 
-  /** Ends it as kill -9 does. */
+  /** Kills it as kill -9 does. */
   kill(): void {
     this.#countTimeout();
     this.#abandonPublishers();

@@ -75,7 +75,7 @@ export class DriverNode {
     return this.#commands?.producerPosition ?? 0;
   }
 
-  /** Virtual time since the last driver ended. */
+  /** Virtual time since the last driver exited. */
   get absentNs(): number {
     return this.state === 'absent' ? this.#world.nowNs - this.#endedNs : 0;
   }
@@ -139,7 +139,7 @@ export class DriverNode {
     this.#forget();
   }
 
-  /** Ends it as kill -9 does. */
+  /** Kills it as kill -9 does. */
   kill(): void {
     this.#platform?.crash();
     this.#forget();

@@ -61,7 +61,7 @@ export class Publisher {
     }
   }
 
-  /** Marks its claims as orphaned, because its application has ended or is timing out. */
+  /** Marks its claims as orphaned, because its application has exited or is timing out. */
   abandon(): void {
     for (const { entry } of this.claims) {
       if (entry.state === 'claimed') {

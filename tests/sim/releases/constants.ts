@@ -20,7 +20,7 @@ const REPLICATED = [
 const LOCAL =
   /\.test\.ts$|\/fixtures\/|\/(announcer|built-in-queries|byte-pool|gateway-frames|inspect-consumer|inspection|observer|read-messages|result-record|validation|topic-reader|topic-usage|tracing|waiting-readers|worker-responses)\.ts$/;
 
-/** Prose is no rule, so each text that has a space counts as the same. */
+/** Prose is no rule, so each string that has a space counts as the same. */
 function isProse(text: string): boolean {
   return /[a-z] [a-z]/i.test(text);
 }

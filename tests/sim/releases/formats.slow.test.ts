@@ -51,7 +51,7 @@ const CHECKPOINT_ROW: Row = [FORMATS.checkpoint, '/data/billing.checkpoint'];
 const run = (nodes: number, script: (cluster: SimulatedCluster) => Promise<void>) =>
   runService({ rules: () => shop.rules }, { nodes, allowsNodeFailures: true }, script);
 
-/** Raises one format header for a while. @param attempt gets the text of the refusal, and must change no file. */
+/** Raises one format header for a while. @param attempt gets the message of the refusal, and must change no file. */
 async function withNewer(cluster: SimulatedCluster, [format, path, offset]: Row, attempt: (text: string) => unknown) {
   const { files } = cluster.world.platform(HOST);
   const old = files.kind(path) === 'file' ? Uint8Array.from(files.read(path)) : undefined;

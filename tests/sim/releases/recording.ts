@@ -127,7 +127,7 @@ async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): P
   }
 }
 
-/** Starts a member from one source of a recording. @throws Error that says what to do, if any result differs. */
+/** Starts a member from one source of a recording. @throws Error that states what to do, if any result differs. */
 export async function replay(path: string, name: keyof Recording): Promise<void> {
   const recording: Recording = JSON.parse(brotliDecompressSync(readFileSync(path)).toString());
   const { files, atMs, ...expected } = recording[name];

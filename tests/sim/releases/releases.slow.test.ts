@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * No change of a replicated rule passes without a new feature level, and no text is such a rule. See
+ * No change of a replicated rule passes without a new feature level, and no message is such a rule. See
  * docs/internals/typed-services.md#feature-levels.
  */
 import { execFile } from 'node:child_process';

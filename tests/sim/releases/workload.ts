@@ -91,7 +91,10 @@ async function useConsumers(cluster: SimulatedCluster, client: Client, name: str
   await topic.dropConsumer('intake');
 }
 
-/** Messages are done, passed on, retried, delayed and buried. One kills its workers, and one still waits at the end. */
+/**
+ * Messages are done, passed on, retried, delayed and dead-lettered. One kills its workers, and one still waits at the
+ * end.
+ */
 async function useWorkers(cluster: SimulatedCluster, client: Client, name: string): Promise<void> {
   const jobs = await client.topic(`${name}-jobs`);
   await Promise.all(range(12).map((index) => jobs.publish(index % 4 ? 'good' : 'bad', { key: `k${index % 3}` })));
@@ -142,7 +145,7 @@ async function useRawCalls(cluster: SimulatedCluster, topic: string): Promise<vo
   await session.close();
 }
 
-/** Gives up the first of two messages. */
+/** Accepts the loss of the first of two messages. */
 export async function loseMessage(cluster: SimulatedCluster, client: Client, state: ServiceState): Promise<void> {
   const topic = await client.topic('damaged');
   await topic.publish('lost');

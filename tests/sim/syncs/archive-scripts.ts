@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a running archive promises about power cuts. power-loss-archive.ts explains the states. */
+/** What a running archive guarantees for power cuts. power-loss-archive.ts explains the states. */
 import type { ArchiveOptions } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/client/recording/integrity';
 import { ARCHIVE_DIRECTORY } from '@aeron/archive/testing/archive-fixture';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the files in a member's directory promise about power cuts. */
+/** What the files in a member's directory guarantee for power cuts. */
 import { ArchiveError } from '@aeron/archive';
 import type { MemberPolicy } from '@aeron/cluster/config/member-policy';
 import { requireAccessChecks } from '@aeron/cluster/files/access-checks';
@@ -310,7 +310,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       member.recordingLog.appendSnapshot(SNAPSHOT);
       cuts.allow('vote=-1 snapshot:64');
       member.storeInBackground().next();
-      cuts.allow('vote=1'); // They are two changes, and neither is confirmed yet.
+      cuts.allow('vote=1'); // They are two changes, and neither is acknowledged yet.
       await cuts.change('vote=1 snapshot:64', () => member.propose(1, 0, 1));
     },
   },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What whole nodes, their backups and cluster-tool promise about power cuts. */
+/** What whole nodes, their backups and cluster-tool guarantee for power cuts. */
 import { crc32 } from 'node:zlib';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { storedRecordings } from '@aeron/archive/storage/stored-recordings';

@@ -48,7 +48,7 @@ export class PowerCuts {
     };
   }
 
-  /** The product has confirmed a state, so each crash from now on must leave it. */
+  /** The product has acknowledged a state, so each crash from now on must leave it. */
   confirm(state: string): void {
     this.allowed = state;
     this.#cut('after a confirmation');
@@ -61,7 +61,7 @@ export class PowerCuts {
     this.confirm(state);
   }
 
-  /** Allows a further state until the next confirmation. */
+  /** Allows a further state until the next acknowledgement. */
   allow(state: string): void {
     this.allowed = this.allowed === undefined ? undefined : `${this.allowed}|${state}`;
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A real archive whose power is cut at each step. Its state is a text with one letter for each message, such as
+ * A real archive whose power is cut at each step. Its state is a string with one letter for each message, such as
  * `--aab,cc` for two recordings. A dash is a message before the start position. ` damaged` follows a recording whose
- * damage is known, and ` unused` ends the text if a segment file belongs to no recording.
+ * damage is known, and ` unused` ends the string if a segment file belongs to no recording.
  */
 import type { ArchiveClient, ArchiveOptions } from '@aeron/archive';
 import type { ArchiveEvents } from '@aeron/archive/common/archive-events';

@@ -18,9 +18,9 @@ const STACK_DEPTH = 24;
 export interface SyncCall {
   /** The file, the calling function and the called one. A second such call in the function gets a 2. */
   readonly name: string;
-  /** The stack has one of these texts while the call syncs. */
+  /** The stack has one of these strings while the call syncs. */
   readonly frames: readonly string[];
-  /** Whether a comment before the call says why no script can show that it is needed. */
+  /** Whether a comment before the call states why no script can show that it is needed. */
   readonly hasReason: boolean;
 }
 

@@ -24,7 +24,7 @@ it.each([1, 3])('starts with a clock that is 30 days ahead delete nothing, and a
       expect(lines.filter((line) => /jumped ahead by more than a day: stepMs=25920\d{5} /.test(line))).toHaveLength(1);
       const count = async (): Promise<number> => {
         const topic = await (await stage.connect()).topic('orders');
-        // A change of the limit makes the topic look at the age of its messages.
+        // A change of the limit makes the topic check the age of its messages.
         await topic.configure({ maxAge: `${10 + lines.length}h` as '1h' });
         return (await texts(topic.read({ from: 'start', end: 'now' }))).length;
       };

@@ -44,7 +44,7 @@ describe('a single consumer', () => {
       await cluster.until(() => stuck.items.length === 4);
       const next = follow(await open(second), record);
       await cluster.throughout(2000, () => expect(next.items).toEqual([]));
-      // The client connects again by itself, as it does after a pause of its process.
+      // The client reconnects automatically, as it does after a pause of its process.
       first.cluster.hooks.session?.egressSubscription.close();
       await cluster.until(() => next.items.length === 6);
       resume();
@@ -283,7 +283,7 @@ it('transfers the name of an instance that has crashed together with the leader,
     const waiting = await open(second);
     const topics = await Promise.all(range(40).map((n) => client.topic(`t${n}`)));
     (await cluster.awaitLeader()).kill();
-    void first.cluster.close(); // the next leader never hears of this session
+    void first.cluster.close(); // the next leader never learns of this session
     await orders.publish('second');
     for (const endMs = cluster.nowMs + 20_000; waiting.items.length === 0; await cluster.advance(1000)) {
       expect(cluster.nowMs).toBeLessThan(endMs);

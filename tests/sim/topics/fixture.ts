@@ -34,7 +34,7 @@ export function run(
   );
 }
 
-/** It takes the credentials of a client for its principal. */
+/** It uses the credentials of a client as its principal. */
 export const authenticator = (): Authenticator => {
   const names = new Map<number, Uint8Array>();
   return {

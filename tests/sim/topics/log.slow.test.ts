@@ -148,7 +148,7 @@ it('reads from the start, an offset, a time, a checkpoint and now', () =>
     expect(live.items.map(({ offset }) => offset)).toEqual([4]);
     await live.stop();
 
-    // A checkpoint names its topic, and the life of that topic.
+    // A checkpoint names its topic, and the incarnation of that topic.
     const other = await client.topic('other');
     await Promise.all(['a', 'b'].map((text) => other.publish(text)));
     await expect(texts(other.read({ from }))).rejects.toMatchObject({ code: 'INCARNATION_CHANGED' });

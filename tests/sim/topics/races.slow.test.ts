@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Restores, resets and wake-ups that meet a loop or a worker at the worst moment. */
+/** Restores, resets and wake-ups that hit a loop or a worker at the worst moment. */
 import { BACKUP, BackupFixture, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 import { follow, range, run } from './fixture.ts';
 
@@ -65,7 +65,8 @@ it('admission learns what the queries about topics cost, so that many share a ro
       };
       await timeQueries(300);
       const roundMs = await timeQueries(1);
-      // Admission counts a call without a price as 50 ms. It would then let only about three queries into each round.
+      // Admission counts a call without a cost estimate as 50 ms. It would then let only about three queries into each
+      // round.
       expect((await timeQueries(300)) / roundMs).toBeLessThan(30);
     },
     { stepMs: 1 },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What an operator sees of a consumer that is stuck, and what gets it going. See
+ * What an operator sees of a consumer that is stuck, and what unblocks it. See
  * docs/internals/typed-services.md#consumers.
  */
 import * as v from 'valibot';

@@ -21,7 +21,7 @@ const infoOf = async (topic: Pick<Topic, 'consumers'>) => (await topic.consumers
 const drained = ({ cluster }: TopicsFixture, topic: Pick<Topic, 'consumers'>) =>
   cluster.poll(async () => (await infoOf(topic))?.lagMessages === 0, 120_000);
 
-/** Stands for synchronous work. The computations of one program follow each other, and its event loop never turns. */
+/** Stands for synchronous work. The computations of one program follow each other, and its event loop never runs. */
 function computerOf({ cluster }: TopicsFixture, client: TopicClient): (durationMs: number) => Promise<void> {
   let last = Promise.resolve();
   let count = 0;

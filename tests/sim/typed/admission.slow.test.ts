@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Overload of a typed service: lists are divided, calls are priced by name, and invalid requests stay out of the log.
- * See docs/internals/consensus.md#admission and docs/internals/typed-services.md#validation.
+ * Overload of a typed service: lists are divided, the cost of calls is estimated by name, and invalid requests stay out
+ * of the log. See docs/internals/consensus.md#admission and docs/internals/typed-services.md#validation.
  */
 import type { ClusterClient } from '@aeron/cluster';
 import { simulateWork } from '@aeron/cluster/testing';

@@ -163,7 +163,7 @@ describe('a command', () => {
       await other.transfer(pay(2));
       muteCluster(cluster);
       const outstanding = other.transfer(pay(3));
-      // Two clients have no order, and this command must run before its client is forgotten.
+      // Two clients have no order, and this command must run before its client's registration expires.
       await untilApplied(cluster, 1);
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
       const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
@@ -230,7 +230,7 @@ describe('a query', () => {
         await cluster.awaitLeader();
         await cluster.recover();
       }
-      // The reader runs on the leader's machine, so it is cut off with it.
+      // The reader runs on the leader's machine, so it is partitioned with it.
       const aeron = deposed.aeron as Aeron;
       const reader = await connect({
         aeron,

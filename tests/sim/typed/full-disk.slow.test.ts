@@ -121,7 +121,7 @@ it('with two low followers, timers that emit and dead letters wait on all member
       rung.push(data);
     }
     expect(rung).toEqual(texts.slice(1));
-    // The room of a member that is down does not count.
+    // The free space of a member that is down does not count.
     followers[0]?.kill();
     await cluster.until(() => isLow(cluster.leader));
     await client.close();

@@ -17,7 +17,7 @@ import { commitPositionOf } from '../cluster-nodes/admission-fixture.ts';
 const LENGTH = 20_000;
 const SECRET = 7;
 const HONEST = 'a'.repeat(LENGTH);
-/** The pattern never ends for this text. */
+/** The pattern never ends for this string. */
 const HOSTILE = `${HONEST}!`;
 const SLOW_PATTERN = /^(a+)+$/;
 const Name = v.pipe(v.string(), v.regex(SLOW_PATTERN));

@@ -28,7 +28,7 @@ const STEP_MS = 8;
 interface Scene {
   readonly cluster: SimulatedCluster;
   readonly reach: Reach;
-  /** What the clients and their driver have complained of. */
+  /** The warnings of the clients and their driver. */
   readonly complaints: string[];
   connect(options: ClusterConnectOptions): Promise<ClientOf<typeof service>>;
 }
@@ -82,7 +82,7 @@ it.each(networks)('a session outlasts a failover, silence and new mappings: netw
     expect(await client.one()).toBe(1);
 
     cluster.world.network.routers[0]?.restart(kind === 'firewall' ? undefined : '198.51.100.2');
-    // Calls without a pause leave no room for heartbeats, for longer than a stream lives without status messages.
+    // Calls without a pause leave no time for heartbeats, for longer than a stream lives without status messages.
     const calls = [];
     for (const endMs = cluster.nowMs + 6000; cluster.nowMs < endMs; await cluster.advance(50)) {
       calls.push(client.one());

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a client over UDP says when something is wrong. `gateway-transport.test.ts` has the same for a thin client. */
+/**
+ * What a client over UDP reports when something is wrong. `gateway-transport.test.ts` has the same for a thin client.
+ */
 
 import { defineService } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';

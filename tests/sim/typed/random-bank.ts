@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Transfers, reads and a consumer under random faults, with an upgrade in the middle. Every promise to a client is
+ * Transfers, reads and a consumer under random faults, with an upgrade in the middle. Every guarantee to a client is
  * checked.
  */
 import { deepStrictEqual, equal, ok } from 'node:assert';
@@ -13,7 +13,7 @@ const ACCOUNTS = ['a', 'b', 'c', 'd'];
 const CALLS_PER_STEP = 4;
 
 export function runRandomBank(seed: number, durationMs = 15_000): Promise<SimulationReport> {
-  /** By the id of a transfer: the fee that was confirmed, or what its error has said. */
+  /** By the id of a transfer: the fee that was acknowledged, or what its error has reported. */
   const told = new Map<number, bigint | CallError['outcome']>();
   const events: { id: number; fee: bigint }[] = [];
   let lastConfirmedId: number | undefined;

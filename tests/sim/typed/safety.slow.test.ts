@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a typed service does when one member differs, a call takes too long, or a consumer stays away. */
+/** What a typed service does when one member differs, a call takes too long, or a consumer stays offline. */
 
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { defineService, type Shape, table } from '@aeron/typed';

@@ -126,7 +126,7 @@ it('shows nothing that is not committed, and accepts no deposed leader as proof 
     const leader = await cluster.awaitLeader();
     cluster.partition(leader, standby);
     const cutMs = cluster.nowMs;
-    await cluster.advance(20); // datagrams from before the cut arrive
+    await cluster.advance(20); // datagrams from before the partition arrive
     await expect(client.add(undefined, { timeoutMs: 100 })).rejects.toMatchObject({ code: 'TIMEOUT' });
     while (cluster.nowMs < cutMs + 4000) {
       const { value, ageMs } = await reader.count();
@@ -167,7 +167,7 @@ it('has the checkpoints of the leader, waits for one that is ahead, and rejects 
     cluster.heal();
     expect([dataOf(await ahead), await Promise.all(rejections)]).toEqual([[4], Array(3).fill('INCARNATION_CHANGED')]);
 
-    // The standby never hears that a loop has ended. Such reads must not push out one that still waits.
+    // The standby never learns that a loop has ended. Such reads must not evict one that still waits.
     const next = take(reader.events.read({ from: 'now' }), 1);
     for (let i = 0; i < 100; i++) {
       const abort = new AbortController();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A simulated application on one host. It keeps its publications and subscriptions open although its driver and its own
- * process end, and records all that it publishes and receives.
+ * process exit, and records all that it publishes and receives.
  */
 
 import { Aeron, ExclusivePublication, type Image, type Subscription } from '@aeron/client';
@@ -128,7 +128,7 @@ export class Application {
     this.invoke(); // before the application continues, because its counters may belong to others now
   }
 
-  /** Ends it as kill -9 does. */
+  /** Kills it as kill -9 does. */
   kill(): void {
     this.#platform?.crash();
     this.#forget();
@@ -287,7 +287,7 @@ export class Application {
     }
   }
 
-  /** Handles the answer of the driver. Requests with temporary refusals are repeated. */
+  /** Handles the answer of the driver. Requests with temporary refusals are retried. */
   #settled(end: PublicationEnd | SubscriptionEnd, take: () => void): void {
     try {
       take();
@@ -415,7 +415,7 @@ export class Application {
     }
   }
 
-  /** Closes responses to ended images in the next turn, because callbacks must not close them. */
+  /** Closes responses to ended images in the next event loop iteration, because callbacks must not close them. */
   #endResponses(end: SubscriptionEnd, isMeant: (responses: { readonly correlationId: number }) => boolean): void {
     for (const publication of this.publications) {
       const { responses } = publication;

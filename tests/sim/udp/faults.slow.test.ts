@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** UDP streams on networks that lose, repeat, delay and separate, and with receivers that are slow, refuse, or end. */
+/**
+ * UDP streams on networks that lose, duplicate, delay and partition, and with receivers that are slow, reject images,
+ * or exit.
+ */
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { LinkModel } from '@aeron/core/internal-testing';
 import { Consumer, Producer } from './traffic.ts';
@@ -173,7 +176,7 @@ describe('flow control', () => {
     });
     expect(producer.offer(1)).toBe(0);
     transfer(world, producer, [fast, slow], 200);
-    c.isPaused = true; // ends without closing: after its timeout the group is too small
+    c.isPaused = true; // exits without closing: after its timeout the group is too small
     world.until('disconnection', () => !publication.isConnected, 20_000);
   });
 

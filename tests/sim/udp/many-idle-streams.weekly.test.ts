@@ -28,7 +28,7 @@ it('idle streams share a rate of heartbeats and status messages, and a lost last
     }
   };
   const ids: number[] = [];
-  /** @returns heartbeats and status messages in each second, with so many idle streams. */
+  /** @returns heartbeats and status messages in each second, with this many idle streams. */
   const ratesWith = (count: number): number[] => {
     while (ids.length < count) {
       ids.push(a.aeron.asyncAddExclusivePublication(CHANNEL, 1));

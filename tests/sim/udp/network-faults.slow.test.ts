@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Networks that fail without an error: a name server that is silent, and a path that drops long datagrams. */
+/** Networks that fail without an error: a name server that does not respond, and a path that drops long datagrams. */
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { DriverObserver } from '@aeron/driver/observe/driver-observer';
 import { explain } from '@aeron/driver/observe/explain';
@@ -80,7 +80,7 @@ describe('a slow name server', () => {
 });
 
 describe('a path that drops long datagrams', () => {
-  /** What `aeron-stat --explain` says on the machine of this node alone. */
+  /** What `aeron-stat --explain` reports on the machine of this node alone. */
   function findingsOf(world: UdpWorld, { host }: UdpNode) {
     const observer = new DriverObserver(world.world.platform(host), host, DIRECTORY);
     observer.sample([]);

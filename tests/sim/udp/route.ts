@@ -37,8 +37,8 @@ export interface Route {
   readonly subscriptions: readonly SubscriptionSpec[];
   /** Whether the subscription must receive the publication when there are no faults. */
   receives(subscription: SubscriptionEnd, publication: PublicationEnd): boolean;
-  /** Told of the ends that were made from the wishes. */
+  /** Is notified of the ends that were made from the specs. */
   readonly onEnds?: (publications: readonly PublicationEnd[], subscriptions: readonly SubscriptionEnd[]) => void;
-  /** The wish for a publication that answers one image of a subscription of this route. */
+  /** The spec of a publication that responds to one image of a subscription of this route. */
   readonly respond?: (subscription: SubscriptionEnd, correlationId: number) => PublicationSpec | undefined;
 }

@@ -29,7 +29,7 @@ it.each(['aeron:ipc?', 'aeron:udp?endpoint=10.0.0.1:40001|'])(
       return lines;
     };
     publication.offer(MESSAGE);
-    expect(run(35_000, 0, 0)).toEqual([]); // one unread message blocks nobody
+    expect(run(35_000, 0, 0)).toEqual([]); // one unread message blocks no publisher
     expect(run(35_000, 50, 1)).toEqual([]); // a slow subscriber has not stopped
     expect(run(70_000, 50, 0)).toEqual([`SUBSCRIBER_BLOCKING ${stalled.registrationId}`]);
     expect(run(5000, 0, 1000)).toEqual([`PROBLEM_RESOLVED ${stalled.registrationId}`]);

@@ -227,7 +227,7 @@ const castingPublications = (simulation: UdpSimulation) =>
   openPublications(simulation).filter(({ end }) => end.destinations.size > 0);
 
 /**
- * Removes a destination while messages flow. Once the driver has confirmed that, the destination must get no more of
+ * Removes a destination while messages flow. Once the driver has acknowledged that, the destination must get no more of
  * them.
  */
 const dropDestination = actionOn(
@@ -256,7 +256,7 @@ const dropDestination = actionOn(
       () => {
         isConfirmed = true;
       },
-      () => undefined, // its driver has ended
+      () => undefined, // its driver has exited
     );
     await trickle(simulation, end, 10 * US);
     network.filters.splice(network.filters.indexOf(countLate), 1);

@@ -13,7 +13,7 @@ export function totalOf({ byDirectory }: Costs, measure: Measure): number {
   return Object.values(byDirectory).reduce((sum, row) => sum + row[measure], 0);
 }
 
-/** The program is bundled, because jest and tsx add calls of their own. @param root of the repository. */
+/** The program is bundled, because jest and tsx add their own calls. @param root of the repository. */
 export function countCosts(root: string): CostTables {
   const outfile = join(root, '.build', 'counted-cluster', 'main.mjs');
   const entryPoints = [join(root, 'tests', 'sim', 'wake', 'counted-cluster.ts')];

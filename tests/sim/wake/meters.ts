@@ -27,7 +27,7 @@ const NO_COST = { visits: 0, systemCalls: 0, fileCalls: 0, wakeUps: 0, bytes: 0 
 const OUR_CODE = /^packages\/(?!.*\/(sim|testing)\b)/;
 /** Buffers, counters, codecs, publications and images. What they do counts for their callers. */
 const SHARED_CODE = /^(base|core|codecs|client)\//;
-/** A thread that has run no job for longer than two turns of its event loop has slept. */
+/** A thread that has run no job for longer than two iterations of its event loop has slept. */
 const SLEEP_NS = 25_000;
 const FILE_CALLS = ['length', 'linkCount', 'read', 'write', 'allocate', 'truncate', 'startSync', 'syncData', 'close'];
 

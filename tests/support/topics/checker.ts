@@ -3,7 +3,7 @@
  * Judges a history by the guarantees in docs/reference/TOPICS.md. It is pure, and knows nothing of the product. See
  * docs/internals/testing.md#random-runs.
  *
- * Each restore begins an era, in which offsets are used again. So a place is an offset and the era in which it was
+ * Each restore begins an era, in which offsets are used again. So a position is an offset and the era in which it was
  * filled.
  */
 import {
@@ -49,7 +49,7 @@ interface LogLocation {
 
 interface Entry extends LogLocation {
   readonly call: number;
-  /** Undefined if nobody has read it. */
+  /** Undefined if it was never read. */
   timeMs: number | undefined;
 }
 
@@ -129,7 +129,7 @@ class TopicCheck {
     return this.#findings;
   }
 
-  /** All that anybody was told must fit one log. */
+  /** Everything that any client received must fit one log. */
   #collect(seen: readonly Seen[]): void {
     for (const [call, { outcome, offset, ended }] of this.#publishes) {
       if (outcome === 'stored') {
@@ -197,7 +197,7 @@ class TopicCheck {
     }
     const remaining = new Set(messages.map(({ call }) => call));
     const keptLength = messages.reduce((sum, { call }) => sum + (this.#history.publishes[call]?.length ?? 0), 0);
-    // A restore takes messages from the end, so the topic can be short although it has been full.
+    // A restore removes messages from the end, so the topic can be short although it has been full.
     const wasFull = keptLength > SURELY_KEPT_FRACTION * (maxBytes ?? keptLength / SURELY_KEPT_FRACTION);
     for (const entry of this.#byCall.values()) {
       const { call, era, offset } = entry;
@@ -246,7 +246,7 @@ class TopicCheck {
       }
       const era = this.#eraAt((ended as Moment).timeMs);
       const first = this.#at(era, offset);
-      // Retention and a restore can take a message that nobody has seen.
+      // Retention and a restore can remove a message that no client has seen.
       const remains = offset >= this.#remains.firstOffset && this.#isIn({ era, offset }, this.#history.restores.length);
       const isWrong = first === undefined ? remains : this.#idOf(first) !== id;
       if (isWrong) {
@@ -256,7 +256,7 @@ class TopicCheck {
     }
   }
 
-  /** An error that tells of a gap must have a cause. No other error may end a loop. */
+  /** An error that reports a gap must have a cause. No other error may end a loop. */
   #checkErrors(): void {
     const { name, maxAge, maxBytes, keepUnread } = this.#plan;
     for (const { consumer, code, text, at } of this.#history.errors.filter(({ topic }) => topic === name)) {
@@ -387,7 +387,7 @@ class TopicCheck {
     return { era: this.#eraAt(timeMs), offset };
   }
 
-  /** Whether the log of an era has this place. */
+  /** Whether the log of an era has this position. */
   #isIn({ era, offset }: LogLocation, laterEra: number): boolean {
     return era <= laterEra && this.#firstOffsets.slice(era + 1, laterEra + 1).every((first) => offset < first);
   }

@@ -73,7 +73,7 @@ export interface Handling {
   released?: Moment;
   /** When the function succeeded. For a consumer with a checkpoint, that is its transaction. */
   done?: Moment;
-  /** The rest is only for a worker. This is what its message said. */
+  /** The rest is only for a worker. This is what its message reported. */
   readonly redeliveryReason?: string | undefined;
   /** When the function threw, or asked for another attempt. */
   failed?: Moment;
@@ -99,7 +99,7 @@ export interface Consumer {
   readonly handlings: Handling[];
   /** The calls of its function `checkpoint`. */
   readonly grants: { readonly epoch: number; readonly at: Moment }[];
-  /** Each follows an error that has told of a gap. The stored checkpoint is deleted at its beginning. */
+  /** Each follows an error that has reported a gap. The stored checkpoint is deleted at its beginning. */
   readonly resets: Reset[];
   /** When the workers were told that the publishes of a function were not stored. */
   readonly rejections: Moment[];

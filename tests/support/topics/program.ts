@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * One program of a random run: a client that publishes, reads, consumes and works, and writes down all that it sees.
- */
+/** One program of a random run: a client that publishes, reads, consumes and works, and records all that it sees. */
 import { setMaxListeners } from 'node:events';
 import { crc32 } from 'node:zlib';
 import type { SeededRandom } from '@aeron/core/internal-testing';
@@ -50,7 +48,7 @@ export interface WorkloadContext {
   readonly stores: ReadonlyMap<Consumer, Store>;
   /** By topic: the ids that ended programs have left to send again. */
   readonly unsent: Map<string, Publish[]>;
-  /** While it is false, producers rest, and no function is slow. */
+  /** While it is false, producers are idle, and no function is slow. */
   readonly isLoaded: boolean;
   readonly maxPauseMs: number;
   now(): Moment;
@@ -72,7 +70,7 @@ export function seenOf(message: Contents & Pick<Message, 'offset' | 'timeMs'>): 
   return { call: Number.parseInt(value.toString('latin1', 0, 12), 10), offset, timeMs, checksum: checksumOf(message) };
 }
 
-/** Publishes one message, and notes its outcome. */
+/** Publishes one message, and records its outcome. */
 export async function publish(
   scene: Pick<WorkloadContext, 'history' | 'now'>,
   topic: Topic,
@@ -168,7 +166,7 @@ export class Program {
     }
   }
 
-  /** Runs loops from all kinds of place, one after the other. Once the load has ended, a loop stays. */
+  /** Runs loops from all kinds of start position, one after the other. Once the load has ended, a loop stays. */
   async read(topic: Pick<Topic, 'name' | 'read'>, isAtStandby: boolean): Promise<void> {
     const scene = this.#scene;
     const random = this.#random;

@@ -44,7 +44,7 @@ export class WorkCheck {
   readonly #plan: TopicPlan;
   readonly #consumer: Consumer;
   readonly #report: (kind: WorkFindingKind, text: string) => void;
-  /** The handlings of each call that have been looked at. */
+  /** The handlings of each call that have been checked. */
   readonly #byCall = new Map<number, Handling[]>();
 
   constructor(
@@ -119,12 +119,12 @@ export class WorkCheck {
     const isTrue: Record<string, boolean> = {
       failed: all.some(({ failed }) => stepOf(failed) < began.step),
       deadline: all.some(({ isOverdue, released }) => isOverdue === true && stepOf(released) < began.step),
-      // Whether the cluster has heard of a worker is known only if a later call was answered. See below.
+      // Whether the cluster has learned of a worker is known only if a later call got a response. See below.
       lost: true,
-      // The first answer about a refusal can come after the repeat at another worker.
+      // The first answer about a refusal can come after the redelivery at another worker.
       order: this.#consumer.rejections.length > 0 || this.#mayHaveFailedBehindLost(last, handling),
       rejected: hasRejection,
-      // Only a full disk keeps a letter from being written in these runs, after a last failure.
+      // Only a full disk keeps a dead letter from being written in these runs, after a last failure.
       kept: all.length > 1 && all.some(isUnclean),
       reset: this.#consumer.resets.length > 0,
     };
@@ -157,7 +157,7 @@ export class WorkCheck {
     return isUnclean(last) && repeat.began.timeMs >= leaseEndMs && !this.#isReported(before, leaseEndMs);
   }
 
-  /** The commands of a client keep their order. So the report has arrived if a later publish was confirmed. */
+  /** The commands of a client keep their order. So the report has arrived if a later publish was acknowledged. */
   #isReported({ done, program }: Handling, latestMs: number): boolean {
     return (
       done !== undefined &&
@@ -194,7 +194,7 @@ export class WorkCheck {
     }
   }
 
-  /** A restore takes back an output together with its acknowledgement. */
+  /** A restore reverts an output together with its acknowledgement. */
   #checkOutputs({ messages, deadLetters, outputs }: Remains): void {
     const calls = new Set(outputs);
     const dead = new Set(deadLetters.map(({ call }) => call));

@@ -42,7 +42,7 @@ export interface WorkloadDependencies {
   note(text: string): void;
   connect(): Promise<WorkloadClient>;
   connectStandby?: (() => Promise<StandbyTopicClient>) | undefined;
-  /** Ends a client without a word to the cluster about its loops. */
+  /** Kills a client without notifying the cluster about its loops. */
   crash(client: WorkloadClient): void;
   readonly block?: WorkloadContext['block'];
 }
@@ -65,7 +65,7 @@ export class TopicWorkload implements WorkloadContext {
   readonly maxPauseMs: number;
   readonly block: WorkloadContext['block'];
   isLoaded = true;
-  /** Rejects if a program meets an error that is not one of a call. */
+  /** Rejects if a program hits an error that is not one of a call. */
   readonly failed: Promise<never>;
   readonly #world: WorkloadDependencies;
   readonly #plan: WorkloadPlan;
@@ -182,7 +182,7 @@ export class TopicWorkload implements WorkloadContext {
         lowestLag = Math.min(lowestLag, lag);
         return lag === 0;
       });
-      // Healthy keys must go on beside the sick ones. The same workers have lived through all earlier hangs.
+      // Healthy keys must go on beside the failing ones. The same workers have lived through all earlier hangs.
       await Promise.all([...FAILING_KEYS, FAILING_KEYS[0], 'healthy'].map(send));
       const lastCall = history.publishes.length - 1;
       const { handlings = [] } = history.consumers.find((each) => each.topic === name && each.name === 'shared') ?? {};
@@ -286,7 +286,7 @@ export class TopicWorkload implements WorkloadContext {
     return roles[turn % roles.length]?.() ?? [];
   }
 
-  /** Repeats a call that faults can defeat. */
+  /** Retries a call that faults can defeat. */
   async #retryUntilSuccess<Result>(call: () => Promise<Result>): Promise<Result> {
     for (; ; await this.sleep(POLL_MS)) {
       try {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client that does what the test tells it, a line of JSON at a time: `{id, operation, …}` in, `{id, result}` or
- * `{id, error}` out. Its options are the first argument. Ends when its input does.
+ * A client that does what the test tells it, a line of JSON at a time: `{id, operation, …}` in, `{id, result}` or `{id,
+ * error}` out. Its options are the first argument. Exits when its input ends.
  */
 import { createInterface } from 'node:readline';
 import { ADMIN_ACTION, Aeron, BufferClaim, errorString, FragmentAssembler } from '@aeron/client';
@@ -20,7 +20,7 @@ const WAIT_LIMIT_MS = 60_000;
 const MAX_PAUSE_MS = 10;
 
 const errors = [];
-/** Error frames that publications were told of. */
+/** Error frames that publications received. */
 const frames = [];
 const resources = new Map();
 const claims = [];
@@ -94,8 +94,8 @@ const operations = {
     }),
 
   /**
-   * Publishes messages `first` to `first + count - 1`, each until it is accepted. Notes its progress in a file if told
-   * to.
+   * Publishes messages `first` to `first + count - 1`, each until it is accepted. Records its progress in a file if
+   * told to.
    */
   async publish({ handle, publisher, first = 0, count, progressFile, maxLength = MAX_MESSAGE_LENGTH }) {
     const { publication } = resources.get(handle);
@@ -119,7 +119,7 @@ const operations = {
     return errorString(publication.offer(scratch, 0, length));
   },
 
-  /** Claims room for message `index` and leaves it like that, with a part of it written. */
+  /** Claims space for message `index` and leaves it like that, with a part of it written. */
   async claim({ handle, publisher, index, length }) {
     const { publication } = resources.get(handle);
     const claim = new BufferClaim();
@@ -146,7 +146,7 @@ const operations = {
     }
   },
 
-  /** Claims room for a command and never commits it: all commands of other clients wait behind it. */
+  /** Claims space for a command and never commits it: all commands of other clients wait behind it. */
   claimCommand: ({ length = 64 }) => {
     const cnc = mapCncFile(nodePlatform(), cncFilePath(options.aeronDirectoryName));
     return new ManyToOneRingBuffer(cnc.toDriver).tryClaim(CommandId.ADD_PUBLICATION, length);
@@ -173,7 +173,7 @@ const operations = {
     );
   },
 
-  /** Until so many messages of each publisher have come. @returns all counts. */
+  /** Until this many messages of each publisher have come. @returns all counts. */
   async untilReceived({ handle, counts }) {
     const { check, subscription } = resources.get(handle);
     await when(
@@ -195,10 +195,10 @@ const operations = {
     resources.get(handle).isReading = true;
   },
 
-  /** The stream ends at once, for everybody. */
+  /** The stream ends at once, for all subscribers. */
   revoke: ({ handle }) => resources.get(handle).publication.revoke(),
 
-  /** Does not want any image of the subscription any more. */
+  /** Rejects all images of the subscription. */
   async reject({ handle, reason }) {
     for (const image of resources.get(handle).subscription.images) {
       await image.reject(reason);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a call of starts.mjs, prints what the process holds as a line of JSON, and ends without closing. With
-// `terminate` the call runs in a worker thread, and a second line tells what is left after its end. The main thread of
-// that process never loads Aeron.
+// Runs a call of starts.mjs, prints what the process holds as a line of JSON, and exits without closing. With
+// `terminate` the call runs in a worker thread, and a second line reports what is left after its end. The main thread
+// of that process never loads Aeron.
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync, writeSync } from 'node:fs';

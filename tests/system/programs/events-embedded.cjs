@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A CommonJS program with a driver of its own and events of its own. The argument is a threading mode.
+// A CommonJS program with its own driver and custom events. The argument is a threading mode.
 const { openEvents } = require('@aeron/agent');
 const { Aeron } = require('@aeron/client');
 const { MediaDriver } = require('@aeron/driver');

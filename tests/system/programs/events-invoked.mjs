@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A driver in INVOKER mode, run by a program between its own turns, until a signal. The arguments are its settings,
+// A driver in INVOKER mode, run by a program from its event loop, until a signal. The arguments are its settings,
 // `-Dname=value`.
 import { MediaDriver } from '@aeron/driver';
 

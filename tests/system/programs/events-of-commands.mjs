@@ -36,7 +36,7 @@ async function useDestinationById() {
   await publication.close();
 }
 
-/** Clients of today show that they live by a counter, and need no command for it. */
+/** Current clients signal liveness by a counter, and need no command for it. */
 function keepAlive() {
   const cnc = mapCncFile(nodePlatform(), cncFilePath(directory), { access: 'read-write' });
   const buffer = AtomicBuffer.allocate(64);
@@ -76,7 +76,7 @@ async function leaveOneBehind() {
   await turnUntil(() => reader.imageCount === 1 && idler.imageCount === 1);
   const message = Buffer.alloc(1000);
   await turnUntil(() => {
-    publication.offer(message); // until there is back-pressure, and on: nobody waits for the idler for ever
+    publication.offer(message); // until there is back-pressure, and beyond: the driver does not wait for the idle subscriber forever
     reader.poll(() => undefined, 50);
     return idler.imageCount === 0;
   });

@@ -52,7 +52,7 @@ while (!image.isClosed && subscription.imageCount > 0) {
 await subscription.close();
 await aeron.addSubscription('aeron:udp?endpoint=no-such-host.invalid:9', STREAM).catch(() => undefined);
 
-// The token of a client that asks the driver to end; this one may not.
+// The token of a client that asks the driver to terminate; this one may not.
 const cnc = mapCncFile(nodePlatform(), cncFilePath(directory), { access: 'read-write' });
 const buffer = AtomicBuffer.allocate(256);
 const terminate = new TerminateDriverFlyweight().wrap(buffer, 0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A server that logs a record with the code in LAST_CODE, and then fails.
+// A server that logs a log message with the code in LAST_CODE, and then fails.
 import { AeronError } from '@aeron/core';
 import { runProgram } from '@aeron/core/internal-program';
 

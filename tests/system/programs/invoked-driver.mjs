@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A driver whose duty cycles the program runs by hand. Its properties are the first argument, as JSON. Ends as aeronmd
- * does, with status 0 after a signal.
+ * A driver whose duty cycles the program runs by hand. Its properties are the first argument, as JSON. Exits as aeronmd
+ * does, with code 0 after a signal.
  */
 import { MediaDriver } from '@aeron/driver';
 

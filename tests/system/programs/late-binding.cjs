@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Preloaded. Reports each use of koffi's loader by a worker thread that has said that it is ready.
+// Preloaded. Reports each use of koffi's loader by a worker thread that has reported that it is ready.
 const { writeSync } = require('node:fs');
 const Module = require('node:module');
 const { parentPort } = require('node:worker_threads');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A server that logs 20 MB at once, and then a record every 20 ms. It reports on standard error.
+// A server that logs 20 MB in one burst, and then a message every 20 ms. It reports on standard error.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withFields } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';

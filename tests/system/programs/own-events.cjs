@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Events of a program, for the program and for who reads them.
+// Custom events of a program, shared by the program and their reader.
 const { event, eventTable } = require('@aeron/agent');
 
 const own = eventTable(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A reader of events of the user's own: names and lines into the file that the environment names.
+// A custom event reader. It writes names and lines into the file that the environment names.
 import { appendFileSync } from 'node:fs';
 
 export function createEventWriter({ config, format }) {

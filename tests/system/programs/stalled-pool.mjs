@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A server that logs while all threads of Node's pool hang. They open a named pipe that nobody writes.
+// A server that logs while all threads of Node's pool hang. They open a named pipe without a writer.
 import { once } from 'node:events';
 import { open } from 'node:fs';
 import { runProgram } from '@aeron/core/internal-program';

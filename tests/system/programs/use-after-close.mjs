@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Uses everything that a client hands out after it was closed, while views of its buffers are still held, also after
- * the memory was given up. Arguments: the Aeron directory, the mapping provider. Prints, as one line of JSON, the
- * outcome of each use: what it gave or the name and code of its error. What must not happen is that this process ends
+ * the memory was released. Arguments: the Aeron directory, the mapping provider. Prints, as one line of JSON, the
+ * outcome of each use: what it gave or the name and code of its error. What must not happen is that this process exits
  * before that.
  */
 import { Aeron, BufferClaim, FragmentAssembler } from '@aeron/client';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client gone mad: writes commands without sense into the ring, and nonsense into everything of its own that others
+ * A misbehaving client: writes meaningless commands into the ring, and nonsense into everything of its own that others
  * read: the terms and metadata of its logs, the positions of its subscriptions. Arguments: the Aeron directory, a seed,
  * how many commands, the stream that it publishes to. Prints `done` and waits to be killed.
  */

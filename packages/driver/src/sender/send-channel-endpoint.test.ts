@@ -466,7 +466,7 @@ describe('a unicast name', () => {
       expect(times(harness, 1)).toEqual([]);
     }
     for (let i = 0; i < 8; i++) {
-      peer.sendStatusMessage({ flags: SETUP_FLAG }); // a receiver that requests a SETUP counts too
+      peer.sendStatusMessage({ flags: SETUP_FLAG }); // a receiver that requests a SETUP counts
       expect(times(harness, 1)).toEqual([]);
     }
     expect(times(harness, 17)).toEqual(

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What the operator does to a healthy cluster, on purpose or by mistake. Two documented cases stay outside: a disk that
- * goes back while no other member can tell it, and an initial member with an empty disk that hears nobody.
+ * is rolled back while no other member can detect it, and an initial member with an empty disk that reaches no other
+ * member.
  */
 import type { FileCopy } from '@aeron/cluster/testing';
 import { VAULT } from '../backup/backup-fixture.ts';
@@ -218,7 +219,7 @@ async function readdress(machines: readonly MemberMachine[]): Promise<void> {
   }
 }
 
-/** With this probability it runs a command, and soon kills the tool, or cuts off and kills the leader too. */
+/** With this probability it runs a command, and soon kills the tool, or partitions and kills the leader too. */
 async function interrupt(operator: MembershipOperator, words: readonly string[], probability = 0.3): Promise<void> {
   const { cluster, leader } = operator;
   if (leader === undefined || !cluster.random.chance(probability)) {

@@ -22,7 +22,7 @@ export interface ToolResult {
   readonly text: string;
 }
 
-/** @param killAfterMs ends the tool as kill -9 does. */
+/** @param killAfterMs kills the tool as kill -9 does. */
 export async function runTool(
   cluster: Cluster,
   host: string,
@@ -88,7 +88,7 @@ export class MemberMachine {
     return this.record?.configuration;
   }
 
-  /** A power cut ends the process that reads the files. */
+  /** A power cut kills the process that reads the files. */
   get #files(): SimulatedPlatform['files'] {
     if (this.#reader?.process.isAlive !== true) {
       this.#reader = this.#cluster.world.platform(this.name);
@@ -101,7 +101,7 @@ export class MemberMachine {
     return this.address.replace(/\d+$/, (port) => String(Number(port) + 10));
   }
 
-  /** `peers` must always name the member itself. */
+  /** `members` must always name the member itself. */
   moveTo(address: string): void {
     this.peers = this.peers.map((each) => (each === this.address ? address : each));
     this.address = address;

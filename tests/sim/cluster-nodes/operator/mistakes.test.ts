@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Mistakes of operators that have made a second cluster, or have ended a healthy member. The random runs mix them. */
+/**
+ * Mistakes of operators that have made a second cluster, or have terminated a healthy member. The random runs mix them.
+ */
 import { FIXES } from '@aeron/cluster/consensus/start-rejections';
 import { simulate } from '@aeron/cluster/testing';
 import { hasReported } from '../counter-service.ts';
@@ -15,7 +17,7 @@ function run(nodes: number, script: (operator: MembershipOperator) => Promise<vo
   const options = { service: createWriteList, nodes, stepMs: 16, allowsNodeFailures: true, checksDeterminism: false };
   return simulate(options, async (cluster) => {
     const operator = new MembershipOperator(cluster);
-    cluster.permitLoss(); // the witness knows which losses were announced
+    cluster.permitLoss(); // the write checker knows which losses were announced
     cluster.setIdleStep(48);
     await operator.recover();
     await script(operator);
@@ -32,7 +34,7 @@ async function grow(operator: MembershipOperator): Promise<Three> {
   return operator.members as Three;
 }
 
-/** Starts a member, and waits for its end. It must not serve meanwhile. */
+/** Starts a member, and waits for its exit. It must not serve meanwhile. */
 async function rejectionOf({ cluster }: MembershipOperator, machine: MemberMachine): Promise<string | undefined> {
   const { node } = machine;
   machine.start();

@@ -70,7 +70,7 @@ export class OperatorRun implements SimulatedRun {
 async function operate(cluster: Cluster, scene: ActionContext): Promise<void> {
   const { images, operator } = scene;
   const { random } = cluster;
-  cluster.permitLoss(); // the witness knows which losses were announced
+  cluster.permitLoss(); // the write checker knows which losses were announced
   cluster.setIdleStep(IDLE_STEP_MS);
   await operator.recover();
   for (let index = 0; index < ACTION_COUNT; index++) {

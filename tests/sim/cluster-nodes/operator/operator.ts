@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * An operator who knows only what the members print. After each action the operator reads their errors, picks one of
- * the remedies that a message offers, and carries it out, until all members are ready again. See
+ * the remedies that a message offers, and applies it, until all members are ready again. See
  * docs/internals/testing.md#random-runs.
  */
 import type { ClusterToolOptions } from '@aeron/cluster';
@@ -93,7 +93,7 @@ export class MembershipOperator {
     }
   }
 
-  /** Follows the advice of the members until all are ready, and one of them has answered. */
+  /** Follows the advice of the members until all are ready, and one of them has responded. */
   async recover(): Promise<void> {
     const { cluster } = this;
     for (const endMs = cluster.nowMs + RECOVERY_LIMIT_MS; cluster.nowMs < endMs; ) {
@@ -114,7 +114,7 @@ export class MembershipOperator {
     throw new Error(`the advice of the members does not bring the cluster back: goal=${this.goal.type} ${states}`);
   }
 
-  /** Sends a write to each machine that leads. @returns whether one was answered. */
+  /** Sends a write to each machine that leads. @returns whether one was acknowledged. */
   async write(): Promise<boolean> {
     const { cluster, writeChecker } = this;
     const { responseCount, incarnationId } = writeChecker;
@@ -122,8 +122,8 @@ export class MembershipOperator {
       const write = ++this.#writeCount;
       const options = { ingressEndpoints: `0=${ingressEndpoint}`, messageTimeoutNs: `${WRITE_TIMEOUT_MS}ms` };
       const client = await cluster.connect(options).catch(() => undefined);
-      // With equal lengths, two incarnations would often have snapshots at the same position, which the kit takes for
-      // one.
+      // With equal lengths, two incarnations would often have snapshots at the same position, which the kit mistakes
+      // for one.
       const text = `${write}${' '.repeat(cluster.random.nextInt(900))}`;
       const response = await client?.request(text, () => true, { timeoutMs: WRITE_TIMEOUT_MS }).catch(() => undefined);
       await client?.close();
@@ -258,7 +258,7 @@ export class MembershipOperator {
         throw new Error(`${machine.name} gives no advice that fits: goal=${this.goal.type} ${message}`);
       }
     } else if (!node.isRunning) {
-      machine.start(); // as a supervisor does; a member that has ended for a reason must then refuse
+      machine.start(); // as a supervisor does; a member that has exited for a reason must then refuse to start
     } else if (!node.isReady) {
       for (const { message } of errors) {
         if (await this.#follow(machine, message)) {
@@ -268,7 +268,7 @@ export class MembershipOperator {
     }
   }
 
-  /** A supervisor may start a member that has refused at a time when it hears nobody. */
+  /** A supervisor may start a member that refused to start, at a time when it reaches no other member. */
   async #restartInSilence(machine: MemberMachine): Promise<void> {
     if (this.cluster.random.chance(0.3)) {
       this.count('a supervisor restarts in silence');
@@ -322,7 +322,7 @@ export class MembershipOperator {
       this.held.clear();
       for (const each of members) {
         await this.restore(each, backup, named);
-        // Who names the members in the command also names them in the settings.
+        // An operator who names the members in the command also names them in the settings.
         each.peers = named.length > 0 ? named : each.peers;
       }
       members.map((each) => each.start());
@@ -333,7 +333,7 @@ export class MembershipOperator {
     return {
       JOIN: (isKept || (goal.type === 'force' && goal.survivor !== machine)) && (() => this.join(machine)),
       RESTORE: goal.type === 'restore' && goal.attemptCount === 0 && restoreAll([]),
-      RESTORE_AGAIN: false, // the same text offers RESTORE, which this operator follows
+      RESTORE_AGAIN: false, // the same message offers RESTORE, which this operator follows
       LIST_MEMBERS: goal.type === 'restore' && restoreAll(this.addresses),
       FORCE:
         goal.type === 'force' &&

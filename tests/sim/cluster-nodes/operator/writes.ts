@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The invariant of the runs with an operator: two groups never both answer writes, and no answered write is lost,
- * unless a command has said that it would lose it. Each answer shows all writes that its sender has.
+ * The invariant of the runs with an operator: two groups never both acknowledge writes, and no answered write is lost,
+ * unless a command has announced that it would lose it. Each answer shows all writes that its sender has.
  */
 import type { Cluster, ClusteredService } from '@aeron/cluster';
 
@@ -48,7 +48,7 @@ export class WriteChecker {
     this.#promised = promised;
   }
 
-  /** The operator has taken that command back. */
+  /** The operator has reverted that command. */
   forbidLoss(): void {
     this.#promised = undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An operator deploys a release under traffic, and may go back. The operator stops at each refusal, and does what its
- * text says. In the end, all members must be ready, and must have all that was confirmed.
+ * An operator deploys a release under traffic, and may roll back. The operator stops at each refusal, and does what its
+ * message says. In the end, all members must be ready, and must have all that was acknowledged.
  */
 import { deepStrictEqual, ok } from 'node:assert';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
@@ -90,7 +90,7 @@ export class ReleaseOperator {
     this.#isOver = true;
   }
 
-  /** The steps that give this code to all members that lack it. */
+  /** The steps that give this code to all members that don't have it. */
   #deployment(code: Code, method: Method): (() => Promise<void>)[] {
     const cluster = this.#cluster;
     const nodes = this.#random.shuffle(cluster.nodes.filter(({ id }) => this.#codes[id] !== code));
@@ -118,7 +118,7 @@ export class ReleaseOperator {
     return nodes.map((node) => async () => {
       const wasLeader = node === cluster.leader;
       await (this.#random.chance(0.5) ? node.stop() : node.kill());
-      // The guide's SIGTERM hands the leadership over, so the restarted member always comes back as a follower.
+      // The guide's SIGTERM transfers leadership, so the restarted member always comes back as a follower.
       await (wasLeader ? cluster.awaitLeader() : undefined);
       this.#deploy(node, code);
     });
@@ -168,7 +168,7 @@ export class ReleaseOperator {
     }
   }
 
-  /** Waits until all members have been ready for a while. @returns the text of a refusal that comes first. */
+  /** Waits until all members have been ready for a while. @returns the message of a refusal that comes first. */
   async #watch(): Promise<string | undefined> {
     const cluster = this.#cluster;
     let rejection: string | undefined;

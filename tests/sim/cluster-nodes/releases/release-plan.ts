@@ -11,11 +11,11 @@ export interface ReleasePlan {
   readonly change: (typeof CHANGES)[number];
   /**
    * `right` follows the guide. `patch` raises only the patch version, and makes the change at once: with SBE it has no
-   * switch, and a typed service has no `upgrade`. `forgotten` keeps the version.
+   * feature flag, and a typed service has no `upgrade`. `forgotten` keeps the version.
    */
   readonly version: 'right' | 'patch' | 'forgotten';
   readonly method: Method;
-  /** After how many steps the operator goes back. The steps are three restarts, the switch and a snapshot. */
+  /** After how many steps the operator rolls back. The steps are three restarts, the feature flag and a snapshot. */
   readonly rollbackAfter: number | undefined;
   readonly rollbackMethod: Method;
   /** Whether the old code with SBE skips the messages of a snapshot that it does not know. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The scenario `service-releases`: a service gets its second release, rightly or wrongly, and loses nothing. */
+/** The scenario `service-releases`: a service gets its second release, correctly or not, and loses nothing. */
 import { ok } from 'node:assert';
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
@@ -12,7 +12,7 @@ import { chooseReleasePlan, type ReleasePlan } from './release-plan.ts';
 import { runSbeShop } from './sbe-shop.ts';
 import { runTypedShop } from './typed-shop.ts';
 
-/** The settings on which the promises for a release rest. */
+/** The settings on which the guarantees for a release depend. */
 const PROPERTIES = {
   'aeron.cluster.app.version.strict': 'true',
   'aeron.cluster.service.divergence.check': 'true',
@@ -43,7 +43,7 @@ export class ReleaseRun implements SimulatedRun {
       memory,
       allowsNodeFailures: true,
       allowsServiceErrors: false,
-      checksDeterminism: false, // The members must notice by themselves.
+      checksDeterminism: false, // The members must notice without help.
     };
     let operator!: ReleaseOperator;
     memory.reclaim();

@@ -24,7 +24,7 @@ export async function backUpRarely(site: StorageClusterFixture, operator: Storag
   await operator.backUp();
 }
 
-/** With little room, a member does not hold back its retention for the copy. */
+/** With little free space, a member does not delay its retention for the copy. */
 export async function backUpSlowly(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   await site.publish('churn', PURGING_LENGTH);
@@ -70,7 +70,7 @@ export async function followWithBackup(site: StorageClusterFixture, operator: St
   await operator.backUp();
 }
 
-/** The backup runs once more before anybody notices. */
+/** The backup runs once more before the mistake is noticed. */
 export async function deleteByMistake(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { random } = site.cluster;
   const { name } = await site.create(`precious-${site.writeCount}`);
@@ -124,7 +124,7 @@ export async function startWithWrongClock(site: StorageClusterFixture, operator:
   await operator.backUpToRescue(await publishAroundMoment(site), { keepWithinMs: '14d' });
 }
 
-/** All disks go back to images of running or stopped members. The log may be purged before the next backup. */
+/** All disks are rolled back to images of running or stopped members. The log may be purged before the next backup. */
 export async function rollBackAllDisks(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const { nodes, random } = cluster;
@@ -173,7 +173,7 @@ async function publishAroundMoment(site: StorageClusterFixture) {
   return { logPosition, model, to };
 }
 
-/** All members come back with empty disks, and the scheduled backups go on before anybody notices. */
+/** All members come back with empty disks, and the scheduled backups go on unnoticed. */
 export async function backUpEmptiedServer(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const rules = cluster.random.pick([{ keepLast: 1 }, { keepLast: 2 }, { keepWithinMs: 0 }]);

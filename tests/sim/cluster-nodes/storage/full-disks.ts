@@ -48,7 +48,7 @@ export async function fillByTimers(site: StorageClusterFixture, operator: Storag
   }
 }
 
-/** Another program takes most of the reserve at once, and keeps it. */
+/** Another process takes most of the reserve at once, and keeps it. */
 export async function addForeignFile(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const ballast = await addBallast(site, 10 * UNIT_LENGTH);
   await site.cluster.advance(SETTLE_MS);
@@ -67,7 +67,7 @@ export async function fillSmallMember(site: StorageClusterFixture, operator: Sto
   await site.publish(ballast, length);
   const isNeeded = length < RESERVE_LENGTH && cluster.random.chance(0.7);
   if (!isNeeded && cluster.random.chance(0.4)) {
-    small.fillDisk(); // another program takes the rest
+    small.fillDisk(); // another process takes the rest
   }
   site.stop(isNeeded ? [large] : []);
   if (isNeeded) {

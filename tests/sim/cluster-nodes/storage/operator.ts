@@ -13,15 +13,15 @@ import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
 import type { TopicsModel } from './topics-model.ts';
 
 const CLUSTER_DIRECTORY = '/data/cluster';
-/** Another volume than that of the member, so the backup takes none of its room. */
+/** Another volume than that of the member, so the backup takes none of its space. */
 const MOUNTED_BACKUP = '/dev/shm/backup';
-/** After a power cut, a tool takes a member for running until its mark file is this old. */
+/** After a power cut, a tool considers a member running until its mark file is this old. */
 const MARK_TTL_MS = 11_000;
 const TOOL_LIMIT_MS = 180_000;
 const ACCEPT_ADVICE = /--accept-incarnation (\S+)/;
 const TOOL_PROPERTIES = { ...PROPERTIES, 'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH) };
 
-/** A backup that was called complete. */
+/** A backup that was reported as complete. */
 export interface Point {
   readonly id: number;
   readonly snapshotPosition: number;
@@ -37,7 +37,7 @@ export interface Point {
 export class StorageOperator {
   points: Point[] = [];
   readonly #site: StorageClusterFixture;
-  /** The incarnation of the last backup that has ended well. */
+  /** The incarnation of the last backup that succeeded. */
   #acceptedIncarnation = 0;
 
   constructor(site: StorageClusterFixture) {
@@ -53,7 +53,7 @@ export class StorageOperator {
     return rows.flatMap(({ existedAt, logPosition }) => [existedAt, logPosition]);
   }
 
-  /** Only a crash excuses a failure, and then the command is run again. A new incarnation is accepted. */
+  /** Only a crash justifies a failure, and then the command is run again. A new incarnation is accepted. */
   async backUp(rules: ClusterToolOptions = {}): Promise<void> {
     for (let acceptedIncarnation: string | undefined; ; ) {
       await this.awaitService();
@@ -129,7 +129,10 @@ export class StorageOperator {
     await this.#forgetPruned(keepLast);
   }
 
-  /** Repairs a topic from the backup, if there is one, and gives up what stays damaged. @returns how many messages. */
+  /**
+   * Repairs a topic from the backup, if there is one, and accepts the loss of what stays corrupt. @returns how many
+   * messages.
+   */
   async repair(name: string): Promise<number> {
     const { cluster, model } = this.#site;
     const isCorrupt = async (): Promise<boolean> => (await this.#topicsTool('verify', name)).length > 0;
@@ -196,7 +199,7 @@ export class StorageOperator {
     }
   }
 
-  /** If nothing is left to go on with, the command says to restore a backup. */
+  /** If nothing is left to go on with, the command advises to restore a backup. */
   async #salvage(node: SimulatedNode): Promise<void> {
     const site = this.#site;
     const point = this.points.at(-1);
@@ -229,7 +232,7 @@ export class StorageOperator {
     return crashCount === this.#site.crashCount ? undefined : this.#repair(node);
   }
 
-  /** While a member may still have a copy, the command says to start all members, and to try again. */
+  /** While a member may still have a copy, the command advises to start all members, and to try again. */
   async #acceptLoss(name: string): Promise<{ readonly firstOffset: number; readonly nextOffset: number }[]> {
     try {
       return await this.#topicsTool('accept-loss', name);

@@ -39,7 +39,7 @@ export class TopicsModel {
     return copy;
   }
 
-  /** A command has said that these messages are lost. */
+  /** A command has reported that these messages are lost. */
   giveUp(name: string, isLost: (stored: NonNullable<Write['stored']>) => boolean): void {
     for (const write of this.topics.get(name)?.values() ?? []) {
       write.stored = write.stored && isLost(write.stored) ? undefined : write.stored;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Each accident once, in a cheap run. The random runs meet them with other settings, and among more faults. */
+/** Each accident once, in a cheap run. The random runs combine them with other settings, and among more faults. */
 import { ACCIDENT_KINDS } from './accidents.ts';
 import { choosePlan, type Plan, withAccident } from './plan.ts';
 import { SwarmRun } from './swarm-run.ts';

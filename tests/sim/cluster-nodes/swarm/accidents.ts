@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The accidents that operators meet, as a table. An accident hits one member of a healthy cluster, and checks that
- * the cluster bears it. Some then last into the random faults.
+ * The accidents that operators face, as a table. An accident hits one member of a healthy cluster, and checks that the
+ * cluster survives it. Some then last into the random faults.
  */
 import { electionSettings } from '@aeron/cluster/config/member-settings';
 import { type FileCopy, type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
@@ -19,14 +19,14 @@ export interface FaultContext {
   readonly node: SimulatedNode;
   /** Waits for the condition, and fails the run if it takes too long. */
   expect(what: string, condition: () => boolean): Promise<void>;
-  /** Keeps the supervisor from starting the member. It may end with an error, and counts as damaged. */
+  /** Keeps the supervisor from starting the member. It may exit with an error, and counts as damaged. */
   takeOut(): void;
   /** Kills a member, which stays down until the faults end. */
   holdDown(node: SimulatedNode): void;
 }
 
 const YEAR_MS = 365 * 86_400_000;
-/** A client needs some 30 s to give up its leader and to ask the others. */
+/** A client needs some 30 s to abandon its leader and to ask the others. */
 const FAST_AGAIN_MS = 60_000;
 /** Enough for the mark files of a copied volume to become stale, and for an election. */
 const JOIN_MS = 16_000;
@@ -41,7 +41,7 @@ export const ACCIDENTS = {
     node.stepClock(offsetMs);
     cluster.requestSnapshot();
     await cluster.advance(random.nextBetween(300, 8000));
-    // A single member has nobody to ask, so it believes a clock that stays wrong.
+    // A single member has no other member to ask, so it trusts a clock that stays wrong.
     if (nodes.length === 1 || random.chance(0.5)) {
       node.stepClock(-offsetMs);
     }
@@ -146,7 +146,7 @@ async function expectBoundedDisks(scene: FaultContext): Promise<void> {
   const { cluster, load, node } = scene;
   const others = cluster.nodes.filter((other) => other !== node);
   const segmentsOf = ({ disk }: SimulatedNode): string[] => disk.files().filter((path) => path.endsWith('.rec'));
-  // The member that is away lacks the segments that begin from now on.
+  // The member that is down is missing the segments that begin from now on.
   const known = others.map(segmentsOf);
   const seen = others.map(() => new Set<string>());
   const hasDeletedNewLog = (other: SimulatedNode, index: number): boolean => {
@@ -168,7 +168,7 @@ async function expectBoundedDisks(scene: FaultContext): Promise<void> {
   });
 }
 
-/** All disks become slow at once, as when they share a storage system. Then the leader dies. */
+/** All disks become slow together, as when they share a storage system. Then the leader dies. */
 async function expectFailoverOnSlowDisks(scene: FaultContext): Promise<void> {
   const { cluster, load, plan } = scene;
   const { random, nodes } = cluster;
@@ -190,7 +190,7 @@ async function expectFailoverOnSlowDisks(scene: FaultContext): Promise<void> {
   }
 }
 
-/** The cluster does not notice that its leader is slow in these ways. But a follower must slow nobody down. */
+/** The cluster does not notice that its leader is slow in these ways. But a follower must slow no other member down. */
 async function expectServiceDespite(scene: FaultContext): Promise<void> {
   const { cluster, load, node } = scene;
   if (node !== cluster.leader) {

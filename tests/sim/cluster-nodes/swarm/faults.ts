@@ -17,7 +17,7 @@ export interface Fault {
   begin(target: Target): unknown;
   /** The other members must serve while this fault lasts, if it is the only one. */
   readonly isMasked?: true;
-  /** The process may end with an error. It must work after a restart. */
+  /** The process may exit with an error. It must work after a restart. */
   readonly mayEndNode?: true;
   /** Only a minority may suffer this until it is repaired. */
   readonly isCorruption?: true;
@@ -32,7 +32,7 @@ const CRASHES = ['kill', 'power'] as const;
 const PARTS = ['driver', 'archive', 'module', 'service'] as const;
 /** Calls for the log far outnumber those for the other files. */
 const PATHS = ['/data', '/data', '/data/cluster', 'catalog'];
-/** One at a time, because no member can notice that several files have gone back together. */
+/** One at a time, because no member can notice that several files have been rolled back together. */
 const ROLLBACKS = ['restore', 'loseWrite'];
 
 const ofKit = (name: FaultName): Fault => ({ begin: ({ cluster, node }) => cluster.inject(name, node) });

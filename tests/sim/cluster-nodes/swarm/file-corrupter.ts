@@ -55,7 +55,7 @@ export class FileCorrupter {
     }
   }
 
-  /** One block gets zeros, noise, or a block that was meant for another place. */
+  /** One block gets zeros, noise, or a block that was meant for another offset. */
   overwrite(node: SimulatedNode): void {
     const random = this.#random;
     const [file, source] = [this.#pickFile(node), this.#pickFile(node)];
@@ -72,7 +72,7 @@ export class FileCorrupter {
     }
   }
 
-  /** One block goes back to what it once was. */
+  /** One block reverts to earlier content. */
   loseWrite(node: SimulatedNode): void {
     const outdated = this.#outdated(node);
     if (outdated.length > 0) {
@@ -90,7 +90,7 @@ export class FileCorrupter {
     }
   }
 
-  /** Two files with the same ending change places. */
+  /** Two files with the same ending are swapped. */
   swap(node: SimulatedNode): void {
     const file = this.#pickFile(node);
     const others = node.disk.files().filter((path) => path !== file?.path && path.endsWith(file?.path.slice(-4) ?? ''));
@@ -126,7 +126,7 @@ export class FileCorrupter {
     return paths.length === 0 ? undefined : disk.copy(this.#random.pick(paths));
   }
 
-  /** Any byte, but mostly one near the content: files consist mainly of zeros that nobody reads. */
+  /** Any byte, but mostly one near the content: files consist mainly of zeros that are never read. */
   #pickOffset({ data, length }: FileCopy): number {
     const random = this.#random;
     // A run of equal bytes counts once, so headers are hit about as often as payloads.

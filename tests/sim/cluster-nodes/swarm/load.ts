@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The clients of a run, and what they were answered. */
+/** The clients of a run, and the responses that they got. */
 
 import type { ClusterClient } from '@aeron/cluster';
 import { sessionSettings } from '@aeron/cluster/config/session-settings';
@@ -12,7 +12,7 @@ import type { Plan } from './plan.ts';
 const CALM_PAUSE_MS = 300;
 const MAX_BURST_STEPS = 60;
 /**
- * A sender sends a few datagrams per duty cycle. With calm steps, a longer backlog takes more time than the checks
+ * A sender sends a few datagrams per duty cycle. With idle steps, a longer backlog takes more time than the checks
  * allow.
  */
 const MAX_CALM_BACKLOG_LENGTH = 1024 * 1024;
@@ -22,7 +22,7 @@ export class Load {
   sentCount = 0;
   sentLength = 0;
   backPressureCount = 0;
-  /** The highest index of a message that was answered. */
+  /** The highest index of a message that was acknowledged. */
   completedIndex = -1;
   /** By the number that the service gave to a message: the index of that message. */
   readonly responses = new Map<number, number>();

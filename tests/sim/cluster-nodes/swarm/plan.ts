@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a seed chooses before its run. Each run has only some kinds of fault, so that these meet each other often
- * (Groce et al., "Swarm Testing", ISSTA 2012). A setting that is not named here has the default that ships.
+ * What a seed chooses before its run. Each run has only some kinds of fault, so that these coincide often (Groce et
+ * al., "Swarm Testing", ISSTA 2012). A setting that is not named here has the default that ships.
  */
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { ACCIDENT_KINDS, type AccidentKind } from './accidents.ts';
@@ -43,7 +43,7 @@ export interface Plan {
   /** Comes before the faults. */
   readonly accident?: AccidentKind | undefined;
   readonly hasHostileClient?: boolean;
-  /** Whether each round that can bear the loss of a member begins to replace one. */
+  /** Whether each round that can survive the loss of a member begins to replace one. */
   readonly replacesMembers?: boolean;
   /** The memory limit of each member's container. */
   readonly memoryLimitMiB?: number | undefined;
@@ -75,7 +75,7 @@ const SHORT_LOADS = [
 /** These fill a segment within a few bursts. */
 const LONG_LOADS = [
   { messagesPerStep: 1, messageLengths: [16, 100, 7000] },
-  // More than the windows take: the clients meet back pressure.
+  // More than the windows take: the clients hit back pressure.
   { messagesPerStep: 4, messageLengths: [7000] },
 ];
 

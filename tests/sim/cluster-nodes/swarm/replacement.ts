@@ -5,7 +5,7 @@ import { ClusterTool } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { CHANGE_MEMBERS } from '../../../../packages/cluster/src/module/base/request-actions.ts';
 
-/** Longer than a member repeats the request. A power cut ends the tool without a result. */
+/** Longer than a member retries the request. A power cut kills the tool without a result. */
 const TOOL_LIMIT_MS = 31_000;
 
 /** A replaced member adds itself. The hostile client still may not change the members. */
@@ -14,7 +14,7 @@ export const ALLOW_JOINS: AuthorisationService = {
 };
 
 /**
- * Begins the removal. The supervisor does the rest when the member has ended.
+ * Begins the removal. The supervisor does the rest when the member has exited.
  *
  * @returns whether the request is over.
  */

@@ -24,9 +24,9 @@ const LIVENESS_LIMIT_MS = 45_000;
 const POLL_MS = 100;
 /** It includes the time that an answer takes. */
 const CLOCK_TOLERANCE_MS = 2500;
-/** Some end before anybody notices them, some cause elections, and some outlast all timeouts. */
+/** Some end before they are noticed, some cause elections, and some outlast all timeouts. */
 const MAX_FAULT_MS = [100, 1000, 1000, 4000, 4000, 4000, 14_000];
-/** Enough for a restart, and for an election without the silent members. */
+/** Enough for a restart, and for an election without the unreachable members. */
 const WITNESS_MS = 7000;
 /** After a shorter one, a start waits until its mark files are stale. */
 const REBOOT_MS = 10_500;
@@ -143,7 +143,9 @@ export class Script {
     }
   }
 
-  /** @returns whether the cluster has recovered. Otherwise the first faults meet the accident, or its repair. */
+  /**
+   * @returns whether the cluster has recovered. Otherwise the first faults coincide with the accident, or its repair.
+   */
   async #runAccident(kind: AccidentKind): Promise<boolean> {
     const cluster = this.#cluster;
     const { random, nodes } = cluster;
@@ -309,8 +311,8 @@ export class Script {
   }
 
   /**
-   * Damage loses an entry only if the member then forms a quorum with members that lack the entry. Chance seldom does
-   * that.
+   * Damage loses an entry only if the member then forms a quorum with members that are missing the entry. Chance seldom
+   * does that.
    */
   async #asLastWitness(node: SimulatedNode, corrupt: () => unknown): Promise<void> {
     const cluster = this.#cluster;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Starts nodes again that have crashed or ended, as systemd would. It fails the run if a node had no reason to end. */
+/**
+ * Starts nodes again that have crashed or exited, as systemd would. It fails the run if a node had no reason to exit.
+ */
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 
 const CHECK_INTERVAL_MS = 250;
@@ -14,7 +16,7 @@ export class Supervisor {
   /** Then a member may have applied what the others have lost. It raises an alarm, and an operator restarts it. */
   permitsLoss = false;
   readonly #cluster: SimulatedCluster;
-  /** Nodes with a fault that may end them. After the fault, only the process that has met it is excused. */
+  /** Nodes with a fault that may terminate them. After the fault, only the process that was hit by it is exempt. */
   readonly #allowedFailures = new Map<SimulatedNode, 'any process' | 'this process'>();
   readonly #startedMs = new Map<SimulatedNode, number>();
   #isOver = false;

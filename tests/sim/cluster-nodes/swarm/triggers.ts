@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Changes of state that a fault can wait for. The moments after them are short, so a random time seldom meets them. */
+/** Changes of state that a fault can wait for. The moments after them are short, so a random time seldom hits them. */
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { skewed } from './faults.ts';
 

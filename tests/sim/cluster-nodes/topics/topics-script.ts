@@ -162,7 +162,7 @@ export class TopicsScript {
     return began;
   }
 
-  /** The programs run on, and must learn of it. A standby joins again with an empty disk. */
+  /** The programs keep running, and must learn of it. A standby joins again with an empty disk. */
   async #restore(backupBegan: Moment): Promise<void> {
     const cluster = this.#cluster as Cluster;
     this.count('restore');

@@ -24,7 +24,7 @@ export interface LocalState {
   readonly logEnd: LogEnd;
   readonly electionState: ElectionState;
   readonly latestTermId: number;
-  /** The entries that it takes for committed. */
+  /** The entries that it considers committed. */
   readonly committed: string;
   /** The term that it leads, if a quorum has stored that; otherwise -1. */
   readonly committedTermId: number;
@@ -40,7 +40,7 @@ export interface Edge {
   readonly next: LocalState;
   /** With the member ids of the receiver, which is `offset` further in the ring. */
   readonly sent: readonly { readonly offset: number; readonly message: MemberEvent }[];
-  /** The member after a crash behind each of the writes. */
+  /** The member after a crash after each of the writes. */
   readonly crashes: readonly LocalState[];
 }
 
@@ -81,7 +81,7 @@ export class LocalStates {
     );
   }
 
-  /** The member after a wipe, once these members have answered it. Undefined if it waits for more answers. */
+  /** The member after a wipe, once these members have responded to it. Undefined if it waits for more answers. */
   rejoin(responding: readonly LocalState[]): LocalState | undefined {
     const key = responding.map(({ disk }) => this.start(disk).id).join();
     const disk = cached(this.#wiped, key, () => diskAfterWipe(responding.map((state) => state.disk)));

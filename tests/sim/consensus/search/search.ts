@@ -4,9 +4,9 @@
  * member may campaign, time out, record an entry, repeat its messages, or crash, also between two disk writes.
  * Any message may be lost. Otherwise it arrives at once, and so does its answer.
  *
- * With `roles`, any leader may also try to promote a learner or to remove a voter, and any member may hear the
- * configuration of any other. With `moves`, it may also try to give a member another address. With `wipe`, one
- * member may lose its disk at any moment, and then rejoins.
+ * With `roles`, any leader may also try to promote a learner or to remove a voter, and any member may receive the
+ * configuration of any other. With `moves`, it may also try to give a member another address. With `wipe`, one member
+ * may lose its disk at any moment, and then rejoins.
  */
 import { initialConfiguration, replaces, votersOf } from '@aeron/cluster/consensus/configuration';
 import { compareLogs } from '@aeron/cluster/consensus/quorum';
@@ -21,7 +21,7 @@ interface Bounds {
   /**
    * - `pairs`: when two members talk, the others restart; after a crash and before a campaign, all others do.
    *   That reaches the most terms.
-   * - `all`: all keep their memory, so deposed leaders and rival candidates go on.
+   * - `all`: all keep their memory, so deposed leaders and competing candidates go on.
    * - `delays`: in addition, one message at a time may arrive at any later moment, and repeatedly.
    */
   readonly concurrency: 'pairs' | 'all' | 'delays';
@@ -40,7 +40,7 @@ interface Bounds {
 
 interface World {
   readonly members: readonly LocalState[];
-  /** The longest log that any member has ever taken for committed. */
+  /** The longest log that any member has ever considered committed. */
   readonly committed: string;
   /** The latest term that a quorum has stored. It is tracked only if the members change. */
   readonly committedTermId: number;
@@ -164,7 +164,7 @@ class Search {
   }
 
   /**
-   * Either of the other members may answer the wiped one, or both. A delayed message may outlast the disk of its
+   * Either of the other members may respond to the wiped one, or both. A delayed message may outlast the disk of its
    * sender. One to the wiped member can't, because the answers follow it in the same ordered stream.
    */
   #expandWipe(world: World, id: number): void {
@@ -199,8 +199,8 @@ class Search {
   }
 
   /**
-   * A member ends only by a change that no election can undo, and a change that is undone leaves no address behind.
-   * Only a leader says here that its configuration is committed; a follower learns that from it.
+   * A member terminates only by a change that no election can undo, and a change that is undone leaves no address
+   * behind. Only a leader says here that its configuration is committed; a follower learns that from it.
    */
   #checkEnds(world: World): void {
     const { members } = world;

@@ -77,7 +77,7 @@ export function choiceOf(
 
 /**
  * The disk with which a wiped member starts, after the members with these disks have answered its recovery probe. It
- * has heard no leader, and has waited as long as it likes. Undefined if it waits for more answers.
+ * has had no contact with a leader, and has waited as long as it likes. Undefined if it waits for more answers.
  */
 export function diskAfterWipe(responding: readonly Disk[]): Disk | undefined {
   const disks = responding.map(({ candidateTermId, entries, isRejoining, terms }) => {
@@ -158,7 +158,7 @@ export class SearchedMember {
     }
     this.#reportProgress();
     const supporters = this.member.peers.voters.filter(({ vote }) => vote === true);
-    this.member.peers.resetElection(); // only votes count, and a leader answers each canvass at once
+    this.member.peers.resetElection(); // only votes count, and a leader responds to each canvass at once
     for (const peer of supporters) {
       peer.vote = true;
     }
@@ -166,7 +166,7 @@ export class SearchedMember {
 
   /**
    * Safety must not depend on the pre-vote, so the member gets any support that it wants. A rejoining member does
-   * depend on `lastLog`, which therefore keeps what the peer has really said.
+   * depend on `lastLog`, which therefore keeps what the peer has really reported.
    */
   #campaign(): void {
     for (const peer of this.member.peers.voters) {
@@ -197,7 +197,10 @@ export class SearchedMember {
     }
   }
 
-  /** A member that would end goes on here, which allows more than can happen. The search checks each such end. */
+  /**
+   * A member that would terminate goes on here, which allows more than can happen. The search checks each such
+   * termination.
+   */
   #hear(heard: ReceivedConfiguration): void {
     const { action, configuration } = choiceOf(this.disk, this.member.log.quorumPosition, heard);
     if (action === 'fork') {

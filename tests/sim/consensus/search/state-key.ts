@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when two members are in the same state. The search continues from only one of them, so a field that is
- * missing here hides behaviour. state-key.test.ts demands a row for each field of these classes.
+ * missing here hides behaviour. state-key.test.ts requires a row for each field of these classes.
  */
 import type { Member, Votes } from '@aeron/cluster/consensus/member';
 import type { Peer, Peers } from '@aeron/cluster/consensus/peers';
@@ -77,7 +77,7 @@ const FOLLOWER: Fields<Follower> = {
   leader: ({ leader }) => [leader.leaderMemberId, leader.leadershipTermId],
   copyStopPosition: ({ copyStopPosition }) => copyStopPosition,
   leaderCommitPosition: ({ leaderCommitPosition }) => leaderCommitPosition,
-  // These two say when the member has caught up, so they matter until then.
+  // These two determine when the member has caught up, so they matter until then.
   leaderPosition: ({ leaderPosition }, { electionState }) => electionState !== 'CLOSED' && leaderPosition,
   mergePosition: ({ mergePosition }, { electionState }) => electionState !== 'CLOSED' && mergePosition,
   isReplaying: WITHIN_EVENT,
