@@ -42,7 +42,7 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async (call) => {
-    preferArenas(); // or else each large log buffer would stop all streams for a garbage collection
+    preferArenas(); // avoids a GC pause for each large log buffer
     const launched = await launch(call);
     if (launched === undefined) {
       return undefined;

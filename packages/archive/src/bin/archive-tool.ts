@@ -32,10 +32,7 @@ const settings = settingsTable({
   maxCount: integer({ min: 0, doc: 'Maximum number of recordings to keep.' }),
 });
 
-/**
- * Reads the user's answers from standard input. All questions share this one reader. Several answers may arrive
- * together, so a separate reader for each question would lose its buffered answers when it is closed.
- */
+/** One stdin reader for all questions, because closing a reader would discard the answers that it has buffered. */
 let terminal: Interface | undefined;
 let responses: AsyncIterator<string> | undefined;
 
@@ -102,7 +99,7 @@ void runProgram(
           maxCount: options.maxCount,
         }),
       ).finally(() => terminal?.close()); // an open terminal would keep the process alive
-      // A script without input declines each question, and must not report that as success.
+      // Fails if a confirmation was declined, so that a script without input does not report success.
       if (isDeclined) {
         throw new AeronError('ARCHIVE', 'change cancelled because it was not confirmed. Type yes, or pass --yes');
       }

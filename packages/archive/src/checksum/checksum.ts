@@ -22,7 +22,7 @@ type ChecksumName = 'CRC-32' | 'CRC-32C';
 
 type NativeCrc = (bytes: Uint8Array, start?: number) => number;
 
-/** Below this length in bytes, a table or Node's zlib is as fast as a call of the native module, or faster. */
+/** Below this length in bytes, a table or Node's zlib is at least as fast as the native module. */
 const NATIVE_MIN_LENGTH = 384;
 
 const POLYNOMIALS: Readonly<Record<ChecksumName, number>> = { 'CRC-32': 0xedb88320, 'CRC-32C': 0x82f63b78 };
@@ -55,20 +55,17 @@ const BUILT_IN: ReadonlyMap<string, Checksum> = new Map([
   ['org.agrona.checksum.crc32c', crc32c],
 ]);
 
-/**
- * Whether a checksum may replace the frame checksums in a protected recording. An application's checksum may not,
- * because repairs, backups and tools could not verify such frames, and would treat them as corrupt.
- */
+/** Whether the checksum is built in. Only those may be used in protected recordings, because tools must verify them. */
 export function isBuiltIn(checksum: Checksum | undefined): boolean {
   return checksum === crc32 || checksum === crc32c;
 }
 
 /**
- * Finds the checksum that a setting or an option stands for.
+ * Resolves the checksum that a setting or an option names.
  *
  * @param property the setting or option, for errors.
  * @param given the name of a built-in checksum, a module that exports `createChecksum`, or the function itself.
- * @throws ConfigurationError if the module can't be loaded, or does not give a checksum.
+ * @throws ConfigurationError if the module can't be loaded, or does not provide a checksum.
  */
 export async function loadChecksum(property: string, given: string | Checksum): Promise<Checksum> {
   const compute =

@@ -44,10 +44,7 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
   }
 }
 
-/**
- * Recovers the epoch from the checksum of a frame. If the frame is corrupt or has no frame checksum, the result is an
- * arbitrary 32-bit number.
- */
+/** Recovers the epoch from a frame's checksum. The result is arbitrary if the frame is corrupt or has no checksum. */
 export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
   const checksum = buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
   return Math.imul(checksum ^ frameDigest(buffer, offset, frameLength), EPOCH_INVERSE);
@@ -66,10 +63,7 @@ function frameDigest(buffer: AtomicBuffer, offset: number, frameLength: number):
 
 // Maps the frames of a recording to the epochs in which they were recorded. Pure functions.
 
-/**
- * A part of a recording, and the range of epochs that its frames may have. A span reaches from its position up to the
- * next span. Frames before the first span have no frame checksum.
- */
+/** A range of a recording, up to the next span, and its frames' possible epochs. Earlier frames have no checksum. */
 export interface EpochSpan {
   readonly position: number;
   /** `NO_EPOCH` if another implementation wrote frames of this span. */

@@ -20,7 +20,7 @@ import { crc32, crc32c } from './checksum.ts';
 import { type EpochSpan, epochOfFrame, NO_EPOCH, spanAt, spanOf } from './frame-checksums.ts';
 import { hasValidChecksum } from './payload-checksums.ts';
 
-/** Info about a stream that its frame headers must agree with. */
+/** The stream parameters that frame headers must match. */
 export interface FrameStreamInfo {
   readonly termBufferLength: number;
   readonly initialTermId: number;
@@ -40,11 +40,7 @@ export class FrameVerifier {
     this.spans = spans;
   }
 
-  /**
-   * Checks a frame header against the position at which it was read.
-   *
-   * @returns what is wrong with the header, or undefined if it is valid.
-   */
+  /** Checks a frame header against its position. @returns the problem, or undefined if it is valid. */
   headerProblem(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): string | undefined {
     const { termBufferLength, initialTermId, streamId } = this.#info;
     const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
@@ -65,8 +61,7 @@ export class FrameVerifier {
   }
 
   /**
-   * Whether a frame with a valid header is intact. The buffer must hold the whole frame, but for a padding frame the
-   * header is enough.
+   * Verifies the checksum of a frame with a valid header. The buffer must hold the whole frame, unless it is padding.
    */
   isIntact(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): boolean {
     if (position >= this.#spanEnd || position < this.#span.position) {
@@ -112,10 +107,7 @@ export class FrameVerifier {
   }
 }
 
-/**
- * Whether a frame has a valid payload checksum. Such a frame also counts as intact, because the setting
- * `aeron.archive.record.checksum` and the tools store a payload checksum in place of the frame checksum.
- */
+/** Whether a frame has a valid payload checksum, which `aeron.archive.record.checksum` and the tools write instead. */
 function hasPayloadChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
   const length = alignFrame(frameLength);
   return (

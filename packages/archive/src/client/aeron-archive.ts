@@ -407,7 +407,7 @@ type ReplayByParams = [
 ];
 type ReplayByRange = [position: number, length: number, channel: string, streamId: number];
 
-/** Checks the arguments here, because a replay may add a subscription before it makes its request. */
+/** Normalises and validates the arguments early, because a replay may add a subscription before its request. */
 function replayArgsFromParams(recordingId: number, given: ReplayByParams | ReplayByRange): ReplayByParams {
   const result = typeof given[0] === 'string' ? (given as ReplayByParams) : replayArgsFromRange(given as ReplayByRange);
   const [replayChannel, replayStreamId, params] = result;
@@ -423,7 +423,7 @@ function replayArgsFromRange([position, length, channel, streamId]: ReplayByRang
   return [channel, streamId, { position, length }];
 }
 
-/** These parameters are required, so undefined must not stand for their defaults. */
+/** Rejects undefined too, because these parameters are required in the range overloads. */
 function checkRange(position: number, length: number): void {
   checkArgument('position', position, REPLAY_PARAMS.position);
   checkArgument('length', length, REPLAY_PARAMS.length);
@@ -436,11 +436,7 @@ function recordOptionsOf(sourceLocation: SourceLocationName, given: boolean | Re
   return options;
 }
 
-/**
- * Runs a task of a session to completion.
- *
- * @returns its result. If the promise rejects, the task has released what it held.
- */
+/** Runs a session's task to completion. On failure, the task has released its resources. */
 async function runTask<T>(session: ArchiveSession, task: Task<T>, signal?: AbortSignal): Promise<T> {
   const step = (): { readonly value: T } | undefined => {
     session.poll();

@@ -123,7 +123,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #publications = new RecordedPublications(this, this.#recorded);
   #connectError: Error | undefined;
   #hasConnected = false;
-  /** When the connection was lost, if the error handler was notified. */
+  /** When the connection was lost. Set only if the loss was reported to the error handler. */
   #lostAtNs: number | undefined;
   #archiveId = -1n;
   #closing: Promise<unknown> | undefined;
@@ -136,8 +136,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
-        // If the very first attempt fails, `connect` rejects with the error, so the error handler is not called. A
-        // later timeout only says that the archive or its driver is still unavailable, and its advice would mislead.
+        // Skips the error handler on the first attempt, where `connect` rejects, and for timeouts, which add nothing.
         const isStillUnreachable = isAeronError(error, 'TIMEOUT') || isAeronError(error, 'DRIVER_TIMEOUT');
         if (!this.emit('connectError', error) && this.#hasConnected && !isStillUnreachable) {
           config.errorHandler(error);
@@ -413,7 +412,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     const workCount = this.#link.poll() + this.#recorded.poll();
-    this.#runner.checkConditions(); // the runner is not the only caller of `poll`, so check its waits here too
+    this.#runner.checkConditions(); // also needed when the runner is not the caller
     return workCount;
   }
 
@@ -466,7 +465,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   async #awaitEnd({ recordingId, publication, isSettled }: WatchedPublication): Promise<void> {
     const isRemote = this.session?.sharesDriver === false;
     await this.#link.aeron.deliveries.awaitOffers(publication);
-    publication.close(); // Nothing would wait for a later message.
+    publication.close(); // The publication is closed first, so that no message can follow this position.
     const end = publication.closedPosition;
     if (
       !isSettled() &&
@@ -477,10 +476,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /**
-   * Waits until the position counter of a recording reaches `end`. A recording without a counter has stopped, and the
-   * signal of that stop tells whether messages were lost.
-   */
+  /** Waits until the recording's position counter reaches `end`, or until its stop signal settles the outcome. */
   async #isCounted(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
     const { aeron } = this.#link;
     const counterId = aeron.isClosed
@@ -491,7 +487,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       !aeron.isClosed &&
       aeron.countersReader.getCounterValue(counterId) >= end &&
       RecordingPos.isActive(aeron.countersReader, counterId, recordingId);
-    // The archive frees the counter soon after the last message, so it can't be read a second time.
+    // Caches the result, because the archive frees the counter soon after the last message.
     let isDone = false;
     await aeron.deliveries.until(() => {
       isDone = isWritten() || isSettled();
@@ -500,10 +496,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return isDone;
   }
 
-  /**
-   * Waits until the archive acknowledges that it has written a recording up to `end`. If the recording has stopped or
-   * was deleted, there is nothing to wait for.
-   */
+  /** Waits until the archive acknowledges the recording up to `end`. Also true if it has stopped or was deleted. */
   #isConfirmed(recordingId: number, end: number): Promise<boolean> {
     const timeoutMs = this.#link.aeron.deliveries.closeTimeoutNs / NS_PER_MS;
     return this.#recorded.wait('recorded', recordingId, end, { timeoutMs }).then(
@@ -552,11 +545,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /**
-   * Waits until there is a control session.
-   *
-   * @param failure is called repeatedly. As soon as it returns an error, the wait ends with that error.
-   */
+  /** Waits for a control session, and rejects as soon as `failure` returns an error. */
   #awaitSession(
     deadlineNs: number,
     signal: AbortSignal | undefined,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The code that `restore`, `force-new-cluster` and `salvage` share. These commands record which members will start a
- * new incarnation with the data in a directory. The members start it at their next startup, unless the old cluster
- * contacts them. See docs/internals/recovery.md#incarnations.
+ * Shared by `restore`, `force-new-cluster` and `salvage`, which record the members of a new incarnation. The members
+ * start it at their next startup, unless the old cluster contacts them. See docs/internals/recovery.md#incarnations.
  */
 import { withFields } from '@aeron/core/internal';
 import { addressOf, memberFromEndpoints } from '../config/cluster-members.ts';
@@ -15,19 +14,16 @@ import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import type { ClusterToolContext } from './tool-context.ts';
 
 export interface NewIncarnation {
-  /** See `IncarnationOrigin`. */
+  /** Identifies the data from which the incarnation starts. See `IncarnationOrigin`. */
   readonly sourceId: number;
   readonly configuration: MemberConfiguration;
   /** The log is known to be committed up to here. */
   readonly logPosition: number;
-  /**
-   * Whether none of the members has an address of the old cluster. The new cluster may then be a copy that runs
-   * alongside the old one.
-   */
+  /** Whether no member reuses an address of the old cluster, in which case both clusters may run side by side. */
   readonly hasNewAddresses?: boolean;
 }
 
-/** Returns an incarnation with a single member: the member to which the given record belongs. */
+/** Returns an incarnation whose only member is the owner of the given record. */
 export function singleMemberIncarnation(
   { platform }: ClusterToolContext,
   { configuration, latestTermId, memberId, vote }: MemberRecord & { readonly configuration: MemberConfiguration },
@@ -44,12 +40,7 @@ export function singleMemberIncarnation(
   };
 }
 
-/**
- * Stores the new incarnation in the member's record, as a single change. For `editLog` and `changes`, see
- * `MemberFiles.change`.
- *
- * @param editLog changes the recording log as a part of that change.
- */
+/** Stores the new incarnation in the member's record, atomically with `editLog` and `changes`. */
 export function prepareIncarnation(
   { platform }: ClusterToolContext,
   files: MemberFiles,
@@ -57,8 +48,7 @@ export function prepareIncarnation(
   editLog?: () => void,
   changes: Parameters<MemberFiles['change']>[0] = {},
 ): void {
-  // Raise the member's term to the term of the configuration. Configurations are ordered by their terms, and the log of
-  // a backup may end before the term of its configuration.
+  // Raises the member's term to the configuration's term, because a backup's log may end before that term.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
   const cleared = {
     incarnationId: undefined,
@@ -70,10 +60,7 @@ export function prepareIncarnation(
   files.change({ ...cleared, ...changes, origin, configuration }, editLog);
 }
 
-/**
- * Replaces all entries of the recording log.
- * @param recordingIds the recording id of the log, followed by the recording ids of the snapshots.
- */
+/** Replaces all entries of the recording log. The last argument lists the log's recording id, then the snapshots'. */
 export function replaceEntries(
   { recordingLog }: MemberFiles,
   snapshots: readonly Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint' | 'recordingId'>[],
@@ -81,8 +68,7 @@ export function replaceEntries(
   [logId = -1, ...snapshotIds]: readonly number[],
 ): void {
   recordingLog.truncate(Number.NEGATIVE_INFINITY, 0);
-  // The order is reversed so that the consensus module's snapshot comes last, because its entry completes a set of
-  // snapshots.
+  // Appends the consensus module's snapshot last, because its entry completes a snapshot set.
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
     const { leadershipTermId, termBaseLogPosition, logPosition, timestamp, serviceId } = snapshot;
     const recordingId = snapshotIds[index] ?? -1;

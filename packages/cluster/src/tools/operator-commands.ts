@@ -70,10 +70,7 @@ export function changeMembers(action: MemberRequest['action']) {
   };
 }
 
-/**
- * Prints a warning if the host name of the address does not resolve. That is not an error, because the name of a pod
- * resolves only while the pod runs.
- */
+/** Warns if the host name does not resolve. It is not an error, because a pod's name resolves only while it runs. */
 async function warnIfUnresolved(call: ClusterToolContext, address: string): Promise<void> {
   const host = memberFromAddress(0, address)
     .consensusEndpoint.replace(/:\d+$/, '')
@@ -87,10 +84,7 @@ async function warnIfUnresolved(call: ClusterToolContext, address: string): Prom
   }
 }
 
-/**
- * Sends a request to the member, and prints its outcome, even if the command is interrupted or the member does not
- * respond.
- */
+/** Sends a request to the member, and prints the outcome, also after an interrupt or a timeout. */
 async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
   call: ClusterToolContext,
   name: Name,

@@ -80,7 +80,7 @@ export async function prunePoints(call: ClusterToolContext): Promise<number> {
   }
 }
 
-/** Reports which points are kept because the cluster can't be compared with them. @returns the command's exit code. */
+/** Reports the points that the cluster is not proven to continue. @returns the exit code. */
 export function reportUnverified(call: ClusterToolContext, backup: BackupDirectory): number {
   const problem = describeUnverified(backup);
   return problem === undefined ? EXIT_SUCCESS : fail(call, problem);
@@ -119,10 +119,7 @@ function existingBackup({ directory, platform }: ClusterToolContext): BackupDire
   return backup;
 }
 
-/**
- * Opens the backup for reading. If the directory is the mirror of a `ClusterBackup`, it is first converted to a restore
- * point in a scratch directory.
- */
+/** Opens the backup for reading. A `ClusterBackup` mirror is first converted to a temporary restore point. */
 export async function withBackup<Result>(
   call: ClusterToolContext,
   target: RestoreTarget,
@@ -156,10 +153,7 @@ export async function withBackup<Result>(
   }
 }
 
-/**
- * Rejects the option `--archive-dir`, which does not apply to a directory of restore points.
- * @throws ConfigurationError.
- */
+/** @throws ConfigurationError if `--archive-dir` is set, which does not apply to restore points. */
 export function rejectArchiveDirectory(directory: string, settings: ClusterToolContext['settings']): void {
   if (settings.archiveDirectoryName !== undefined) {
     throw new ConfigurationError(
@@ -168,18 +162,12 @@ export function rejectArchiveDirectory(directory: string, settings: ClusterToolC
   }
 }
 
-/**
- * Creates a progress reporter. It prints through `printRejection`, so that with `--json` standard output holds only
- * results.
- */
+/** Creates a progress reporter. With `--json` it prints to standard error. */
 export function createProgress({ platform, printRejection }: ClusterToolContext): Progress {
   return new Progress(platform.clock, printRejection);
 }
 
-/**
- * Runs a task to completion. The task runs at full speed as long as it makes progress, and continues immediately after
- * a `DISK_STEP`. Without progress, this function sleeps between the steps. It sleeps longer if the task yields `IDLE`.
- */
+/** Runs a task to completion: at full speed while it makes progress, and otherwise with sleeps between steps. */
 export async function runPointTask<Result>(
   { platform: { scheduler }, signal }: ClusterToolContext,
   task: Task<Result>,

@@ -39,10 +39,7 @@ export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   },
 };
 
-/**
- * Reads `<cluster-dir> <command> [arguments...]` and the options.
- * @throws ConfigurationError; AeronError FILE_ACCESS.
- */
+/** Parses `<cluster-dir> <command> [arguments...]` and options. @throws ConfigurationError; AeronError FILE_ACCESS. */
 export function readToolArguments<Table extends SettingsTable>(
   call: ProgramContext<Table>,
   commands: Readonly<Record<string, CommandInfo>>,

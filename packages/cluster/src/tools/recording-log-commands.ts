@@ -162,8 +162,7 @@ export async function reconfigure(call: ClusterToolContext): Promise<number> {
     call.print('the member is already prepared for a new log');
     return EXIT_SUCCESS;
   }
-  // Check that the log ends at the snapshot. A member stores the end of its last term only if it shut down together
-  // with its cluster.
+  // The log must end at the snapshot. A member stores its last term's end only in a cluster-wide shutdown.
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
     const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
     const advice =

@@ -111,10 +111,7 @@ function* repairFile(
   return { repaired, left };
 }
 
-/**
- * Returns the sources to try, in order: first the restore points of the member's own incarnation, and then all restore
- * points.
- */
+/** Returns the sources in order: the points of the member's own incarnation, then all points. */
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolContext, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
@@ -122,7 +119,7 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
   }
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
-  // If the incarnation ever lost committed entries, only the points since then have its current bytes.
+  // Uses only the newest incarnation suffix, because points from before a loss of entries may have different bytes.
   const newest = sources.find(
     ({ incarnation }) => incarnation?.split('.')[0] === incarnationText(incarnationId),
   )?.incarnation;
@@ -133,10 +130,7 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
   ];
 }
 
-/**
- * Returns the file lists in the newest snapshots of the services. Later appends need no repair: they are in the log, so
- * the member can rewrite them itself.
- */
+/** Returns the file lists of the newest snapshots. The member can rewrite later appends from its log. */
 function newestFileLists({ directory, platform: { files }, settings }: ClusterToolContext): FileLists {
   if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {
     const problem = `expected a member's cluster directory, which contains the file ${RECORDING_LOG_NAME}`;
@@ -163,8 +157,8 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
 }
 
 /**
- * Returns the directory of the services, which the mark file names. The name is ignored if it leads to another member's
- * cluster directory. The directory of this call is then a copy, and the repair must not change the original.
+ * Returns the services' directory from the mark file, unless that is another cluster directory. In that case the tool
+ * runs on a copy, and must not modify the original.
  */
 async function servicesDirectory(call: ClusterToolContext): Promise<string> {
   const { files } = call.platform;

@@ -15,10 +15,7 @@ import { ServiceFiles } from '../service/service-files.ts';
 export class ReplayedFiles {
   readonly api: ServiceFiles;
   readonly #files: Files;
-  /**
-   * Holds what the replay has appended. Each of its files begins with a hole in place of the part that the snapshot
-   * lists.
-   */
+  /** Stores the replay's appends. Each file starts with a hole in place of the part that the snapshot lists. */
   readonly #appended: FileStore;
   readonly #listedLengths = new Map<string, number>();
   #directory = '';
@@ -47,11 +44,7 @@ export class ReplayedFiles {
     });
   }
 
-  /**
-   * Adds the files that a snapshot lists.
-   * @param directory the directory with the member's files.
-   * @param readFile if given, reads the files from a restore point instead.
-   */
+  /** Adds the files that a snapshot lists. They are read from `directory`, or with `readFile` if given. */
   begin(directory: string, listed: readonly ListedFile[], readFile?: ReadFile): void {
     this.#readFile = readFile;
     this.#directory = directory;

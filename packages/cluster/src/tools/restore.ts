@@ -41,8 +41,7 @@ export async function restore(call: ClusterToolContext, args: readonly string[])
   const wanted = { pointId: settings.pointId, ...parseTarget(settings.to) };
   const [existing] = listContents(target);
   if (existing !== undefined) {
-    // The files left by an interrupted restore are not deleted automatically, because that restore may have used
-    // another archive directory.
+    // Leftovers of an interrupted restore are not deleted, because it may have used another archive directory.
     const record = readNewestCopy(files, clusterDirectory);
     throw new AeronError(
       'FILE_ACCESS',
@@ -116,8 +115,7 @@ async function writeMember(
   const onError = (error: Error): void => call.print(error.message);
   const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
   try {
-    // First mark the directory as incomplete, by storing an origin without members. Otherwise a member would bootstrap
-    // a new cluster after an interrupted restore.
+    // Marks the directory as incomplete first, so that an interrupted restore cannot bootstrap a new cluster.
     memberFiles.change({ origin: { sourceId: 1, initialDiskIds: [] } });
     await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
     const recordingIds = [point.log, ...point.snapshots].map((_, index) => LOG_RECORDING_ID + index);
@@ -145,9 +143,9 @@ async function writeMember(
 /**
  * Returns the members of the restored cluster.
  *
- * @param named the address of each member, or a single value in the format of `aeron.cluster.members`. If it is empty,
- * the members of the backup are used.
- * @throws AeronError if neither `named` nor the backup has the members; ConfigurationError.
+ * @param addresses the address of each member, or a single value in the format of `aeron.cluster.members`. If it is
+ * empty, the members of the backup are used.
+ * @throws AeronError if neither `addresses` nor the backup has the members; ConfigurationError.
  */
 function membersToRestore(
   { directory }: ClusterToolContext,
@@ -175,20 +173,14 @@ function membersToRestore(
   return configuration;
 }
 
-/**
- * Computes the id of the restored data. Each machine computes it separately, and gets the same id for the same data.
- * The timestamp of the last term distinguishes the logs of different clusters.
- */
+/** Derives a deterministic id for the restored data. The last term's timestamp distinguishes different clusters. */
 function sourceIdOf({ logPosition, terms }: PointReader, { changeTermId, members }: MemberConfiguration): number {
   const { leadershipTermId, timestamp } = terms.at(-1) ?? {};
   const voters = members.map(({ id, role }) => [id, role]);
   return crc32(JSON.stringify([logPosition, leadershipTermId, timestamp, changeTermId, voters])) + 1;
 }
 
-/**
- * Lists the contents of both target directories. It ignores `lost+found`, so that the root of a new file system counts
- * as empty.
- */
+/** Lists the contents of both target directories, ignoring `lost+found` so that a new file system is empty. */
 function listContents({ files, archiveDirectory, clusterDirectory }: PointTarget): string[] {
   return [archiveDirectory, clusterDirectory].flatMap((directory) =>
     (files.kind(directory) === 'none' ? [] : files.list(directory))

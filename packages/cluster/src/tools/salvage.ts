@@ -64,8 +64,7 @@ class SalvageSource {
         withFields`the archive does not contain this member's log: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
       );
     }
-    // A recording without its commit file is rejected, because it can't be verified. Copying it would give valid
-    // checksums to any corrupt data.
+    // Rejects recordings without a commit file, because a copy would give valid checksums to unverified data.
     const unverified = this.oldRecordingIds.filter(
       (id) =>
         this.entries.some((each) => each.isValid && each.recordingId === id) &&
@@ -80,10 +79,7 @@ class SalvageSource {
     this.#progress = new Progress(clock, printProgress);
   }
 
-  /**
-   * The ids of the recordings that the member's record names, and of any copies of them that an interrupted salvage
-   * made.
-   */
+  /** The recording ids in the member's record, plus those of copies left by an interrupted salvage. */
   get oldRecordingIds(): number[] {
     const named = this.entries.flatMap((each) =>
       each.type === 'STANDBY_SNAPSHOT' ? [] : (this.#recordings.get(each.recordingId) ?? []),
@@ -183,10 +179,7 @@ function* findSalvageable(source: SalvageSource): Task<SalvagedData> {
   return salvaged.reader.terms.length > 0 ? salvaged : rejectAll(source);
 }
 
-/**
- * Finds the newest intact set of snapshots. An older set would save no more data, because it needs the same part of the
- * log, and more.
- */
+/** Finds the newest intact snapshot set. An older set would not save more, because it needs the same later log. */
 function newestIntactStart(source: SalvageSource): SalvagedData {
   const { entries, log } = source;
   const serviceCount = (latestSnapshots(entries)?.length ?? 1) - 1;
@@ -234,10 +227,7 @@ function describeSalvaged(
   );
 }
 
-/**
- * Copies the intact log and snapshots to new recordings.
- * @returns the recording id of the new log, followed by those of the snapshots.
- */
+/** Copies the intact log and snapshots to new recordings. @returns their ids, the log's first. */
 function copySalvaged(
   { platform: { files } }: ClusterToolContext,
   source: SalvageSource,

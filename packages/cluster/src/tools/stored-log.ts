@@ -41,10 +41,7 @@ export class StoredLog {
   /** The cluster directory of the member. Undefined for a directory of restore points. */
   readonly clusterDirectory: string | undefined;
   readonly #log: StoredRecording;
-  /**
-   * The end of the committed log. It is Infinity for a backup that still grows, because a backup copies only committed
-   * entries.
-   */
+  /** The end of the committed log; Infinity for a running backup, which copies only committed entries. */
   readonly #endPosition: number;
 
   /** @throws AeronError INVALID_ARGUMENT if the directory has no log; FILE_ACCESS. */
@@ -65,7 +62,7 @@ export class StoredLog {
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${given}`);
     }
     this.clusterDirectory = directory;
-    // Ignore the record of a backup, which is recognised by having no member id.
+    // Ignores the record of a backup, which has no member id.
     const records = readCopies(files, directory).filter(
       (record) => record === undefined || record.memberId !== undefined,
     );
@@ -100,10 +97,7 @@ export class StoredLog {
     this.#log = log;
   }
 
-  /**
-   * Returns the newest starting point for a replay that is at or before the position.
-   * @throws AeronError INVALID_ARGUMENT if the position is no longer retained.
-   */
+  /** Returns the last replay start at or before the position. @throws AeronError INVALID_ARGUMENT if there is none. */
   startFor(logPosition: number): ReplayStart {
     const start = this.starts.findLast((each) => each.logPosition <= logPosition);
     if (start === undefined) {
@@ -118,10 +112,7 @@ export class StoredLog {
   }
 }
 
-/**
- * Returns the recordings of a member. If `archiveDirectory` is undefined, the archive is searched for in the default
- * locations.
- */
+/** Returns a member's recordings. Without `archiveDirectory`, it searches the default locations. */
 export function recordingsOf(
   files: Files,
   directory: string,
@@ -149,11 +140,7 @@ export function ownLogOf(
     : log;
 }
 
-/**
- * Returns the message of an error that indicates corruption. Other errors must not lead to discarding data: for
- * example, this user may just lack the permission to open a file.
- * @throws the error, unless it indicates corruption.
- */
+/** Returns the message of a corruption error. Rethrows other errors, such as EACCES, so they cause no data loss. */
 export function corruptionMessage(thrown: unknown): string {
   const error: Error & { readonly code?: string } = toError(thrown);
   if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
@@ -162,7 +149,7 @@ export function corruptionMessage(thrown: unknown): string {
   return error.message;
 }
 
-/** Where the archive of a cluster directory may be. */
+/** Returns the possible archive locations for a cluster directory. */
 export function archiveDirectoryCandidates(files: Files, directory: string, named: string | undefined): string[] {
   const places = named ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
   return [places].flat().map((place) => files.canonical(place));
@@ -172,10 +159,7 @@ export function archiveDirectoryOf(files: Files, directory: string, named: strin
   return archiveDirectoryCandidates(files, directory, named).find((place) => storedRecordings(files, place));
 }
 
-/**
- * Returns the log of a restore point, and the positions at which a replay can begin. Earlier points are included, as
- * far back as the log has no gap.
- */
+/** Returns a restore point's log and replay starts, including earlier points as far back as the log is contiguous. */
 function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   const last = choosePoint(backup, { pointId });
   const chain = [last];

@@ -30,16 +30,10 @@ import { embeddedDriverOptions, toolLogger } from './embedded-archive.ts';
 import { createProgress, prune, reportUnverified, runPointTask } from './point-commands.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
-/**
- * The command gives up after this many attempts. A failed attempt that added parts counts only as a quarter, because
- * the next attempt has less to do.
- */
+/** Maximum number of attempts. A failed attempt that added parts counts as a quarter, because it made progress. */
 const MAX_ATTEMPTS = 3;
 const USEFUL_ATTEMPT = 0.25;
-/**
- * With `--follow`, the backup stores the new log at most once a second. Each store adds a part to the backup. To keep
- * the number of parts low, the interval grows with the number of parts since the snapshot.
- */
+/** With `--follow`, the minimum interval between log stores. Each adds a part, so it grows with the part count. */
 const MIN_STORE_INTERVAL_NS = 1e9;
 const STORE_INTERVAL_PER_PART_NS = 10e6;
 const LAST_STORE_LIMIT_NS = 2e9;
@@ -88,8 +82,7 @@ async function planFromArguments(call: ClusterToolContext, endpoints: string): P
   const { credentials, platform, print, properties, settings, signal } = call;
   let catchupEndpoint = settings.catchupEndpoint ?? properties['aeron.cluster.backup.catchup.endpoint'];
   for (const endpoint of endpoints.split(',').filter((each) => !isLoopbackEndpoint(each))) {
-    // A failed lookup is ignored, because the name of a member that is down may not resolve. `planBackup` reports an
-    // error if no address is found at all.
+    // Ignores failed lookups, because a member may be down. `planBackup` fails if no address is found at all.
     catchupEndpoint ??= await findLocalAddress(platform, endpoint, signal).then(
       (host) => host && `${host}:0`,
       () => undefined,
@@ -112,10 +105,7 @@ class BackupRun {
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #memory: RetryState = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
   #hasPoint = false;
-  /**
-   * The endpoint of the member that the last attempt used. The next attempt tries this member last, because it may be
-   * down.
-   */
+  /** The member endpoint of the last attempt. The next attempt tries it last, because it may be down. */
   #lastEndpoint: string | undefined;
 
   constructor(call: ClusterToolContext, dependencies: TakerDependencies) {
@@ -132,8 +122,7 @@ class BackupRun {
         await this.#attempt(count);
         return reportUnverified(call, backup);
       } catch (error) {
-        // The point exists already, so don't retry. Another attempt would add a second point, and so evict an older
-        // point.
+        // No retry once the point exists, because a second point would evict an older one.
         if (this.#hasPoint && !follows && !call.signal.aborted) {
           return fail(call, `the restore point is complete, but pruning failed: ${toError(error).message}`);
         }
@@ -167,10 +156,7 @@ class BackupRun {
     return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !mayWait);
   }
 
-  /**
-   * Makes one attempt to take a point. Each attempt starts with a different member, so that a member that responds but
-   * can't deliver does not block the backup.
-   */
+  /** Attempts to take a point. Attempts rotate through the members, so that a faulty one cannot block the backup. */
   async #attempt(count: number): Promise<void> {
     const call = this.#call;
     const { backup, config, follows } = this.#dependencies;
@@ -195,10 +181,7 @@ class BackupRun {
     await runPointTask(call, prune(call, backup));
   }
 
-  /**
-   * Keeps the backup up to date. It queries for new snapshots after the configured interval, or sooner if the log has
-   * grown by a segment.
-   */
+  /** Keeps the backup up to date. Checks for new snapshots after each interval, or each segment of log. */
   async #follow(taker: RestorePointTaker, first: RestorePoint): Promise<void> {
     const call = this.#call;
     const { backup, config, platform } = this.#dependencies;
@@ -234,10 +217,7 @@ class BackupRun {
   }
 }
 
-/**
- * Returns a copy of the call that can't be aborted. It is for the short steps that save the work after the command was
- * stopped.
- */
+/** Returns a context that cannot be aborted, for the short steps that save progress after an interrupt. */
 function withoutSignal(call: ClusterToolContext): ClusterToolContext {
   return { ...call, signal: new AbortController().signal };
 }

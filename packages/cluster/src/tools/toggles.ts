@@ -24,7 +24,7 @@ const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
 export interface ToggleRow {
   /** The action to request. Only the leader executes the actions of the cluster toggle. */
   readonly action: keyof typeof VALUES;
-  /** The state in which the module takes the action. Default ACTIVE. */
+  /** The module state that the action requires. Default ACTIVE. */
   readonly during?: ModuleState;
 }
 
@@ -46,7 +46,7 @@ export function applyToggle(call: ClusterToolContext, row: ToggleRow): Promise<n
     if (problem !== undefined) {
       return fail(call, `Member [${memberId}]: ${problem}`);
     }
-    // No member tells the tool when this copy ends.
+    // Reports only the start, because the member does not signal when this replication ends.
     const result =
       row.action === 'REPLICATE_STANDBY_SNAPSHOT'
         ? 'started. The recording-log and errors commands show the result.'
@@ -56,7 +56,7 @@ export function applyToggle(call: ClusterToolContext, row: ToggleRow): Promise<n
   });
 }
 
-/** Waits until the member is not in a transient state. After a timeout, the checks that follow name the state. */
+/** Waits until the member is not in a transient state. After a timeout, the caller's checks report the state. */
 async function awaitStableState(
   call: ClusterToolContext,
   node: LiveNode,
@@ -113,7 +113,7 @@ function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow):
     : `Unable to ${action} as the state of the consensus module is ${state}, but needs to be ${during}`;
 }
 
-/** @returns the reason for a failure. */
+/** Sets the toggle, and waits for the action to complete. @returns the reason if it failed. */
 async function toggle(call: ClusterToolContext, node: LiveNode, { action }: ToggleRow): Promise<string | undefined> {
   const isForCluster = action in CLUSTER_TOGGLE;
   const counter = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');

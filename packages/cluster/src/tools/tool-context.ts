@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The context of a cluster-tool command. */
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { delay } from '@aeron/client/internal';
 import {
@@ -45,7 +44,7 @@ export function fail(call: ClusterToolContext, line: string): number {
   return EXIT_FAILURE;
 }
 
-/** A timeout, which the setting `timeoutNs` can extend. */
+/** Returns the larger of `minMs` and the configured `timeoutNs`, in ms. */
 export function limitMs({ settings }: ClusterToolContext, minMs: number): number {
   return Math.max(minMs, settings.timeoutNs / NS_PER_MS);
 }
@@ -85,10 +84,7 @@ export async function runTask<Result>(
   }
 }
 
-/**
- * Runs a task that reads and writes files. The task pauses only to wait for syncs, and periodically to let the process
- * handle signals.
- */
+/** Runs a file I/O task. It pauses only for syncs, and periodically so that the process can handle signals. */
 export async function runDiskTask<Result>(
   { platform, signal }: ClusterToolContext,
   task: Task<Result>,

@@ -193,7 +193,7 @@ async function replayToServices(
       logChannel: ChannelUri.addSessionId(replayChannel, image.sessionId),
     });
     await wait(() => acks.take());
-    subscription.close(); // This subscription held the replay at its start until all services had joined.
+    subscription.close(); // until now, this subscription kept the replay from advancing
   }
   let hasExited = false;
   void Promise.allSettled(containers.map(({ closed }) => closed)).then(() => {

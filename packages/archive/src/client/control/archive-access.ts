@@ -25,13 +25,12 @@ export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof Eve
   readonly session: ArchiveSession | undefined;
   readonly isConnected: boolean;
   readonly isClosed: boolean;
-  /** The reason why waiting for a connection is pointless at the moment, or undefined if a caller may wait. */
+  /** The error that ends a wait for a connection, or undefined if callers may keep waiting. */
   readonly failure: Error | undefined;
   /** Waits for a connection, by default up to the message timeout. */
   awaitSession(options: ArchiveWaitOptions): Promise<ArchiveSession>;
   recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
   /** Calls `probe` after each poll, and resolves with its first result that is not undefined. */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T>;
-  /** @returns work count. */
   poll(): number;
 }

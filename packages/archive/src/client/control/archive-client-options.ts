@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The options of an archive client: the settings of archive-client-settings.ts, plus objects such as the Aeron client
- * and the error handler.
- */
+/** The options of an archive client: its settings, plus objects such as the Aeron client and the error handler. */
 
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
@@ -22,11 +19,7 @@ export interface ArchiveClientConfig extends ConnectConfig<ArchiveClientSettings
   readonly channels: ControlChannels;
 }
 
-/**
- * Resolves and checks the options.
- *
- * @throws ConfigurationError with everything that is wrong.
- */
+/** Resolves and validates the options. @throws ConfigurationError that lists all problems. */
 export function resolveArchiveClientOptions(options: ArchiveClientOptions): ArchiveClientConfig {
   return withChannels(resolveConnectOptions('archive', archiveClientSettings, options));
 }
@@ -52,7 +45,7 @@ export async function resolveWithLocalAddress(
   return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...found }) });
 }
 
-/** Checks options that are completed and used later. @throws as `resolveArchiveClientOptions`. */
+/** Validates options early, before they are used to connect. @throws as `resolveArchiveClientOptions`. */
 export function checkArchiveClientOptions(options: ArchiveClientOptions = {}): void {
   resolveConnectOptions('archive', archiveClientSettings, options);
 }

@@ -22,9 +22,8 @@ const IDLE_PROBE_NS = 1_250_000_000;
 /** How long the link waits for the response to its probe request before it opens a second session. */
 const PROBE_TIMEOUT_NS = 250_000_000;
 /**
- * How long the first attempt to reconnect waits for the response to its connect request. Each further attempt waits
- * twice as long. The wait is short because the media driver of an archive that is shutting down may accept a connect
- * request that never gets a response.
+ * Timeout for the first reconnect attempt, doubled for each retry. It is short because the driver of an archive that is
+ * shutting down may accept a request that never gets a response.
  */
 const INITIAL_CONNECT_TIMEOUT_NS = 1_000_000_000;
 
@@ -125,7 +124,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     this.#listener.onConnectError(error);
   }
 
-  /** @returns the work count. */
+  /** Probes an idle session, and opens a second one if the probe times out. @returns the work count. */
   #checkLiveness(session: ArchiveSession): number {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (session.lastContactNs !== this.#lastContactNs) {
@@ -134,9 +133,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     } else if (nowNs >= this.#probeSentNs + PROBE_TIMEOUT_NS) {
       return this.connect();
     } else if (this.#probeSentNs === Number.POSITIVE_INFINITY && nowNs >= this.#lastContactNs + IDLE_PROBE_NS) {
-      // The archive may just be configured to ping less often, so send a probe request. Any response shows that the
-      // archive still has the session. The oldest archives don't know `ArchiveIdRequest`, so they get
-      // `StopPositionRequest` instead.
+      // Sends a probe, since the archive may just ping less often. The oldest archives lack `ArchiveIdRequest`.
       if (session.archiveId === -1n) {
         session.request('StopPositionRequest', { recordingId: 0 });
       } else {

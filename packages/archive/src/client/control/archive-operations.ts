@@ -240,8 +240,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    */
   async applyRetention(retention: RetentionOptions, options?: ArchiveWaitOptions): Promise<readonly RetentionResult[]> {
     const fields = retentionFields(retention);
-    // First find out whether the archive supports retention. A request without limits serves as the probe, because an
-    // archive that supports it responds immediately.
+    // Probes for retention support with a request without limits, which gets an immediate response.
     const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
     await this.#extension('RetentionRequest', withoutLimits, options);
     return (await this.request('RetentionRequest', fields, options)).descriptors;
@@ -336,9 +335,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Makes a request that not all archives support. An archive ignores a request that it does not know, so a standard
-   * request is sent right after this one. If the standard request gets its response first, the archive has ignored this
-   * request, and the call fails.
+   * Sends an extension request, followed by a standard one. Archives ignore unknown requests, so the call fails as
+   * unsupported if the standard response arrives first.
    */
   async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,
@@ -372,7 +370,7 @@ type StopRecordingArguments = [
   third?: ArchiveWaitOptions,
 ];
 
-/** A request holds 32 bits, and no archive has more recordings than that. */
+/** Clamps a count to the request's int32 field. */
 function clampCount(name: string, count: number): number {
   checkArgument(name, count, Expect.limit(0));
   return Math.min(count, INT32_MAX);

@@ -15,9 +15,7 @@ import {
   ExpectObject,
 } from '@aeron/core/internal';
 
-// Sends requests to an archive.
-//
-// @source aeron-archive/ArchiveProxy
+// The request side of the control protocol. @source aeron-archive/ArchiveProxy
 
 type ArchiveMessages = typeof ARCHIVE_SCHEMA.messages;
 
@@ -71,12 +69,7 @@ export class ArchiveProxy {
   }
 }
 
-/**
- * Checks the fields of a request against its layout.
- *
- * @param ownNames the fields that are set later.
- * @throws AeronError INVALID_ARGUMENT.
- */
+/** Validates a request's fields, except `ownNames`, which are set later. @throws AeronError INVALID_ARGUMENT. */
 function checkRequest(name: ArchiveRequestName, fields: object, ownNames = ['controlSessionId']): void {
   checkArgument('name', name, REQUEST_NAME);
   checkFields(ARCHIVE_FIELD_TYPES[name], fields, ownNames);

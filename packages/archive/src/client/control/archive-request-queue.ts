@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests of a session that are not done yet. This class sends them in order, and fails those that time out. Only
- * one listing is in progress at a time. If a request can't be offered at the moment, it stays at the head of the queue.
- * A poll spends no time on requests that only wait for their response.
+ * A session's pending requests, which are sent in order and fail on timeout. Only one listing runs at a time. A back
+ * pressured request stays at the head of the queue.
  */
 import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
@@ -30,7 +29,7 @@ export class ArchiveRequestQueue {
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
   readonly #unsent = new Set<Entry>();
-  /** Listings that wait for the end of `#listing`. They are older than every request in `#unsent`. */
+  /** Listings that wait for `#listing` to end. They precede every request in `#unsent`. */
   readonly #deferredListings = new Set<Entry>();
   /** The listing that the archive is working on. */
   #listing: Entry | undefined;
@@ -78,7 +77,7 @@ export class ArchiveRequestQueue {
     this.#unsent.add(entry);
   }
 
-  /** The request that a message of the archive responds to, if any. */
+  /** Finds the pending request with this correlation id. */
   find(correlationId: number | bigint): QueuedArchiveRequest | undefined {
     return this.#entries.get(correlationId);
   }
@@ -105,7 +104,6 @@ export class ArchiveRequestQueue {
     return sentCount;
   }
 
-  /** Fails the requests that have timed out. */
   expire(): void {
     this.#entries.expire();
   }
@@ -134,14 +132,13 @@ export class ArchiveRequestQueue {
     this.#deferredListings.delete(entry);
   }
 
-  /** @returns false if the requests after this one have to wait. */
+  /** Offers a request. @returns false if it must be retried, which blocks the later requests. */
   #offer(entry: Entry): boolean {
     let result: number;
     try {
       result = entry.offer();
     } catch (error) {
-      // An offer throws if the request is too long. The error goes to that request alone, because a poll that serves
-      // all requests may have called this method.
+      // Fails only this request, e.g. if it is too long. Throwing would abort the poll that serves all requests.
       this.#entries.fail(entry, isAeronError(error) ? error : new AeronError('AERON', String(error), { cause: error }));
       return true;
     }

@@ -62,10 +62,7 @@ export class ArchiveSession {
   archiveVersion = 0;
   readonly #stream: ControlStream;
   readonly #pending: ArchiveRequestQueue;
-  /**
-   * Maps a replication id to the correlation id of the request that started the replication, if that request has an
-   * observer. The signals and late errors of a replication carry only the replication id.
-   */
+  /** Maps replication ids to request correlation ids, because a replication's signals carry only its id. */
   readonly #replications = new Map<number | bigint, number | bigint>();
   /** Keyed by correlation id. */
   readonly #requestObservers = new Map<number | bigint, RequestObserver>();
@@ -222,7 +219,7 @@ export class ArchiveSession {
     return sentCount + fragmentCount;
   }
 
-  /** @internal The archive no longer has this session. */
+  /** @internal Marks the session as disconnected, and fails its pending requests. */
   markLost(): void {
     this.#state = 'DISCONNECTED';
     for (const follower of this.#requestObservers.values()) {
