@@ -174,7 +174,7 @@ export const clusterToolSettings = settingsTable({
   replayStreamId: integer({
     property: 'aeron.cluster.tool.replay.stream.id',
     default: 103,
-    doc: "Stream id on the control channel of this member's archive.",
+    doc: 'Stream id on which the tool reads recordings.',
   }),
 });
 
