@@ -175,7 +175,7 @@ export class ExchangeWorkload implements Workload {
     });
   }
 
-  /** @returns NaN if a member does not answer, or has no such metric. */
+  /** @returns NaN if a member does not respond, or has no such metric. */
   async #metric(name: string): Promise<number> {
     const url = `http://${this.#random.pick(this.#machines).address}:${HEALTH_PORT}/metrics`;
     const text = await fetch(url, { signal: AbortSignal.timeout(2000) })

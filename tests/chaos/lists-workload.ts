@@ -76,7 +76,7 @@ export class ListsWorkload implements Workload {
     for (const key of new Set([...this.#history.map((call) => call.key), 'report'])) {
       lists.set(key, await this.#call(client, CLIENT_COUNT, key, '', FINAL_TIMEOUT_MS));
     }
-    // A call without a response that is in no final list had no effect. If an answer has shown it, the check fails
+    // A call without a response that is in no final list had no effect. If a response has shown it, the check fails
     // without it.
     const history = this.#history.filter(
       ({ key, value, response }) => response !== undefined || (value !== '' && lists.get(key)?.includes(value)),

@@ -132,7 +132,7 @@ export class ChaosMachine {
     this.#nft('flush chain ip faults in');
   }
 
-  /** The answer of the member's /ready. */
+  /** The response of the member's /ready. */
   async health(): Promise<{ readonly isReady: boolean; readonly role?: string }> {
     try {
       const response = await fetch(`http://${this.address}:${HEALTH_PORT}/ready`, {

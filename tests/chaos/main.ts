@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * `npm run chaos`: a cluster of real processes with default settings, under random faults of network, processes and
- * disks. After each round, all members must become ready and clients must get answers. Needs Linux, root, iproute2,
+ * disks. After each round, all members must become ready and clients must get responses. Needs Linux, root, iproute2,
  * nftables and Go.
  */
 import { execFileSync, spawnSync } from 'node:child_process';

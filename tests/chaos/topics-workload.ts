@@ -22,7 +22,7 @@ const PROGRAM = join(import.meta.dirname, '..', '..', 'packages', 'topics', 'dis
 const FINAL_TIMEOUT_MS = 120_000;
 /** The restore loses the messages of this time. */
 const BACKUP_AGE_MS = 2000;
-/** The answers of the old members have arrived by then. */
+/** The responses of the old members have arrived by then. */
 const RESTORE_PAUSE_MS = 2000;
 const PLAN: WorkloadPlan = {
   topics: [

@@ -143,7 +143,7 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
   await client.close();
 });
 
-/** Calls, publishes, consumes and works, before and after a fault that begins while calls are in flight. */
+/** Calls, publishes, consumes and works, before and after a fault that starts while calls are in flight. */
 async function goThrough(name: string, fault: () => Promise<unknown>): Promise<void> {
   const all = numbersBelow(300);
   const wait = { timeoutMs: LIMIT_MS };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `aeron-cluster node`: its parts, its threads and its exit status. */
+/** `aeron-cluster node`: its parts, its threads and its exit code. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterClient } from '@aeron/cluster';

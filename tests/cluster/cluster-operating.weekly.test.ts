@@ -23,7 +23,7 @@ async function onLeader(nodes: ClusterNodes, command: string): Promise<void> {
   expect({ status: await tool.run(command), lines }).toEqual({ status: 0, lines });
 }
 
-/** @returns the time from the last answer until the client knows the new leader, and until the next answer. */
+/** @returns the time from the last response until the client knows the new leader, and until the next response. */
 async function transferLeadership(nodes: ClusterNodes, ledger: LedgerClient): Promise<string> {
   let lastMs = performance.now();
   let pauseMs = 0;

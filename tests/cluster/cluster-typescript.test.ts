@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `aeron-cluster` loads TypeScript that Node can't load, and says why a module fails. */
+/** `aeron-cluster` loads TypeScript that Node can't load, and reports why a module fails. */
 import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
@@ -35,7 +35,7 @@ export const createService = (): ClusteredService => ({
 
 const OPTIONS = { paths: { '@/*': ['./lib/*'] }, experimentalDecorators: true, useDefineForClassFields: false };
 
-/** @returns nodes whose service is `service.ts` in their folder. */
+/** @returns nodes whose service is `service.ts` in their directory. */
 async function planWith(source: string): Promise<ClusterNodes> {
   const options = { count: 1, service: '' };
   const nodes = await ClusterNodes.plan(options);

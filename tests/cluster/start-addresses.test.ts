@@ -21,7 +21,7 @@ const node = (...hosts: string[]) => ['aeron-cluster', 'node', ECHO, `-Daeron.cl
 const PEERS = '--members=localhost:9000,10.78.0.8:9000,10.78.0.9:9000';
 const ON_LOOPBACK = /localhost is loopback, but other members are on other machines/;
 
-/** The receiver listens on all addresses, and the answers to 127.0.1.1 come from 127.0.0.1. */
+/** The receiver listens on all addresses, and the responses to 127.0.1.1 come from 127.0.0.1. */
 const SENDS = `
   import { Aeron } from '@aeron/client';
   import { MediaDriver } from '@aeron/driver';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by sim/topics/consumers, cluster/gateway/http and the unit tests of rights.
-/** An operator grants and revokes rights on a topic server with keys. Each test goes on from the one before. */
+// In CI, this feature is tested by sim/topics/consumers, cluster/gateway/http and the unit tests of permissions.
+/** An operator grants and revokes permissions on a topic server with keys. Each test continues from the one before. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@aeron/topics';
@@ -30,7 +30,7 @@ function keyOptionsOf(caller: Caller): string[] {
   return ['--security-key-file', keyOf(caller), '--security-peers-file', securityPeersFile];
 }
 
-/** @returns the exit status and the output, with one space between columns. */
+/** @returns the exit code and the output, with one space between columns. */
 async function tool(caller: Caller, words: string): Promise<string> {
   const options = ['--members', nodes.addresses.join(), '--timeout', '100s', ...keyOptionsOf(caller)];
   const { code, stdout, stderr } = await new Child(PROGRAM, [...words.split(' '), ...options]).ended;

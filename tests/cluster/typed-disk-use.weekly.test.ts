@@ -40,7 +40,7 @@ it('disk use stays bounded by default', async () => {
     for (let length = 0; length < 1.02 * SNAPSHOT_LOG_BYTES; length += 4 * TEXT.length) {
       await Promise.all([1, 2, 3, 4].map(() => client.take(TEXT, { timeoutMs: 120_000 })));
     }
-    // The log ends early in a segment whose whole space is reserved. It begins in the segment of the older of two
+    // The log ends early in a segment whose whole space is reserved. It starts in the segment of the older of two
     // snapshots. Which one that is depends on timing, because the leader checks at intervals and also counts work time.
     const isBounded = (): boolean => {
       const positions = snapshotPositions();

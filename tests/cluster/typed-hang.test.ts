@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A command on which the service hangs for good, and the documented recovery. */
+/** A command on which the service hangs permanently, and the documented recovery. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, defineService } from '@aeron/typed';

@@ -83,7 +83,7 @@ it('handlers log, and a trace goes from the client into them', async () => {
 
 it('the metrics have the role, calls, errors, durations and the lag of consumers', async () => {
   await call('events', { name: 'journal' });
-  await backUp(); // a later point begins with the snapshot, and compare then needs both
+  await backUp(); // a later point starts with the snapshot, and compare then needs both
   expect((await tool(join(directory, 'cluster'), 'snapshot'))[0]).toBe(0);
   await call('buy', { item: 'tea', count: 8 }, { idempotencyKey: 'k' });
   await call('buy', { item: 'rum', count: 1, note: LONG_NOTE });

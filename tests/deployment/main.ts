@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the recipes of docs/guides/operating/deploying.md with Next.js, NestJS, pnpm and Yarn:
- * `npm run script -- tests/deployment/main.ts [name …]`. A name chooses the trials that begin with it. Needs Linux. The
- * projects stay in a folder of the system's temporary directory if something fails.
+ * Runs the recipes of docs/guides/operating/deploying.md with Next.js, NestJS, pnpm and Yarn: `npm run script --
+ * tests/deployment/main.ts [name …]`. A name chooses the trials that start with it. Needs Linux. The projects stay in a
+ * directory of the system's temporary directory if something fails.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -209,7 +209,7 @@ function flagsOf(bundler: Bundler): string {
   return bundler === 'webpack' ? '--webpack' : '';
 }
 
-/** Installs a project once, and gives it the files of the guide each time. @returns its folder. */
+/** Installs a project once, and gives it the files of the guide each time. @returns its directory. */
 function install(name: string, manager: Manager, dependencies: readonly string[]): string {
   const project = join(directory, `${name}-with-${manager}`);
   if (!existsSync(project)) {

@@ -116,7 +116,7 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
     for (const [name, outage] of Object.entries(outages).filter(([, each]) => each !== undefined)) {
       const token = await shell.run(`${aeronKey} token shop.key`);
       const count = acknowledged().length;
-      // systemd stops units in the reverse order, so the writer goes on while Docker shuts down.
+      // systemd stops units in the reverse order, so the writer continues while Docker shuts down.
       await shell.run(`systemd-run -q --collect -u aeron-writer -p Before=docker.service -p RequiresMountsFor=$PWD \\
         /usr/local/bin/node $PWD/writer.mjs ${token} $PWD/acknowledged.txt`);
       await until('acknowledged writes', () => acknowledged().length >= count + WRITES_BEFORE_OUTAGE);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Invalid commands that no client API allows, written into the ring byte by byte. Both drivers must refuse them with
- * the same code and a similar message. Refused channels are in errors.test.ts. docs/interop.md lists where ours
+ * Invalid commands that no client API allows, written into the ring byte by byte. Both drivers must reject them with
+ * the same code and a similar message. Rejected channels are in errors.test.ts. docs/interop.md lists where ours
  * differs.
  */
 
@@ -45,10 +45,7 @@ interface Rejected {
   readonly code: number | undefined | readonly [java: number | undefined, ours: number | undefined];
   /** Part of the error message. */
   readonly words: RegExp;
-  /**
-   * Whether the Java driver has not read the correlation id by then, and answers to 0. Ours always answers to
-   * it.
-   */
+  /** Whether the Java driver has not read the correlation id by then, and responds to 0. Ours always responds to it. */
   readonly isAnonymous?: boolean;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Invalid requests: the answer of each driver to each client. docs/interop.md lists where ours differs. */
+/** Invalid requests: the response of each driver to each client. docs/interop.md lists where ours differs. */
 
 import { freePort } from '../support/ports.ts';
 import { describeUnless, itUnless } from '../support/skips.ts';

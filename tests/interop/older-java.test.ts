@@ -48,7 +48,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all
     await java.closeSubscription('s');
   });
 
-  // It would not answer, because it ignores the sender of unknown commands.
+  // It would not respond, because it ignores the sender of unknown commands.
   it('is not sent the removal of a destination by id', async () => {
     await node.addExclusivePublication('p', 'aeron:udp?control-mode=manual|term-length=64k', STREAM_ID);
     const id = await node.asyncAddDestination('p', `aeron:udp?endpoint=127.0.0.1:${await freePort()}`);

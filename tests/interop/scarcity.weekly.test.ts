@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by system/full-disk and interop/errors.
-/** Temporary refusals: a channel that is being closed (code 10), and a log that does not fit on the disk (code 12). */
+/**
+ * Temporary rejections: a channel that is being closed (code 10), and a log that does not fit on the disk (code 12).
+ */
 import { join } from 'node:path';
 import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
@@ -31,7 +33,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
     const setting = new InteropFixture(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
-    // Older drivers answer these two commands in another order.
+    // Older drivers respond to these two commands in another order.
     const itInOrder = itUnless(kind === 'java' ? NOT_NEWEST : undefined);
     itInOrder('rejects a subscription while the previous one is being closed', async () => {
       const raw = RawClient.open((await setting.driver(kind, SLOW_RECEIVER)).directory);

@@ -102,7 +102,7 @@ describe.each(variants(PAIRS, ([fixed]) => fixed === 'aeronmd'))(
       90 * SECONDS,
     );
 
-    /** Waits until the driver knows the other one, because unknown names are refused. */
+    /** Waits until the driver knows the other one, because unknown names are rejected. */
     async function knowsAnother(client: InteropClient): Promise<void> {
       await eventually('a name known', async () =>
         [...(await client.counters()).values()].some(

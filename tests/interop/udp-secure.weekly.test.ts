@@ -40,7 +40,7 @@ describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', 
       cwd: directory,
     });
     const [a, b] = await Promise.all([javaClientWithKey('a.key'), javaClientWithKey('b.key')]);
-    // A driver without keys would refuse `members`.
+    // A driver without keys would reject `members`.
     await exchange('there', a, b, 'members');
     await exchange('back', b, a, 'members');
     await exchange('plain', a, await setting.client('node', await setting.driver('java')), 'off');

@@ -29,7 +29,7 @@ export async function untilAccepted(call: () => Promise<unknown>, what: string):
 
 /** For a call about a pod that may have been deleted (404) or replaced (409) meanwhile. */
 export function ignoreIfGone(error: Error & { readonly status?: number }): void {
-  // A patch that names the uid of a replaced object is taken for an attempt to change the uid.
+  // A patch that names the uid of a replaced object is mistaken for an attempt to change the uid.
   const isReplaced = error.status === 409 || (error.status === 422 && error.message.includes('"field":"metadata.uid"'));
   if (error.status !== 404 && !isReplaced) {
     throw error;

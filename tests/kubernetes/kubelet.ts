@@ -100,7 +100,7 @@ export class Kubelet {
     this.#publishNames();
   }
 
-  /** Runs for ever. */
+  /** Runs forever. */
   async run(): Promise<never> {
     const seen = new Set<string>();
     for (; ; await delay(300)) {
@@ -298,7 +298,7 @@ export class Kubelet {
 
   async #probe(running: RunningPod, isWanted: () => boolean): Promise<void> {
     const [{ ports, startupProbe, livenessProbe, readinessProbe }] = running.pod.spec.containers;
-    /** @param onResult gets a success, or the failure that reaches the threshold. @returns whether to go on. */
+    /** @param onResult gets a success, or the failure that reaches the threshold. @returns whether to continue. */
     const repeat = async (probe: Probe, onResult: (isSuccess: boolean) => boolean | Promise<boolean>) => {
       const { httpGet, failureThreshold, periodSeconds, timeoutSeconds } = probe;
       const port = ports.find(({ name }) => name === httpGet.port)?.containerPort;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Installs the Helm chart in a real control plane, and scales, updates and damages it while a client counts.
+ * Installs the Helm chart in a real control plane, and scales, updates and corrupts it while a client counts.
  *
  *     npm run script -- tests/kubernetes/main.ts
  *

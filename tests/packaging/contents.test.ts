@@ -6,13 +6,13 @@ import { basename, join } from 'node:path';
 import { reportSize } from '../support/sizes.ts';
 import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryDirectory } from './support/packages.ts';
 
-/** By the folder of the package. */
+/** By the directory of the package. */
 const PRESETS: Readonly<Record<string, readonly string[]>> = {
   archive: ['high-throughput-archive', 'java', 'lightweight-archive', 'standard-archive'],
   cluster: ['java'],
   driver: ['fan-out', 'java', 'low-latency-shared', 'low-latency', 'throughput'],
 };
-/** The unpacked size, by the folder of the package. */
+/** The unpacked size, by the directory of the package. */
 const USUAL_KIB: Readonly<Record<string, number>> = {
   agent: 150,
   archive: 1500,
@@ -29,7 +29,7 @@ const USUAL_KIB: Readonly<Record<string, number>> = {
   typed: 1090,
   view: 185,
 };
-/** By the folder of the package: its file of licences, and one library that this must name. */
+/** By the directory of the package: its file of licences, and one library that this must name. */
 const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>> = {
   typed: ['dist/third-party-licences.txt', 'hono'],
   'service-protocol': ['dist/third-party-licences.txt', '@msgpack/msgpack'],

@@ -32,7 +32,7 @@ describe('a deployed application', () => {
     bundle('both.mjs', 'reloaded.mjs');
     const others = 'producer.mjs consumer.mjs use-everything.mjs';
     execFileSync('sh', ['-c', `${commandOf('nft')} ${others}`], { cwd: project.path });
-    // No folder above the shipped one has a node_modules.
+    // No directory above the shipped one has a node_modules.
     mkdirSync(shipped.directory);
     renameSync(join(project.path, 'out'), shipped.directory);
   }, LIMIT_MS);

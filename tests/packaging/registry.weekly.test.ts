@@ -57,7 +57,7 @@ beforeAll(async () => {
   release.create(address);
   await release.pack();
   await release.publish();
-  await release.publish(); // as after a failure, it leaves out what the registry has
+  await release.publish(); // as after a failure, it omits what the registry has
 }, 10 * MINUTE_MS);
 
 afterAll(() => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs the packed packages on other platforms: `npm run script -- tests/platforms/main.ts [name …]`. Needs Linux and
- * root. The projects stay in a folder of the system's temporary directory if something fails.
+ * root. The projects stay in a directory of the system's temporary directory if something fails.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -173,7 +173,7 @@ function emulation(platform: Platform, project: string): NodeJS.ProcessEnv {
   if (platform.target?.cpu !== 'arm64') {
     return {};
   }
-  // The kernel can't start the Node of another processor, so child processes need the emulator, too.
+  // The kernel can't start the Node of another CPU, so child processes need the emulator, too.
   const node = join(project, 'emulated-node');
   writeFileSync(node, `#!/bin/sh\nexec ${platform.command(tools).join(' ')} "$@"\n`, { mode: 0o755 });
   writeFileSync(`${node}.cjs`, `process.execPath = ${JSON.stringify(node)};`);
@@ -206,7 +206,7 @@ function run(
     timeout: LIMIT_MS,
   });
   closeSync(output);
-  // A program that is stopped at the time limit may still exit with code 0.
+  // A program that is stopped at the timeout may still exit with code 0.
   return status === 0 && error === undefined
     ? undefined
     : `${args.join(' ')} in ${cwd}: ${error ?? `status=${status}`}\n${readFileSync(path, 'utf8')}`;

@@ -21,7 +21,7 @@ export interface Platform {
   readonly usesPnpm?: boolean;
   /** A pattern for the conformance tests that need what the emulator lacks. */
   readonly skippedTests?: string;
-  /** @param tools the folder node_modules with `tools`. @returns the command that runs a script. */
+  /** @param tools the directory node_modules with `tools`. @returns the command that runs a script. */
   command(tools: string): readonly string[];
 }
 

@@ -7,7 +7,7 @@ const EVENTS = {
   'aeron.archive.recording.events.enabled': 'true',
   'aeron.archive.recording.events.channel': 'aeron:ipc?term-length=64k',
 };
-/** A member refuses retention for the streams of the cluster. */
+/** A member rejects retention for the streams of the cluster. */
 const RETENTION = { 'aeron.archive.retention.stream.ids': '1001', 'aeron.archive.retention.interval': '1s' };
 
 export const ARCHIVE_VALUES: Rows = {

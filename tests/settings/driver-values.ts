@@ -62,7 +62,7 @@ export const DRIVER_VALUES: Rows = {
   'aeron.rcv.initial.window.length': scripted(['16k', 100000]),
   'aeron.rcv.status.message.timeout': anywhere(['50ms', '300ms']),
   'aeron.image.liveness.timeout': simulated(['3s', '20s']),
-  // Only the log begins with term 0. Loss on other streams would skip requests and answers, as the setting asks.
+  // Only the log starts with term 0. Loss on other streams would skip requests and responses, as the setting asks.
   'aeron.reliable.stream': simulated([false], {
     'aeron.udp.channel.incoming.interceptors': 'fixed-loss',
     'aeron.udp.channel.transport.bindings.fixed.loss.args': 'term-id=0|term-offset=1024|length=4096',

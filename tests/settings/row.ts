@@ -7,9 +7,9 @@ export type Properties = Readonly<Record<string, string>>;
  * The runs that may draw a row.
  *
  * - `anywhere`: all random runs.
- * - `scripted`: only the runs of this folder. The row changes a timeout, a path, an id or a guarantee on which the
+ * - `scripted`: only the runs of this directory. The row changes a timeout, a path, an id or a guarantee on which the
  *   checks of the runs with random faults rely.
- * - `simulated`: only the simulated run of this folder, which has a host for each member, a backup and a standby.
+ * - `simulated`: only the simulated run of this directory, which has a host for each member, a backup and a standby.
  * - `real`: only the runs with real processes.
  */
 export type Scope = 'anywhere' | 'scripted' | 'simulated' | 'real';

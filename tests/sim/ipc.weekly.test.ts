@@ -11,7 +11,7 @@ const BUDGET_MS = 10_000;
 const SEEDS_MIN = 100;
 const TSX = join(__dirname, '..', '..', 'node_modules', 'tsx', 'dist', 'cli.mjs');
 
-/** Runs the program. @returns its exit status and its output. */
+/** Runs the program. @returns its exit code and its output. */
 async function simulate(...args: string[]): Promise<{ status: number | null; output: string }> {
   const child = new Child(TSX, [join(__dirname, 'main.ts'), ...args], { stdin: 'ignore' });
   return { status: (await child.ended).code, output: child.output };

@@ -123,7 +123,7 @@ function duration(minutes: string): number {
   return value;
 }
 
-/** @returns the exit status. */
+/** @returns the exit code. */
 async function runFuzz(first: number, budget: FuzzBudget): Promise<number> {
   const startMs = Date.now();
   const shows = progressTimer();

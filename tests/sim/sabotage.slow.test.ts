@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks that the simulation detects errors: each kind of damage must make runs fail. */
+/** Checks that the simulation detects errors: each kind of corruption must make runs fail. */
 import type { LogBuffers } from '@aeron/codecs/internal';
 import { AtomicCounter } from '@aeron/core/internal';
 import { SendEndpointRegistry } from '@aeron/driver/conductor/send-endpoint-registry';

@@ -55,7 +55,7 @@ export function serveSeeds(): void {
   });
 }
 
-/** On a busy machine a sound seed can take any time. So the limit applies to processor time while the seed goes on. */
+/** On a busy machine a sound seed can take any time. So the limit applies to CPU time while the seed continues. */
 function sendHeartbeat(): NodeJS.Timeout {
   const start = process.cpuUsage();
   let lastMs = 0;

@@ -53,7 +53,7 @@ export function provoke(aeron: Aeron, agent: AgentName, channel: string): void {
     'native resources': () => aeron.addPublication(`aeron:udp?endpoint=${HOST}:40123`, STREAM),
     conductor: () => aeron.addPublication(channel, STREAM),
   }[agent];
-  add().catch(() => undefined); // the driver may never answer
+  add().catch(() => undefined); // the driver may never respond
 }
 
 const MODES = ['SHARED', 'SHARED_NETWORK', 'DEDICATED'] as const;

@@ -13,7 +13,7 @@ export interface ApiLine {
   readonly kind: string;
   /** The name of that export. */
   readonly owner: string;
-  /** Undefined unless the line begins a member. */
+  /** Undefined unless the line starts a member. */
   readonly member: string | undefined;
   readonly isMethod: boolean;
   readonly text: string;

@@ -33,7 +33,7 @@ export interface ChildOptions extends SubprocessOptions {
   readonly command?: readonly string[];
 }
 
-/** Tests check how programs exit, so execa neither kills a process nor judges its exit status. */
+/** Tests check how programs exit, so execa neither kills a process nor evaluates its exit code. */
 const DEFAULTS = { buffer: false, cleanup: false, extendEnv: false, reject: false };
 
 /** A running program of any kind, with its output. */
@@ -125,7 +125,7 @@ export class Subprocess {
     return !this.hasExited;
   }
 
-  /** Signals all processes of its group, as a terminal does. Only a detached process has a group of its own. */
+  /** Signals all processes of its group, as a terminal does. Only a detached process has its own group. */
   signalGroup(signal: NodeJS.Signals): void {
     process.kill(-this.pid, signal);
   }

@@ -61,7 +61,7 @@ export interface ClusterNodesOptions {
   readonly hasDriversInSharedMemory?: boolean;
   /**
    * Lets the nodes of `serve` and `serveTopics` choose their driver directories, as in production. `status` can't read
-   * such a node, and only an orderly stop deletes the directory. Default: the directory lies in `rootDirectory`.
+   * such a node, and only a graceful stop deletes the directory. Default: the directory lies in `rootDirectory`.
    */
   readonly hasShippedDriverDirectories?: boolean;
   /** Default: `runProgram`. */
@@ -207,7 +207,7 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   /**
-   * Runs a program of the samples as a node, and does not wait. It chooses its driver directory, which only an orderly
+   * Runs a program of the samples as a node, and does not wait. It chooses its driver directory, which only a graceful
    * stop deletes.
    */
   serveSample(

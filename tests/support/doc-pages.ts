@@ -24,7 +24,7 @@ const pages = [
   ...readdirSync(join(root, 'packages')).map((name) => `packages/${name}/README.md`),
 ];
 /**
- * Pages whose paths begin like this start many processes, for features that have other tests. CI only checks their
+ * Pages whose paths start like this start many processes, for features that have other tests. CI only checks their
  * syntax and their types.
  */
 const WEEKLY_PAGES = [
@@ -42,7 +42,7 @@ const WEEKLY_PAGES = [
   'docs/reference/',
   'samples/',
 ];
-/** A page that continues another one begins with the files of that one. */
+/** A page that continues another one starts with the files of that one. */
 const EARLIER_PAGES: Readonly<Record<string, string>> = { 'docs/guides/second-release.md': 'docs/guides/tutorial.md' };
 const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
 export const LIMIT_MS = 60_000;

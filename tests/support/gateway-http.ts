@@ -25,7 +25,7 @@ export interface HttpOptions extends Omit<RequestOptions, 'headers'> {
   readonly body?: string | Buffer;
 }
 
-/** Resolves with the head of the answer. */
+/** Resolves with the head of the response. */
 export async function openHttp(url: string, options: HttpOptions = {}): Promise<IncomingMessage> {
   const { token, json, body = JSON.stringify(json) as string | undefined, ...others } = options;
   const headers = {
@@ -34,7 +34,7 @@ export async function openHttp(url: string, options: HttpOptions = {}): Promise<
     ...options.headers,
   };
   const sent = request(url, { method: body === undefined ? 'GET' : 'POST', ...others, headers });
-  sent.on('error', () => undefined); // after the head, reading the answer reports it
+  sent.on('error', () => undefined); // after the head, reading the response reports it
   return (await once(sent.end(body), 'response'))[0];
 }
 

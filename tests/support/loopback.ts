@@ -74,7 +74,7 @@ export class Loopback {
   }
 }
 
-/** Checks a condition once per turn of the event loop, until it holds. */
+/** Checks a condition once per event loop iteration, until it holds. */
 export async function yieldUntil(what: string, condition: () => boolean): Promise<void> {
   const deadlineMs = Date.now() + LIMIT_MS;
   while (!condition()) {

@@ -20,7 +20,7 @@ export function missingTools(): string | undefined {
   return execa.sync('mvn', ['--version'], { reject: false }).failed ? 'Maven is needed (found: none)' : undefined;
 }
 
-/** @param project the folder of a pom.xml. @throws Error with Maven's output if it fails. */
+/** @param project the directory of a pom.xml. @throws Error with Maven's output if it fails. */
 export function runMaven(project: string, args: readonly string[]): void {
   execa.sync('mvn', ['-q', '-B', ...args], { cwd: project });
 }

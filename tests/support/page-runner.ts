@@ -16,7 +16,7 @@ export interface PageRunnerOptions {
   readonly environment?: NodeJS.ProcessEnv;
   /** Additional environment variables for commands. Programs that no command starts do not get them. */
   readonly shellVariables?: NodeJS.ProcessEnv;
-  /** Time limit of a block. */
+  /** Timeout of a block. */
   readonly limitMs?: number;
 }
 
@@ -123,7 +123,7 @@ export class PageRunner {
     );
   }
 
-  /** In a process group of its own, as in a terminal. */
+  /** In its own process group, as in a terminal. */
   #spawn(command: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Subprocess {
     const child = new Subprocess(command, args, {
       cwd: this.#directory,

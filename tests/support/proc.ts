@@ -63,7 +63,7 @@ export function isStopped(pid: number): boolean {
   return statFields(pid)[0] === 'T';
 }
 
-/** A zombie is not alive. It can stay for ever in a container whose first process does not reap it. */
+/** A zombie is not alive. It can stay forever in a container whose first process does not reap it. */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);

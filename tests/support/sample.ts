@@ -26,7 +26,7 @@ export class Sample extends Child {
     return this.ended.then(({ code }) => code);
   }
 
-  /** Presses Ctrl-C. @returns the exit status. */
+  /** Presses Ctrl-C. @returns the exit code. */
   interrupt(): Promise<number | null> {
     this.signal('SIGINT');
     return this.status;

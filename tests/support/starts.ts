@@ -22,7 +22,7 @@ export type Start = (typeof STARTS)[number];
 /** The program reads /proc. */
 export const describeOnLinux = describeUnless(NOT_LINUX);
 
-/** Stops a program for `pauseMs`, then blocks its main thread as long. It must go on working. */
+/** Stops a program for `pauseMs`, then blocks its main thread as long. It must keep working. */
 export async function expectToSurvivePauses(
   stage: SystemFixture,
   start: Start,

@@ -45,7 +45,7 @@ export class SystemFixture {
     return join(this.directory, `aeron-${this.#directories++}`);
   }
 
-  /** Creates a folder. */
+  /** Creates a directory. */
   createDirectory(): string {
     const directory = join(this.directory, `folder-${this.#directories++}`);
     mkdirSync(directory);
@@ -118,7 +118,7 @@ export class SystemFixture {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  /** Names of the files that are left in the folder. */
+  /** Names of the files that are left in the directory. */
   leftovers(): string[] {
     return readdirSync(this.directory).sort();
   }

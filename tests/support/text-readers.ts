@@ -50,7 +50,7 @@ export function textOf({ start }: TextReader, unit: string, length: number): str
   return start.padEnd(length - end.length, unit) + end;
 }
 
-/** Reads a string. A refusal is as good as a result. */
+/** Reads a string. A rejection is as good as a result. */
 export function readOrReject({ read }: TextReader, text: string): unknown {
   try {
     return read(text);

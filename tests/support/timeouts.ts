@@ -2,7 +2,7 @@
 /**
  * The liveness timeouts of all tests that run in real time (docs/internals/testing.md#repository-checks). A pause of a
  * busy machine must not end a client, a stream or a term, so the long timeouts apply unless a test asks for others.
- * tools/tidy refuses such a timeout in any other file of these tests.
+ * tools/tidy rejects such a timeout in any other file of these tests.
  */
 
 type Properties = Readonly<Record<string, string>>;

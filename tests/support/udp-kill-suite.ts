@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Drivers on a network are killed (kill -9) and replaced, or suspended for a long time. The others must go on, and the
- * streams must recover.
+ * Drivers on a network are killed (kill -9) and replaced, or suspended for a long time. The others must continue, and
+ * the streams must recover.
  */
 
 import { freePort } from './ports.ts';

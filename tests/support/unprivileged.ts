@@ -25,7 +25,7 @@ function whyNot(): string | undefined {
   return closed === undefined ? undefined : `root can't enter this folder without its capabilities: ${closed}`;
 }
 
-/** @returns the folder or its first parent that an unprivileged user can't enter. */
+/** @returns the directory or its first parent that an unprivileged user can't enter. */
 function privateDirectory(directory: string): string | undefined {
   const { uid, mode } = statSync(directory);
   if (uid !== 0 && (mode & READ_AND_ENTER) !== READ_AND_ENTER) {

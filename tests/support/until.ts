@@ -12,7 +12,7 @@ const MAX_IDLE_MS = 100;
 
 /**
  * Pauses between two attempts, for a tenth of the time that was waited so far. So a short wait ends quickly, and a long
- * one leaves the processor to the processes that it waits for.
+ * one leaves the CPU to the processes that it waits for.
  *
  * @param sinceMs `Date.now()` at the start of the wait, or at its last progress.
  * @param shortestMs the minimum pause.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Crashes each agent of a driver in each threading mode. The crash must be reported, the rest of the driver must shut
- * down, its clients must notice at once, and the next driver must be able to start.
+ * down, its clients must notice immediately, and the next driver must be able to start.
  */
 
 import { createSocket } from 'node:dgram';

@@ -17,7 +17,7 @@ jest.setTimeout(180_000);
 /** Several fragments. */
 const textOf = (index: number): string => `${index} ${'x'.repeat(3000)}`;
 
-/** An archive in a process of its own, and a client that outlives it. */
+/** An archive in a separate process, and a client that outlives it. */
 async function openArchive(stage: SystemFixture) {
   const aeronDirectoryName = stage.newDirectory();
   const controlChannel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;

@@ -89,7 +89,7 @@ it.each(['recording', 'replay'])('throughput of %s', async (kind) => {
 });
 
 it('archive security: readers can read, operators can do everything', async () => {
-  // In a process of its own, because tests can't load ES modules.
+  // In a separate process, because tests can't load ES modules.
   const module = pathToFileURL(join(SAMPLES_DIRECTORY, 'archive-security.js')).href;
   const ownDirectory = mkdtempSync(join(tmpdir(), 'aeron-archive-security-'));
   const aeronDirectoryName = join(ownDirectory, 'driver');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * CnC files that are missing, truncated, damaged, of another version, or left by a dead driver. Clients and drivers
- * must refuse each with a typed error that names file and value, and never crash.
+ * CnC files that are missing, truncated, corrupt, of another version, or left by a dead driver. Clients and drivers
+ * must reject each with a typed error that names file and value, and never crash.
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Channels that are invalid or contradict existing ones. The driver must refuse each with a typed error that names
- * parameter and value, keep nothing of it, and go on serving others.
+ * Channels that are invalid or contradict existing ones. The driver must reject each with a typed error that names
+ * parameter and value, keep nothing of it, and keep serving others.
  */
 import { Aeron, type ConcurrentPublication, RegistrationError, type Subscription } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends messages at full speed between two processes through the shortest code paths. A reader that sees a frame must
- * see all of it. Runs with the memory order of the processor, where it is sufficient, and with `Atomics` (ADR 0001).
+ * see all of it. Runs with the memory order of the CPU, where it is sufficient, and with `Atomics` (ADR 0001).
  */
 import { join } from 'node:path';
 import { PROGRAMS, withFixture } from '../support/system-fixture.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A stranger at the health port can't fail a probe, and the probes still notice a stuck process. See
+ * An unknown peer at the health port can't fail a probe, and the probes still notice a stuck process. See
  * docs/internals/transport.md#observability.
  */
 import { EventEmitter, once } from 'node:events';

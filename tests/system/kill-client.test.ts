@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Kills (kill -9) or suspends clients at the worst moments. All other clients must go on: no committed message is lost
- * or reordered, nothing is blocked for longer than the timeouts allow, and all resources of the dead client are
+ * Kills (kill -9) or suspends clients at the worst moments. All other clients must continue: no committed message is
+ * lost or reordered, nothing is blocked for longer than the timeouts allow, and all resources of the dead client are
  * released.
  */
 

@@ -83,7 +83,7 @@ describe('a loss report that is full', () => {
     return { streamId: flow.streamId, carry };
   }
 
-  /** Creates this number of sessions of one stream. Each begins with a permanent gap. */
+  /** Creates this number of sessions of one stream. Each starts with a permanent gap. */
   async function forgeLossySessions(count: number): Promise<void> {
     const port = await freePort();
     const channel = lengthened(`aeron:udp?endpoint=127.0.0.1:${port}`);

@@ -27,7 +27,7 @@ function mistake(title: string, make: () => Promise<void>): void {
   it(IN_CI.includes(title) ? title : `${title} @weekly`, make);
 }
 
-/** Runs a user's program in a folder where it finds the packages. */
+/** Runs a user's program in a directory where it finds the packages. */
 function program(directory: string, text: string): Child {
   const script = join(directory, 'program.mjs');
   writeFileSync(script, text.replaceAll(/'@aeron\/([\w-]+)'/g, `'${ROOT}/packages/$1/dist/index.js'`));

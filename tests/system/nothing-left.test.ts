@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * However a program or a worker thread exits, its shared memory, ports and locks are gone at once, or with the next
+ * However a program or a worker thread exits, its shared memory, ports and locks are gone immediately, or with the next
  * start.
  */
 import { existsSync } from 'node:fs';

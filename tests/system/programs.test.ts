@@ -25,7 +25,7 @@ const STACK_FRAME = /^\s+at .*:\d+/m;
 /** Command lines. A word in capitals is a path of the fixture: see `PATHS`. */
 interface Row {
   readonly badValue: string;
-  /** A missing directory, a damaged file, or no driver. */
+  /** A missing directory, a corrupt file, or no driver. */
   readonly failures: readonly string[];
   /**
    * Each prints JSON. A string states which test covers that instead. Absent for a server whose output is only a log.

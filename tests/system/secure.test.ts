@@ -40,7 +40,7 @@ const PAIRS: readonly (readonly [MediaDriverOptions, MediaDriverOptions])[] = [
 
 let loopback: Loopback;
 const path = (name: string): string => join(loopback.directory, name);
-// Not synchronous: a driver of this thread must go on meanwhile.
+// Not synchronous: a driver of this thread must continue meanwhile.
 const aeronKey = async (...words: string[]): Promise<string> => {
   const peers = words[0] === 'show' ? [] : ['--peers', 'peers.txt'];
   const options = { cwd: loopback.directory };

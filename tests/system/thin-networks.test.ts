@@ -77,7 +77,7 @@ async function tunnelTo(port: number, pauseMs: number): Promise<string> {
   return `http://${await hostOf(server)}`;
 }
 
-/** A client in a process of its own. It prints why it can't connect. */
+/** A client in a separate process. It prints why it can't connect. */
 function startClient(options: object, env: Record<string, string> = {}) {
   const script = `require('@aeron/thin-client').connect(${JSON.stringify(options)}).catch((error) => console.log(error.message))`;
   const child = new Child('--eval', [script], { cwd: __dirname, env });
@@ -119,7 +119,7 @@ describe('an identity provider', () => {
     [undefined, undefined],
   ])('may sign with a new key immediately: kid=%s,%s', async (first, second) => {
     const { provider, sign, statusOf } = await startWithProvider(first);
-    // A busy machine may delay the fetch, which gives "not now", but never a refusal.
+    // A busy machine may delay the fetch, which gives "not now", but never a rejection.
     const verdictOn = (token: string) =>
       until(async () => [await statusOf(token)].find((each) => each !== 503), 'a verdict');
     expect(await verdictOn(await sign())).toBe(200);

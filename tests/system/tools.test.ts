@@ -298,7 +298,7 @@ interface Look {
   readonly signal: (signal: NodeJS.Signals) => void;
 }
 
-/** Runs aeron-stat on a new terminal. @returns its exit status and everything that it printed. */
+/** Runs aeron-stat on a new terminal. @returns its exit code and everything that it printed. */
 function onScreen(
   use: (look: Look) => Promise<void>,
   size = 'rows 12 cols 140',

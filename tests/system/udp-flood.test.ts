@@ -53,7 +53,7 @@ const SENDER_LIMIT_TYPE_ID = 9;
 const RETRANSMIT_LINGER_MS = 1000;
 const SETTINGS = {
   'aeron.driver.stream.session.limit': String(SESSION_LIMIT),
-  // An image that times out makes room for the next one, while its counters exist for longer.
+  // An image that times out makes space for the next one, while its counters exist for longer.
   ...LONG_IMAGE_TIMEOUT,
   'aeron.retransmit.unicast.linger': `${RETRANSMIT_LINGER_MS}ms`,
 };

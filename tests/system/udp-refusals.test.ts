@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sockets that can't be opened, unknown hosts and interfaces, and buffers that are too small. The client must get the
- * error code of Aeron, the error log must have an entry, and all others must go on.
+ * error code of Aeron, the error log must have an entry, and all others must continue.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { Aeron, RegistrationError } from '@aeron/client';
@@ -65,7 +65,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
   }
 
   /**
-   * Expects a refusal that leaves no resources behind.
+   * Expects a rejection that leaves no resources behind.
    *
    * @param logged text that the error log must contain.
    */

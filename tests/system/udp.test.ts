@@ -69,7 +69,7 @@ describe.each(variants(MODES, ([name]) => name === 'DEDICATED'))(
     const loopback = new Loopback();
     let a: LoopbackNode;
     let b: LoopbackNode;
-    /** Number of commands that tests expect to be refused. */
+    /** Number of commands that tests expect to be rejected. */
     let rejected = 0;
 
     beforeAll(async () => {

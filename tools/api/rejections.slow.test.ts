@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Types do not say how a promise can fail, so the docstring of each public asynchronous call must. */
+/** Types do not show how a promise can fail, so the docstring of each public asynchronous call must. */
 import { join, relative } from 'node:path';
 import ts from 'typescript';
 import { isPublic, programOf } from '../../tests/support/our-exports.ts';

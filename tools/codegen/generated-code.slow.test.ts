@@ -74,7 +74,7 @@ function encode(layout: MessageLayout, given: Values, offset: number) {
   return { buffer, message, values, length: messageLength(layout, message) };
 }
 
-/** Where a length field says whether an optional field is there, it must say so. */
+/** Where a length field says whether an optional field is there, it must indicate that. */
 function withLengthField(layout: MessageLayout, values: Values): Values {
   const presence = layout.fields.find((field) => typeof field.presence === 'object')?.presence;
   return typeof presence === 'object' ? { ...values, [presence.lengthField]: layout.blockLength } : values;

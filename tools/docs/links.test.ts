@@ -39,7 +39,7 @@ const WRITTEN_BY_COMMANDS: readonly string[] = ['.build/runs', '.build/tail', 'd
 
 const directoriesOf = (path: string): string[] =>
   readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
-/** First folders of the paths that are checked. */
+/** First directories of the paths that are checked. */
 const DIRECTORIES = new Set([...directoriesOf(root), ...directoriesOf(join(root, 'packages'))]);
 
 const pages = pagesBelow(root).map((path): [string, string] => [relative(root, path), path]);

@@ -9,7 +9,7 @@ import ts from 'typescript';
 import { readPackages } from '../bootstrap/packages.cjs';
 
 const ROOT = join(__dirname, '..', '..');
-/** Only these folders are followed. All else of a package would read almost any name. */
+/** Only these directories are followed. All else of a package would read almost any name. */
 const TOOL_CODE =
   /[\\/](bin|tools?|points)[\\/]|[\\/](internal-)?tool\.ts$|health-settings|retention-plan|aeron-view\.ts/;
 /** What holds the values of options. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The command aeron-view, and its page in a headless browser. With AERON_SCREENSHOTS=folder, the tests save pictures
+ * The command aeron-view, and its page in a headless browser. With AERON_SCREENSHOTS=DIRECTORY, the tests save pictures
  * there.
  */
 import { join } from 'node:path';

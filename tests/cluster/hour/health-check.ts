@@ -6,7 +6,7 @@
  *
  * - The memory is that without the young generations. V8 may double them at any time until they reach their limit,
  *   also if nothing leaks. An object that leaks leaves them at its second collection.
- * - A member opens about 20 files of topics between two snapshots. A restarted member begins with those that it needs
+ * - A member opens about 20 files of topics between two snapshots. A restarted member starts with those that it needs
  *   for the log since the last snapshot, so its count depends on the moment of the restart. Only a process that runs
  *   through both thirds can show a leak by this comparison.
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * An hour like production: three topic servers with keys and default settings, a client over UDP and a thin one,
- * workers that fail and crash, retention, backups and restarts. `health-check.ts` judges the run. It needs Linux.
+ * workers that fail and crash, retention, backups and restarts. `health-check.ts` evaluates the run. It needs Linux.
  *
  *     npm run hour -- [--minutes 60]
  *
@@ -68,7 +68,7 @@ const WAYS = {
   // The first gateway is one that gets restarted.
   thin: { url: peers.map((peer) => `http://${peer}`).reverse(), token },
 };
-// A client that comes before the members warns that they do not answer.
+// A client that comes before the members warns that they do not respond.
 await Promise.all(nodes.memberIds.map(serve));
 const operator = await connect({
   members: peers,

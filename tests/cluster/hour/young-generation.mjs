@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Each thread of each process of the hour preloads this module, and then keeps the size of its young generation, in
- * bytes, in the file `PID-THREAD` of the folder that `AERON_HOUR_YOUNG_DIRECTORY` names.
+ * bytes, in the file `PID-THREAD` of the directory that `AERON_HOUR_YOUNG_DIRECTORY` names.
  */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -14,7 +14,7 @@ import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 const WINDOW = 64;
 /** After that a request was lost with a leader. */
 const REQUEST_LIMIT_MS = 10_000;
-/** Leaves processor time for the members and for other tests. */
+/** Leaves CPU time for the members and for other tests. */
 const PAUSE_MS = 25;
 
 /** Between two changes of leader or session nothing may be missing. */
@@ -53,13 +53,13 @@ export class LedgerClient implements AsyncDisposable {
     this.#running = this.#run();
   }
 
-  /** Connects and begins to send. A ledger can be checked only if it has had one such client. */
+  /** Connects and starts to send. A ledger can be checked only if it has had one such client. */
   static async start(nodes: ClusterNodes): Promise<LedgerClient> {
     return new LedgerClient(nodes, await nodes.connect());
   }
 
   /**
-   * Waits for more answers; by default more than can be in flight.
+   * Waits for more responses; by default more than can be in flight.
    *
    * @throws Error if the cluster is wrong, or gives none.
    */
@@ -167,7 +167,7 @@ export class LedgerClient implements AsyncDisposable {
       this.problem ??= `answers are missing or doubled: expected=${period?.nextResponse} answer=${message.text()}`;
       return;
     }
-    // After a leadership transfer the former leader keeps running, and its last answers may come late.
+    // After a leadership transfer the former leader keeps running, and its last responses may come late.
     if (place <= this.#lastPosition && period === this.#period) {
       this.problem ??= `a confirmed message is lost: answer=${message.text()} confirmed=${this.#lastPosition}`;
     }

@@ -67,7 +67,7 @@ async function run(): Promise<void> {
     await admin.cluster.requestSnapshot({ timeoutMs: LIMIT_MS });
     await until(() => newest() > before, 'a stored snapshot', LIMIT_MS);
   };
-  /** The cluster refuses a request while it takes a snapshot automatically. @returns whether it has taken this one. */
+  /** The cluster rejects a request while it takes a snapshot automatically. @returns whether it has taken this one. */
   const timeSnapshot = async (timesMs: number[]): Promise<boolean> => {
     try {
       timesMs.push(await timed(takeSnapshot));
@@ -107,7 +107,7 @@ async function run(): Promise<void> {
   console.log(
     `snapshot: noTopicsMs=${emptySnapshotMs} shortTopicsMs=${crowdSnapshotMs} fullTopicsMs=${await snapshotMs()}`,
   );
-  await sleep(30_000); // the logs of the clients that have gone are given back
+  await sleep(30_000); // the logs of the clients that have gone are released
   const resident = nodes.memberIds.map(residentOf);
   console.log(`resident MiB: ${JSON.stringify(resident)}`);
 

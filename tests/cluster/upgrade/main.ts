@@ -3,7 +3,7 @@
  * A rolling upgrade of three real members under the load of the checker: forwards with the level held, backwards, and
  * forwards again with a kill in the middle. Clients of both builds use both transports, and no call may fail.
  *
- * It goes from this build to a test build. With a folder in which the last release is installed as its argument, it
+ * It goes from this build to a test build. With a directory in which the last release is installed as its argument, it
  * starts from that release instead.
  */
 import { deepStrictEqual, match, notStrictEqual } from 'node:assert/strict';
@@ -26,9 +26,7 @@ import { installTestBuild, NEW_HEADER, NEW_VERSION } from './test-build.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const NEW_LEVEL = SUPPORTED_LEVELS.newestLevel + 1;
-/**
- * For the maximum call latency of a planned restart. That depends on free processors, so a miss does not fail the run.
- */
+/** For the maximum call latency of a planned restart. That depends on free CPUs, so a miss does not fail the run. */
 const TARGET_MS = 250;
 /** A member runs for this long before the next one is restarted. */
 const STABLE_MS = 3000;

@@ -14,7 +14,7 @@ export const NEW_VERSION = NEW_VERSION_PARTS.join('.');
 /** From its level on, the test build gives each dead letter this header. */
 export const NEW_HEADER = 'aeron-test-rule';
 
-/** @returns a folder in which the copy is installed. Its other dependencies are those of the repository. */
+/** @returns a directory in which the copy is installed. Its other dependencies are those of the repository. */
 export function installTestBuild(root: string, level: number): string {
   const directory = join(root, '.build', 'next-release');
   const scope = join(directory, 'node_modules', '@aeron');

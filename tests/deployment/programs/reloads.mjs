@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Evaluates the modules of the guide again and again. `reloaded.mjs` is a bundle of them, which has its own copy of the
+// Evaluates the modules of the guide repeatedly. `reloaded.mjs` is a bundle of them, which has its own copy of the
 // packages.
 import { usage } from './usage.mjs';
 

@@ -151,7 +151,7 @@ describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of 
   });
 });
 
-/** The time of day, and the schema's version, which is newer in ours. 1.47.4 begins one line with a capital. */
+/** The time of day, and the schema's version, which is newer in ours. 1.47.4 starts one line with a capital. */
 function withoutVariables(line: string): string {
   return line
     .replace(/^\d\d:\d\d:\d\d /, '')

@@ -55,7 +55,7 @@ it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', a
   await client.closeSubscription('intact');
   await client.addSubscription('damaged', REPLAY_CHANNEL, REPLAY_STREAM_ID);
   await archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
-  // An older archive only logs the damage, and names its offset in the bytes that it has read.
+  // An older archive only logs the corruption, and names its offset in the bytes that it has read.
   const isTold = isKnown('checksum-error', JAVA_AERON_VERSION, to);
   const words = `CRC checksum mismatch at ${isTold ? `position=${corrupt}` : `offset=${corrupt}`}`;
   const errors = async () => (isTold ? archive.laterErrors() : (await nodeTool(archiveDirectory, 'errors')).lines);

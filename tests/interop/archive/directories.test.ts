@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Each archive goes on with what the other one has recorded: after a graceful shutdown, and after kill -9. */
+/** Each archive continues with what the other one has recorded: after a graceful shutdown, and after kill -9. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

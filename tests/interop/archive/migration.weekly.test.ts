@@ -44,7 +44,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     const second = await recordStream(user, STREAM_ID, added, uri.toString());
 
     await eventually('joined', async () => {
-      // Refused while the truncated segments are being deleted.
+      // Rejected while the truncated segments are being deleted.
       const moved = await user.archive.migrateSegments(second.recordingId, first.recordingId).catch(() => undefined);
       return moved !== undefined;
     });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Requests that an archive refuses. Both implementations give the same error code, and ours uses Java Aeron's wording.
+ * Requests that an archive rejects. Both implementations give the same error code, and ours uses Java Aeron's wording.
  */
 import { itUnless } from '../../support/skips.ts';
 import { isKnown, JAVA_AERON_VERSION, lacks } from '../support/java-versions.ts';

@@ -34,7 +34,7 @@ const OPTIONS: readonly ReplicationInfo[] = [
   { replicationSessionId: 12_345 },
   { replicationChannel: 'aeron:udp?endpoint=localhost:PORT' },
   {
-    // Java Aeron can replay over a response channel only where the source answers over one.
+    // Java Aeron can replay over a response channel only where the source responds over one.
     replicationChannel: 'aeron:udp?control-mode=response|control=localhost:PORT',
     srcResponseChannel: 'aeron:udp?control-mode=response|control=localhost:OTHER',
   },

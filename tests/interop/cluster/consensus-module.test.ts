@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One member in every combination of consensus module, service and client. Each goes on with the files of the one
+ * One member in every combination of consensus module, service and client. Each continues with the files of the one
  * before.
  */
 

@@ -28,7 +28,7 @@ beforeAll(async () => {
 });
 afterAll(() => nodes.close());
 
-/** Sends messages at a rate, or as fast as the cluster answers them. */
+/** Sends messages at a rate, or as fast as the cluster responds to them. */
 class Load implements Disposable {
   messagesPerMs = Number.POSITIVE_INFINITY;
   #responseCount = 0;
@@ -52,7 +52,7 @@ class Load implements Disposable {
     this.#timer = setInterval(send, 1);
   }
 
-  /** @returns answers per ms. */
+  /** @returns responses per ms. */
   async measure(): Promise<number> {
     const [startMs, startCount] = [performance.now(), this.#responseCount];
     await nodes.until(() => performance.now() >= startMs + MEASURE_MS, 'the end of the measurement');

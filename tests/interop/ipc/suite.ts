@@ -202,7 +202,7 @@ export function describeIpc(driverKind: DriverKind): void {
       60 * SECONDS,
     );
 
-    // Java Aeron refuses what is out of bounds with GENERIC_ERROR, ours with INVALID_CHANNEL: docs/interop.md.
+    // Java Aeron rejects what is out of bounds with GENERIC_ERROR, ours with INVALID_CHANNEL: docs/interop.md.
     const outOfBounds = driverKind === 'java' ? 11 : 1;
     it.each([
       ['aeron:ipc?term-length=63', outOfBounds],

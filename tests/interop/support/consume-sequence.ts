@@ -14,7 +14,7 @@ interface Pollable {
 export interface ConsumeOptions {
   /** With 1, no message after the sequence is taken, so that another sequence can follow. Default 10. */
   readonly fragmentLimit?: number;
-  /** Goes on polling until this holds, after the last message too. */
+  /** Keeps polling until this holds, after the last message too. */
   readonly isComplete?: () => boolean;
 }
 

@@ -53,7 +53,7 @@ async function startEmbedded(directory: string, properties: Readonly<Record<stri
   return { directory, close, kill: close };
 }
 
-/** Runs the driver's duty cycles once per turn of the event loop. */
+/** Runs the driver's duty cycles once per event loop iteration. */
 function startInvoking({ invoker }: MediaDriver): { stop(): void } {
   let immediate = setImmediate(turn);
   function turn(): void {

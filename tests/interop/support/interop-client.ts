@@ -90,15 +90,15 @@ export interface InteropClient {
    * @param channel of a counter its label. @param streamId of a counter its type id. @returns the registration id.
    */
   asyncAdd(kind: AsyncKind, name: string, channel: string, streamId: number): Promise<number>;
-  /** Adds without waiting, and removes before the driver has answered. @returns the registration id. */
+  /** Adds without waiting, and removes before the driver has responded. @returns the registration id. */
   asyncAddAndRemove(kind: AsyncKind, channel: string, streamId: number): Promise<number>;
   asyncRemove(kind: AsyncKind, registrationId: number): Promise<void>;
-  /** Of a publication. @returns the registration id of the destination, once the driver has answered. */
+  /** Of a publication. @returns the registration id of the destination, once the driver has responded. */
   asyncAddDestination(name: string, channel: string): Promise<number>;
   /** @param destination its channel or its registration id. */
   asyncRemoveDestination(name: string, destination: string | number): Promise<void>;
   removeDestinationById(name: string, registrationId: number): Promise<void>;
-  /** Of a subscription, until the driver has answered. */
+  /** Of a subscription, until the driver has responded. */
   asyncAddReceiveDestination(name: string, channel: string): Promise<void>;
   asyncRemoveReceiveDestination(name: string, channel: string): Promise<void>;
   addCounter(name: string, typeId: number, label: string): Promise<number>;

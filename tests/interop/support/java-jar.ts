@@ -38,7 +38,7 @@ export function peerArguments(aeronVersion: string, mainClass: PeerClass = 'Peer
     'java.base/java.util.zip=ALL-UNNAMED',
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
-    // Older drivers refuse response channels without it.
+    // Older drivers reject response channels without it.
     ...(aeronVersion === NEWEST_VERSION ? [] : ['-Daeron.enable.experimental.features=true']),
     '-cp',
     `${classes}:${dependencies}`,

@@ -37,7 +37,7 @@ const MIN_VERSIONS = {
   'ipc-response': '1.49.0',
   'update-channel': '1.49.0',
   'validate-recording-log': '1.51.0',
-  /** The client of a replay is told of a wrong checksum, and of its position. */
+  /** The client of a replay is notified of a wrong checksum, and of its position. */
   'checksum-error': '1.51.0',
   'image-nak-counter': '1.51.0',
   'sender-nak-counter': '1.51.0',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes commands into the ring buffer of a driver byte by byte, including invalid ones that no client API allows, and
- * reads the bytes of the answers.
+ * reads the bytes of the responses.
  */
 import { type CncFile, CommandId, cncFilePath, EventId, mapCncFile } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
@@ -26,10 +26,10 @@ const RESPONSES: ReadonlySet<number> = new Set([
 /** A part of a command: bigint an int64, number an int32, string or bytes an int32 of length and as many bytes. */
 export type Field = bigint | number | string | Uint8Array;
 
-/** The answer of a driver to a command. */
+/** The response of a driver to a command. */
 export interface Response {
   readonly typeId: number;
-  /** As the answer has it: 0 where the driver has not looked for it. */
+  /** As the response has it: 0 where the driver has not looked for it. */
   readonly correlationId: bigint;
   /** Of an error. */
   readonly code: number | undefined;
@@ -64,7 +64,7 @@ export class RawClient {
     return correlationId;
   }
 
-  /** Sends a command as `write` does. @returns the first answer that comes, whichever client it names. */
+  /** Sends a command as `write` does. @returns the first response that comes, whichever client it names. */
   async ask(typeId: number, fields: readonly Field[], length?: number): Promise<Response> {
     this.write(CommandId.CLIENT_KEEPALIVE, []);
     while (this.#events.receive(() => undefined) > 0) {
@@ -74,7 +74,7 @@ export class RawClient {
     return this.nextResponse();
   }
 
-  /** As `ask`. @returns the correlation id, which is a registration id. @throws when it is refused. */
+  /** As `ask`. @returns the correlation id, which is a registration id. @throws when it is rejected. */
   async add(typeId: number, fields: readonly Field[]): Promise<bigint> {
     const response = await this.ask(typeId, fields);
     if (response.code !== undefined) {
@@ -93,7 +93,7 @@ export class RawClient {
     };
     await eventually('an answer', () => {
       while (responses.length === 0 && this.#events.receive(onEvent) > 0) {
-        // one at a time: what follows may answer the next command
+        // one at a time: what follows may be the response to the next command
       }
       return responses.length > 0;
     });
@@ -139,7 +139,7 @@ function bytesOf(field: Field): Buffer {
     return bytes;
   }
   const content = Buffer.from(field);
-  // Bytes are followed by another field, which begins at a multiple of 4.
+  // Bytes are followed by another field, which starts at a multiple of 4.
   const padding = typeof field === 'string' ? 0 : (INT_LENGTH - (content.length % INT_LENGTH)) % INT_LENGTH;
   return Buffer.concat([bytesOf(content.length), content, Buffer.alloc(padding)]);
 }

@@ -17,7 +17,7 @@ export interface LoadedCode {
   readonly sources: readonly string[];
 }
 
-/** esbuild begins the code of each source file with a comment that names it. */
+/** esbuild starts the code of each source file with a comment that names it. */
 const SOURCE_COMMENT = /^\/\/ (\S+\.[cm]?[jt]s)$/m;
 /** Finds the names of functions and classes. Shorter names are those that the minifier has given to local ones. */
 const DECLARED_NAME = /(?<=\bfunction[\s*]+)\w{4,}|\b\w{4,}(?=\s*=\s*(?:\(\s*_class\d*\s*=\s*)?class\b)/g;

@@ -23,7 +23,7 @@ interface Manifest {
 }
 
 export interface PublishedPackage {
-  /** Name of its folder in packages/. */
+  /** Name of its directory in packages/. */
   readonly directory: string;
   readonly manifest: Manifest;
 }

@@ -18,7 +18,7 @@ const MANIFESTS = [
   ...WORKSPACES.map((each) => `${each}/package.json`),
 ];
 
-/** @param copy the folder for the copy, which `create` makes. */
+/** @param copy the directory for the copy, which `create` makes. */
 export function releaseCopy(copy: string) {
   const git = (...args: string[]) =>
     execFileSync('git', ['-c', 'user.name=release', '-c', 'user.email=release@localhost', ...args], {
@@ -46,7 +46,7 @@ export function releaseCopy(copy: string) {
     git('tag', '--force', '--annotate', `v${VERSION}`, '-m', `v${VERSION}`);
     git('commit', '--quiet', '--allow-empty', '-m', 'feat: what is being tested');
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
-    // .gitignore names the folder, but this is a link.
+    // .gitignore names the directory, but this is a link.
     writeFileSync(join(copy, '.git', 'info', 'exclude'), 'node_modules\n');
     writeFileSync(
       join(copy, '.npmrc'),

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 export const MAC_USER = '501:20';
 
 /**
- * Compiles the emulation into a folder. It needs gcc.
+ * Compiles the emulation into a directory. It needs gcc.
  *
- * @param sources the folder of this file, which jest and tsx find in different ways.
+ * @param sources the directory of this file, which jest and tsx find in different ways.
  * @returns the variables with which a process and its children run as on macOS. as-mac.sh sets them too, and adds the
  * network, the directories and the user.
  */

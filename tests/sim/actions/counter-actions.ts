@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Actions of applications on counters, and requests that a driver must refuse. */
+/** Actions of applications on counters, and requests that a driver must reject. */
 import { expectThat } from '../model/expect.ts';
 import { type Action, clientAction } from './action.ts';
 
@@ -47,7 +47,7 @@ const closeCounter = clientAction('close counter', 1, (client, { world }) => {
   return `counter=${held.counter.id}`;
 });
 
-/** Requests that must be refused, and the message of the refusal. */
+/** Requests that must be rejected, and the message of the rejection. */
 const REJECTIONS: readonly (readonly [channel: string, words: RegExp])[] = [
   ['aeron:ipc?term-length=65535', /term-length.*65535|termLength.*65535/i],
   ['aeron:ipc?term-length=2g', /term-length|2g|2147483648/i],
@@ -61,7 +61,7 @@ const REJECTIONS: readonly (readonly [channel: string, words: RegExp])[] = [
   ['aeron', /aeron/],
 ];
 
-/** Messages of refusals, which the driver also logs as errors. */
+/** Messages of rejections, which the driver also logs as errors. */
 export const REJECTION_WORDS: readonly RegExp[] = REJECTIONS.map(([, words]) => words);
 
 const rejected = clientAction('ask for the impossible', 1, (client, { world, plan }) => {

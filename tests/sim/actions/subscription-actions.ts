@@ -61,7 +61,7 @@ const closeSubscription = subscriptionAction('close subscription', 1.5, (subscri
   return '';
 });
 
-/** Whether a request failed because the image or the client has closed, or because the driver no longer answers. */
+/** Whether a request failed because the image or the client has closed, or because the driver no longer responds. */
 function isTooLate(error: Error): boolean {
   const codes = ['CLOSED', 'DRIVER_TIMEOUT', 'CLIENT_TIMEOUT', 'CONDUCTOR_SERVICE_TIMEOUT'] as const;
   return error.message.includes('Unable to resolve image') || codes.some((code) => isAeronError(error, code));

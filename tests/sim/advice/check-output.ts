@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges what members and clients have printed in a random run, against the faults of that run. See
+ * Evaluates what members and clients have printed in a random run, against the faults of that run. See
  * docs/internals/testing.md#testing-advice.
  */
 import { FIXES } from '@aeron/cluster/consensus/start-rejections';
@@ -76,7 +76,8 @@ const ALL: Conditions = {
 };
 
 /**
- * @param scope `all` judges each claim, and refuses a code without a condition. It needs a trace that has each fault.
+ * @param scope `all` evaluates each claim, and rejects a code without a condition. It needs a trace that has each
+ * fault.
  * @returns a line for each false claim, and for each advice that discards data although waiting would be enough.
  */
 export function verdictsOn(trace: readonly string[], scope: 'all' | 'grave'): string[] {
@@ -94,7 +95,7 @@ export function verdictsOn(trace: readonly string[], scope: 'all' | 'grave'): st
   });
 }
 
-/** @throws if there is a verdict. */
+/** @throws if there is an assessment. */
 export function expectNoVerdict(verdicts: readonly string[]): void {
   if (verdicts.length > 0) {
     throw new Error(`the product has misled its operator:\n${verdicts.join('\n')}`);

@@ -59,7 +59,7 @@ export class DiagnosesRun implements SimulatedRun {
         bootstrap = this.#blockBootstrap(cluster as Cluster);
       },
       memory,
-      // An answer names the incarnation, so it differs when a restored member replays it.
+      // A response names the incarnation, so it differs when a restored member replays it.
       checksDeterminism: false,
     };
     memory.reclaim();
@@ -135,7 +135,7 @@ function endFaults(cluster: Cluster): void {
   cluster.note('all faults have ended');
 }
 
-/** Shows that waiting was enough: all members become ready, and the cluster answers. Then it stays idle. */
+/** Shows that waiting was enough: all members become ready, and the cluster responds. Then it stays idle. */
 async function rest(cluster: Cluster): Promise<void> {
   await cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
   await cluster.advance(REST_MS);

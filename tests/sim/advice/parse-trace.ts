@@ -95,7 +95,7 @@ export function claimsOf(trace: readonly string[]): Claim[] {
 }
 
 function isEndOf({ kind, hosts: [host] }: Fault, event: string): boolean {
-  // A member is down or damaged until it takes part again, which may be long after its start.
+  // A member is down or corrupt until it takes part again, which may be long after its start.
   return kind === 'down' || kind === 'corruption'
     ? new RegExp(`^${host}: member \\d+ (leads|follows)`).test(event)
     : event === 'all faults have ended';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each place in a server's code that names a command or a remedy, and the test that follows it. See
+ * Each place in a server's code that names a command or a fix, and the test that follows it. See
  * docs/internals/testing.md#testing-advice.
  */
 import type { TroubleName } from './start-failures.ts';
@@ -11,7 +11,7 @@ interface OtherTest {
   readonly title: string;
 }
 
-/** A row of `TROUBLES`, another test, or the reason why the message is no refusal of a server. */
+/** A row of `TROUBLES`, another test, or the reason why the message is no rejection of a server. */
 export type Proof = TroubleName | OtherTest | { readonly exemption: string };
 
 const by = (path: string, title: string): OtherTest => ({ path, title });

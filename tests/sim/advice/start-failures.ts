@@ -23,7 +23,7 @@ interface Cause {
   /** The numbers of members with which it is tried. */
   readonly sizes: readonly number[];
   readonly needsBackup?: true;
-  /** How many messages `salvage` must keep; by default those before the damaged one. */
+  /** How many messages `salvage` must keep; by default those before the corrupt one. */
   readonly salvagedCount?: number;
   /** @param machine a follower, or the only member. @returns the error, if a client gets it. */
   provoke(site: AdviceFixture, machine: MemberMachine, step: Step): Promise<unknown>;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Judges whether each state in the log of a run begins once and ends once. */
+/** Evaluates whether each state in the log of a run starts once and ends once. */
 
-/** The log messages that begin and end a state. The group of each pattern distinguishes states of one kind. */
+/** The log messages that start and end a state. The group of each pattern distinguishes states of one kind. */
 const STATES: Readonly<Record<string, readonly [begin: RegExp, end: RegExp]>> = {
   absence: [/peerId=(\d+).*\[MEMBER_(?:STOPPED|UNREACHABLE)\]$/, /peerId=(\d+).*\[MEMBER_REACHABLE\]$/],
   snapshot: [/logPosition=(\d+).*\[SNAPSHOT_STARTED\]$/, /logPosition=(\d+).*\[SNAPSHOT_(?:TAKEN|FAILED)\]$/s],

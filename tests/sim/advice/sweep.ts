@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Corrupts one file of a single server at a time. The server must work, at once or after the advice that it gives. */
+/**
+ * Corrupts one file of a single server at a time. The server must work, immediately or after the advice that it gives.
+ */
 import type { MemberMachine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/fixture.ts';
 import { type AdviceFixture, COUNTS, withAdviceFixture } from './fixture.ts';

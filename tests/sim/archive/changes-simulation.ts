@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Recordings are extended, truncated, purged and replicated under a seed. A crash may interrupt each change, a sync may
- * fail, and one file may be damaged while the archive is down. What must hold after each restart:
+ * fail, and one file may be corrupted while the archive is down. What must hold after each restart:
  *
  * - a recording has the right message at each position, and all that was acknowledged as durable;
- * - otherwise the archive reports damage, with an acknowledged position that is not too low;
- * - a crash alone is never reported as damage, and neither is damage of the catalog or the mark file.
+ * - otherwise the archive reports corruption, with an acknowledged position that is not too low;
+ * - a crash alone is never reported as corruption, and neither is corruption of the catalog or the mark file.
  */
 
 import { ok } from 'node:assert/strict';

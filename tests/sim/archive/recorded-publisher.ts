@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publishes numbered messages into recordings. After anything that goes wrong it continues the recording, or begins
+ * Publishes numbered messages into recordings. After anything that goes wrong it continues the recording, or starts
  * another one.
  */
 import type { ArchiveClient, RecordedPublication } from '@aeron/archive';
@@ -39,7 +39,7 @@ export class RecordedPublisher extends ArchiveApplication {
     const { random, note, streams } = this.dependencies;
     const known = this.stream;
     if (known !== undefined && random.chance(0.7)) {
-      this.stream = undefined; // if it can't be continued, the next attempt begins another one
+      this.stream = undefined; // if it can't be continued, the next attempt starts another one
       const resumed = await client.extendRecording(known.recordingId);
       this.#checkEnd(known, resumed);
       note('resume', `${known.name} at ${resumed.recording.position}`);

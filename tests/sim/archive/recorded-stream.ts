@@ -58,7 +58,7 @@ export class RecordedStream {
   }
 
   /**
-   * The recording ends at this position, and goes on from there. Later messages have to be published again.
+   * The recording ends at this position, and continues from there. Later messages have to be published again.
    *
    * @throws Error if something is missing that must survive.
    */

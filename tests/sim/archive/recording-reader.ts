@@ -67,7 +67,7 @@ export class RecordingReader extends ArchiveApplication {
     throw errors.find((error) => error instanceof Violation) ?? errors[0];
   }
 
-  /** Now and then it ends when it has all that was published so far, so that the next loop begins at the checkpoint. */
+  /** Now and then it ends when it has all that was published so far, so that the next loop starts at the checkpoint. */
   async #consume(client: ArchiveClient, stream: RecordedStream, signal: AbortSignal): Promise<void> {
     const { random, streams } = this.dependencies;
     const { results } = this;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the sweep of arguments leaves out or lets pass. A key is a class, an entry point such as `Aeron.connect` or
- * `*.idle`, the name of a slot, or a class or an entry point followed by the name of a slot.
+ * What the sweep of arguments omits or lets pass. A key is a class, an entry point such as `Aeron.connect` or `*.idle`,
+ * the name of a slot, or a class or an entry point followed by the name of a slot.
  */
 import { URI_PARAMETERS } from '@aeron/codecs/internal';
 import type { BadValue } from './sweep.ts';

@@ -236,7 +236,7 @@ async function openFixture(simulated: SimulatedCluster<ProbedService>) {
     Cluster: { instance: service.cluster },
     ClientSession: { instance: service.session },
     ServiceFiles: { instance: service.cluster.files, values: { parts: new Uint8Array(1) } },
-    // The simulation assembles its module without this class. A call that is not refused fails for lack of its fields.
+    // The simulation assembles its module without this class. A call that is not rejected fails for lack of its fields.
     ConsensusModule: { instance: Object.create(ConsensusModule.prototype) },
     ClusterTool: { instance: new ClusterTool('/data/cluster', { platform }), values: { command: 'pid', args: 'text' } },
     SimulatedCluster: {

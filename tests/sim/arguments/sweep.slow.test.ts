@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Each public argument and option rejects invalid values, before it has any effect
- * (docs/internals/transport.md#arguments). A new method of a known class is swept at once. A new class needs a row in
- * rows.ts, or a reason in exceptions.ts.
+ * (docs/internals/transport.md#arguments). A new method of a known class is swept immediately. A new class needs a row
+ * in rows.ts, or a reason in exceptions.ts.
  */
 import { type EntryPoint, publicEntryPoints } from './entry-points.ts';
 import { type ArgumentFixture, withExtension, withFixture } from './rows.ts';

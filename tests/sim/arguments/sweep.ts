@@ -51,7 +51,7 @@ interface Mistake {
   readonly names: readonly string[];
   /** The error must show one of these. */
   readonly shown: readonly string[];
-  /** Whether a table of settings refuses it. Settings also come from files, so their errors have another code. */
+  /** Whether a table of settings rejects it. Settings also come from files, so their errors have another code. */
   readonly isSetting?: boolean;
 }
 

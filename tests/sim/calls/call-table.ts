@@ -12,7 +12,7 @@ import { type CallFixture, IPC } from './call-fixture.ts';
 
 /**
  * - `fair`: a loop of the call lets timers and I/O run, whether the call succeeds or fails.
- * - `ends`: when the driver has gone, the call fails and says so.
+ * - `ends`: when the driver has gone, the call fails and reports it.
  * - `delivers`: the call ends only when the receivers have what was offered.
  * - `resumes`: after a recording was rewritten, the call skips nothing silently. rewritten-recording.slow.test.ts
  *   exercises it.
@@ -53,7 +53,7 @@ const closing = (owner: string, delivers: string) =>
 const onSubscription = (use: (subscription: Subscription) => unknown, except?: Row['except']): Row =>
   call(async (scene) => {
     const { publication, subscription } = await scene.stream();
-    // A backlog lets a loop go on without waiting.
+    // A backlog lets a loop continue without waiting.
     for (let i = 0; i < 400; i++) {
       publication.offer('x');
     }
@@ -72,7 +72,7 @@ const onTyped = (use: (typed: CallFixture['typed']) => unknown, except?: Row['ex
         use(typed),
     except,
   );
-/** The events have all calls of a topic, and need no answer to be opened. */
+/** The events have all calls of a topic, and need no response to be opened. */
 const onTopic = (use: (topic: Topic) => unknown, except?: Row['except']): Row =>
   onTyped(({ events }) => use(events as unknown as Topic), except);
 
@@ -84,7 +84,7 @@ const requestChannels = (scene: CallFixture) => ({
 const DESTINATION = 'aeron:udp?endpoint=localhost:7777';
 const UNKNOWN_ID = 999;
 
-/** Operations of the archive that send one request, with their arguments. The archive refuses most of them. */
+/** Operations of the archive that send one request, with their arguments. The archive rejects most of them. */
 const ARCHIVE_OPERATIONS: Record<string, unknown[]> = {
   ...Object.fromEntries(
     `stopRecording tryStopRecording tryStopRecordingByIdentity stopAllReplays listRecording getStartPosition getStopPosition

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client that asks for more than its streams hold, and then stops polling, must not delay the answers to others. */
+/**
+ * A client that asks for more than its streams hold, and then stops polling, must not delay the responses to others.
+ */
 import { ArchiveClient } from '@aeron/archive';
 import { resolveArchiveClientOptions } from '@aeron/archive/client/control/archive-client-options';
 import { AsyncConnect } from '@aeron/archive/client/control/async-connect';

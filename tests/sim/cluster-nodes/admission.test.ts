@@ -218,7 +218,7 @@ it.each([30, 7000])(
 
 it('bounds the memory for all sessions of a caller that reads no responses', () =>
   run({ properties: { 'aeron.cluster.service.egress.queue.bytes': '200k' } }, async (cluster, light, connect) => {
-    // All answers of one session fit its own limit, so only that of the caller can close it.
+    // All responses of one session fit its own limit, so only that of the caller can close it.
     const clients = await Promise.all(Array.from({ length: 16 }, () => connect()));
     for (const client of clients) {
       client.messages(); // a loop that takes nothing

@@ -67,7 +67,7 @@ const SLACK_LENGTH = 8192;
 
 /**
  * For a time, all that the clients send to the reply endpoints has the source address of a third party that never
- * answers. Their requests go on as before.
+ * responds. Their requests continue as before.
  *
  * @returns the bytes that the third party received.
  * @throws if that is more than three times what was forged.

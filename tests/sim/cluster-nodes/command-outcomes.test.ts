@@ -51,7 +51,7 @@ it('at whatever time a change is interrupted, the tool reports the true outcome'
       const asked = round % 2 === 0 ? leader : (cluster.nodes.find((node) => node !== leader) as SimulatedNode);
       const address = `node9:${9000 + 10 * round}`;
       const [status, text] = await interrupted(cluster, asked, ['add-member', address, 'standby'], 16 + 30 * round);
-      await cluster.advance(2000); // a request that went on would take effect in this time
+      await cluster.advance(2000); // a request that continued would take effect in this time
       const isMade = (await client.members()).some((member) => member.address === address);
       expect([round, status, text]).toEqual(
         isMade

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Two damaged files on one member. It is the only other member with the last acknowledged message, and the leader is
+ * Two corrupt files on one member. It is the only other member with the last acknowledged message, and the leader is
  * down. So it must not elect a leader with the member that lags, unless it still has that message.
  */
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';

@@ -38,7 +38,7 @@ it.each(['kill', 'power'] as const)(
       for (let attempt = 0; attempt < 3; attempt++) {
         const knownId = Math.max(...unnamedIds(cluster, node));
         node.start();
-        // The first snapshot is copied, and the second has begun.
+        // The first snapshot is copied, and the second has started.
         await cluster.until(() => unnamedIds(cluster, node).filter((id) => id > knownId).length === 2);
         if (kind === 'kill') {
           node.kill();

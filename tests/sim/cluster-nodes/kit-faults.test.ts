@@ -75,7 +75,7 @@ it('still sees a node whose driver has paused for longer than a client may be in
     await cluster.advance(7000);
     node.pause();
     await cluster.advance(3020);
-    // The driver goes on first. A part that ran before its next heartbeat would rightly time it out.
+    // The driver continues first. A part that ran before its next heartbeat would rightly time it out.
     node.resume();
     for (const part of ['archive', 'module', 'service'] as const) {
       node.pause(part);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hard cases of repair. In the first ones a damaged member and one that lags are a quorum, and must not elect a leader.
+ * Hard cases of repair. In the first ones a corrupt member and one that lags are a quorum, and must not elect a leader.
  */
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { variants } from '../../support/variants.ts';
@@ -42,7 +42,7 @@ async function loseCommitFileTwice(node: Node, cluster: Cluster): Promise<void> 
   node.disk.delete(COMMIT_FILE);
 }
 
-/** The leader dies, and the only other member with the last commit loses it. @returns the last answer. */
+/** The leader dies, and the only other member with the last commit loses it. @returns the last response. */
 async function loseLastCommit(
   cluster: Cluster,
   [leader, witness, lagging]: [Node, Node, Node],
@@ -100,7 +100,7 @@ it('a commit takes one sync on each member, and the other syncs go by time', () 
     const [commitCount, startMs] = [100, cluster.nowMs];
     for (let index = 0; index < commitCount; index++) {
       await client.request('x'.repeat(index % 2 === 0 ? 10 : 500), () => true);
-      // An answer needs only a majority. A third member that lags would sync two entries together.
+      // A response needs only a majority. A third member that lags would sync two entries together.
       await cluster.until(() => syncs.every((paths) => paths.filter((path) => path === SEGMENT).length > index));
     }
     // The sync marker is synced every 100 ms, and the member's record every second.
@@ -148,7 +148,7 @@ it('at sync level 0, a member with the only snapshot of a lost log raises an ala
 it('a member with an empty disk bootstraps no new cluster with one that has only seen the first election', () =>
   run(
     async (cluster, [leader, witness, lagging]) => {
-      // The kit starts a script after the first entry, so the cluster begins again here.
+      // The kit starts a script after the first entry, so the cluster starts again here.
       cluster.permitLoss();
       for (const node of cluster.nodes) {
         node.wipeDisk();

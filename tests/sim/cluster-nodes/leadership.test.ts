@@ -222,7 +222,7 @@ describe('a leader that clients cannot reach', () => {
     }));
 });
 
-// The requests are short, so the log still reaches the followers, and the leader goes on committing.
+// The requests are short, so the log still reaches the followers, and the leader keeps committing.
 describe('an MTU black hole that only a response hits', () => {
   const LONG_RESPONSE = 'x'.repeat(2000);
   const BURST_COUNT = 100;

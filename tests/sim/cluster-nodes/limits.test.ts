@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sizes and losses that a cluster must survive, on whole nodes in virtual time. Each run also compares all entries,
- * answers and snapshots of all members.
+ * responses and snapshots of all members.
  */
 import { simulate } from '@aeron/cluster/testing';
 import { SEED } from '../../support/seed.ts';

@@ -114,7 +114,7 @@ it('the dry run shows which survivor has an acknowledged call that neither knows
     await behind.stop();
     await client.add();
     cluster.nodes.map((node) => node.kill());
-    // A power cut can lose the commit position of the last second.
+    // A power failure can lose the commit position of the last second.
     synced.forEach(([path, bytes]) => void filesOf(ahead).write(path, bytes));
     cluster.permitLoss();
 
@@ -129,7 +129,7 @@ it('the dry run shows which survivor has an acknowledged call that neither knows
     behind.disk.flipBit('/data/archive/0-0.rec', 40);
     await expectRejection(cluster, behind, /is missing committed entries.*salvage/);
 
-    // One wrong bit hides the answered call from the ranking, though salvage can correct it.
+    // One wrong bit hides the acknowledged call from the ranking, though salvage can correct it.
     const flipBit = () => ahead.disk.flipBit('/data/archive/0-0.rec', committed + 40);
     flipBit();
     expect(await force(cluster, ahead, true)).toEqual([
@@ -157,7 +157,7 @@ it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
       await client.add();
       const survivor = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
       if (log === 'purged') {
-        survivor.wipeDisk(); // the log of a repaired member begins at the snapshots
+        survivor.wipeDisk(); // the log of a repaired member starts at the snapshots
         await cluster.recover();
       }
       await cluster.settle();

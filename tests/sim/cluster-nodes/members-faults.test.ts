@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Changes of the members that coincide with a snapshot, a damaged directory or a mistake of the operator. */
+/** Changes of the members that coincide with a snapshot, a corrupt directory or a mistake of the operator. */
 
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { MODULE_STATES } from '@aeron/cluster/consensus/states';

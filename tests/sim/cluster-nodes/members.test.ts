@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Members are added, promoted, moved and removed while a client goes on. `AERON_SIM_SEED=2` gives other runs. */
+/** Members are added, promoted, moved and removed while a client continues. `AERON_SIM_SEED=2` gives other runs. */
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';

@@ -90,7 +90,7 @@ const LARGE_TERMS = {
   'aeron.cluster.ingress.ipc.allowed': 'true',
 };
 
-/** Opens a session from the member's own machine, is answered, and closes it. */
+/** Opens a session from the member's own machine, gets a response, and closes it. */
 async function expectLocalService(cluster: SimulatedCluster): Promise<void> {
   const { aeron } = await cluster.awaitLeader();
   const responseLengths: number[] = [];

@@ -5,7 +5,7 @@ import { simulate } from '@aeron/cluster/testing';
 const START_US = 1_000_000;
 const DEADLINE_US = 86_400e6;
 
-/** Answers with the time, its unit, and the number of expired timers. */
+/** Responds with the time, its unit, and the number of expired timers. */
 function service(): ClusteredService {
   let cluster: Cluster;
   let expiredCount = 0;

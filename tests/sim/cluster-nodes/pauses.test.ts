@@ -59,7 +59,7 @@ async function expectNoPause(cluster: SimulatedCluster, call: () => Promise<unkn
       await cluster.until(() => {
         const position = leader.counter('COMMIT_POSITION')?.get();
         heldSteps = isHoldingLog(leader) && position === lastPosition ? heldSteps + 1 : 0;
-        holds[goal - 1] = heldSteps > 0 ? heldSteps : (holds[goal - 1] ?? 0); // the last count begins at the commit
+        holds[goal - 1] = heldSteps > 0 ? heldSteps : (holds[goal - 1] ?? 0); // the last count starts at the commit
         lastPosition = position;
         return cluster.nodes.every((node) => snapshotCount(node) === goal);
       });
@@ -122,7 +122,7 @@ function createLiveCounter() {
   return counter;
 }
 
-/** Begins a snapshot, and goes on with the log. @returns the count. */
+/** Starts a snapshot, and continues with the log. @returns the count. */
 async function countDuringSnapshot(cluster: SimulatedCluster, client: ClusterClient): Promise<number> {
   const leader = await cluster.awaitLeader();
   await cluster.until(() => cluster.requestSnapshot());

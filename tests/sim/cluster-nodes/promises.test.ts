@@ -27,7 +27,7 @@ function filesOf({ world }: Cluster, { errors, host }: Node): MemberFiles {
   });
 }
 
-/** Runs the member until it begins its first election. @returns its record at that moment. */
+/** Runs the member until it starts its first election. @returns its record at that moment. */
 async function recordAfterStart(cluster: Cluster, node: Node) {
   node.crashOnElectionState('CANVASS', 'kill');
   node.start();

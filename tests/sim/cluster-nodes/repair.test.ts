@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Damaged files on whole nodes. The kit fails a run in which a node exits, or a service gets a changed entry. */
+/** Corrupt files on whole nodes. The kit fails a run in which a node exits, or a service gets a changed entry. */
 import type { ClusterClient } from '@aeron/cluster';
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { readProblems } from '@aeron/cluster/status/readiness';

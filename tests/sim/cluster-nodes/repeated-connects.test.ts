@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client retries its connect request while it has no answer. The leader may have opened the session by then. */
+/** A client retries its connect request while it has no response. The leader may have opened the session by then. */
 
 import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';

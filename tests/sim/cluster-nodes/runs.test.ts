@@ -11,7 +11,7 @@ import { variants } from '../../support/variants.ts';
 const MESSAGE_COUNT = 1500;
 const SHORT_TERMS = 'aeron:udp?term-length=64k';
 
-/** Answers each message several times, so that the egress is the narrowest stream. Some answers are claimed. */
+/** Responds to each message several times, so that the egress is the narrowest stream. Some responses are claimed. */
 const COPY_COUNT = 3;
 function service(): ClusteredService {
   return {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Damage in the files of a service costs only the blocks that it has hit. See docs/internals/recovery.md#service-files.
+ * Corruption in the files of a service costs only the blocks that it has hit. See
+ * docs/internals/recovery.md#service-files.
  */
 import { BACKUP, BackupFixture, VAULT } from './backup/backup-fixture.ts';
 import { hasReported } from './counter-service.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The long tests of a service's files: random faults, ten idle minutes, and a power cut at each step of a copy. */
+/** The long tests of a service's files: random faults, ten idle minutes, and a power failure at each step of a copy. */
 import { createHash } from 'node:crypto';
 import { simulate } from '@aeron/cluster/testing';
 import { SEED } from '../../support/seed.ts';

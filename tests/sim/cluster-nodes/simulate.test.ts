@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The test kit itself. The other files of this folder use it on the cluster. */
+/** The test kit itself. The other files of this directory use it on the cluster. */
 import type { ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
 import { SimulatedLag } from '@aeron/core/platform/sim/simulated-threads';

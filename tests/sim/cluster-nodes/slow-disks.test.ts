@@ -13,7 +13,7 @@ interface Scene {
   readonly leader: SimulatedNode;
 }
 
-/** No member has timed a slow sync when the script begins. */
+/** No member has timed a slow sync when the script starts. */
 function play(script: (scene: Scene) => Promise<void>, { nodes = 3, stepMs = 16, syncMs = SLOWEST_SYNC_MS } = {}) {
   return simulate({ service: createCounter, nodes, stepMs }, async (cluster) => {
     const client = await cluster.connect();

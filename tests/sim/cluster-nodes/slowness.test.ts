@@ -10,7 +10,7 @@ import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { count, createCounter, expectCount } from './counter-service.ts';
 import { giveKeys } from './swarm/keys.ts';
 
-/** With a tenth of a processor, a repair takes about a minute, which is all that `settle` waits. */
+/** With a tenth of a CPU, a repair takes about a minute, which is all that `settle` waits. */
 const RETURN_LIMIT_MS = 70_000;
 
 const followerOf = ({ leader, nodes }: SimulatedCluster) => nodes.find((node) => node !== leader) as SimulatedNode;

@@ -22,8 +22,9 @@ class TallyService implements ClusteredService {
     }
   }
 
-  /** Clients send `index padding`, with increasing indexes. The first service answers `index count`.
-   * A number in place of the padding is the time that the message takes, in ms.
+  /**
+   * Clients send `index padding`, with increasing indexes. The first service responds with `index count`. A number in
+   * place of the padding is the time that the message takes, in ms.
    */
   onSessionMessage(
     session: ClientSession | undefined,
@@ -60,7 +61,7 @@ class TallyService implements ClusteredService {
       if (state.messages % 5 === 0) {
         const delay = TIMER_DELAY_MS * UNITS_PER_MS[this.#cluster.timeUnit ?? 'MILLIS'];
         state.timers.push(state.messages);
-        this.#cluster.scheduleTimer(state.messages, time + 1000 * delay); // is moved at once
+        this.#cluster.scheduleTimer(state.messages, time + 1000 * delay); // is moved immediately
         this.#cluster.scheduleTimer(state.messages, time + delay);
       }
     }

@@ -49,7 +49,7 @@ it('a rolling upgrade to another minor version stops at the first member, and on
     await cluster.settle();
     expect(await count(await cluster.connect())).toBe(3);
 
-    first.wipeDisk(); // it must begin after the old entries
+    first.wipeDisk(); // it must start after the old entries
     await cluster.recover();
     expect([first.isRunning, first.service.count]).toEqual([true, 3]);
   }));

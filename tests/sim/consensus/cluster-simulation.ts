@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A whole cluster under a seed: 3, 5 or 7 members with the real consensus rules, and clients that write and read a
- * register. Members crash, lose power or stand still; the network loses, delays and duplicates messages, and breaks in
- * one or both directions; disks and services are slow; operators suspend, take snapshots and shut down. After each
- * period of faults everything heals, and the cluster must soon serve its clients again.
+ * register. Members crash, lose power or stall; the network loses, delays and duplicates messages, and breaks in one or
+ * both directions; disks and services are slow; operators suspend, take snapshots and shut down. After each period of
+ * faults everything heals, and the cluster must soon serve its clients again.
  */
 import type { ControlAction } from '@aeron/cluster/consensus/inputs';
 import type { SimulatedRun } from '../scenarios.ts';

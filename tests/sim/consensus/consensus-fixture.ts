@@ -90,7 +90,7 @@ export class ConsensusFixture {
   readonly #byMemberId: (MemberProcess | undefined)[];
   #processes: readonly MemberProcess[] = [];
   #sessionCount = 0;
-  /** Members with new disks that wait for the answers of the others, and since when. */
+  /** Members with new disks that wait for the responses of the others, and since when. */
   readonly #probeStartsMs = new Map<number, number>();
 
   constructor(seed: number, { memberCount, javaMemberIds = [], settings = {}, syncsVotes = true }: FixtureOptions) {
@@ -303,7 +303,7 @@ export class ConsensusFixture {
       const disk = this.disks[memberId] as MemberDisk;
       disk.isRejoining = plan.isRejoining;
       disk.storeCandidateTerm(plan.candidateTermId, true);
-      this.network.drain(memberId); // real streams are ordered, so the answers come after all older messages
+      this.network.drain(memberId); // real streams are ordered, so the responses come after all older messages
       this.#probeStartsMs.delete(memberId);
       this.start(memberId);
     }

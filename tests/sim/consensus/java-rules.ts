@@ -70,7 +70,7 @@ class OwnLog {
     return this.#terms.find(({ leadershipTermId }) => leadershipTermId > termId);
   }
 
-  /** A term that is not in the log yet begins at its end. */
+  /** A term that is not in the log yet starts at its end. */
   baseOf(termId: number): number {
     return (
       this.#terms.find(({ leadershipTermId }) => leadershipTermId === termId)?.termBaseLogPosition ??
@@ -81,7 +81,7 @@ class OwnLog {
 
 /** How a follower gets the log of its leader: it copies earlier terms, catches up, and then takes the live log. */
 class LogJoin {
-  /** Where the leader's term begins. */
+  /** Where the leader's term starts. */
   termBase = 0;
   /** The term that is being copied; undefined if the copy only completes the last term of the own log. */
   copyTerm: LogTerm | undefined;
@@ -140,7 +140,7 @@ class StateClock {
     this.#sentMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Whether the message of this state is to be sent now. The first one is due at once. */
+  /** Whether the message of this state is to be sent now. The first one is due immediately. */
   isDue(intervalMs: number): boolean {
     const isDue = this.nowMs - this.#sentMs >= intervalMs;
     if (isDue) {

@@ -40,7 +40,7 @@ export class EntryLog {
     return this.startPosition + this.entries.length * ENTRY_LENGTH;
   }
 
-  /** The entry that begins at this position. */
+  /** The entry that starts at this position. */
   at(position: number): LogEntry | undefined {
     return this.entries[(position - this.startPosition) / ENTRY_LENGTH];
   }

@@ -29,9 +29,9 @@ export class MemberProcess {
   readonly rules: ConsensusView;
   readonly service: SimulatedService;
   readonly disk: MemberDisk;
-  /** While the process is suspended, and later finds that time has gone on. */
+  /** While the process is suspended, and later finds that time has continued. */
   stalledUntilMs = 0;
-  /** Of disk and services, for everything that this member begins. */
+  /** Of disk and services, for everything that this member starts. */
   slownessMaxMs = 5;
   control: ControlAction | undefined;
   publication: Publication | undefined;

@@ -26,7 +26,7 @@ describe("Raft's figure 8: an entry of an old term is on a majority, and yet not
     cluster.until('the election of member 4', () => cluster.member(4).rules.role === 'LEADER');
     cluster.kill(4);
 
-    // Member 1 is elected next. Members 2 and 3 copy the old entry and say so, but receive nothing more: they don't
+    // Member 1 is elected next. Members 2 and 3 copy the old entry and report it, but receive nothing more: they don't
     // store the term.
     cluster.partition([1, 2, 3]);
     cluster.preferredLeaderId = 1;
@@ -83,7 +83,7 @@ it('does not count the longer log of a returning leader as a copy of the new one
   const entry = cluster.write(1);
   cluster.until('an entry that only member 1 has', () => cluster.has(1, entry));
 
-  // Member 2 says how long its log is. It must discard its own entries before its position means anything.
+  // Member 2 reports how long its log is. It must discard its own entries before its position means anything.
   cluster.start(2);
   cluster.until('an answer of member 2', () => cluster.isApplied(entry));
   expect(cluster.has(2, entry)).toBe(true);
@@ -108,7 +108,7 @@ it('does not support an earlier leader after a vote for a later one', () => {
   cluster.until('the election of member 2', () => cluster.member(2).rules.role === 'LEADER');
   expect(cluster.member(1).rules.electionState).toBe('FOLLOWER_BALLOT');
 
-  // Before member 1 hears of the new leader it receives from the old one. With its help that one could commit what the
+  // Before member 1 learns of the new leader it receives from the old one. With its help that one could commit what the
   // new one doesn't have.
   cluster.partition([0, 1], [2]);
   const entry = cluster.write(0);

@@ -98,7 +98,7 @@ export class ScriptedCluster extends ConsensusFixture {
     this.untilCaughtUp();
   }
 
-  /** Runs until all members that are up have applied the same log, and nothing is on its way. */
+  /** Runs until all members that are up have applied the same log, and nothing is in flight. */
   untilCaughtUp(): void {
     this.until('the same log on all members', () => {
       const end = this.leaders.at(-1)?.publication?.log.endPosition;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The hostile client against a whole member with a typed service. An honest client goes on, and each of its commands is
- * applied once.
+ * The hostile client against a whole member with a typed service. An honest client continues, and each of its commands
+ * is applied once.
  */
 
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Mutated handshakes and encrypted datagrams at both ends of a session that is made again and again. Half of the
- * handshakes get a valid mac1, as from an attacker who knows the public keys. A trusted key also sends random payloads.
+ * Mutated handshakes and encrypted datagrams at both ends of a session that is made repeatedly. Half of the handshakes
+ * get a valid mac1, as from an attacker who knows the public keys. A trusted key also sends random payloads.
  */
 
 import type { SeededRandom } from '@aeron/core/internal-testing';

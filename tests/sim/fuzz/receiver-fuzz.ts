@@ -37,7 +37,7 @@ export function fuzzReceiver(seed: number, count: number): void {
       possible += verdict === 'valid' ? 0 : 1;
     }
     if (harness.images.length >= IMAGE_LIMIT) {
-      harness.imageOptions = undefined; // like a conductor without memory: it never answers
+      harness.imageOptions = undefined; // like a conductor without memory: it never responds
     }
     const before = harness.counter('INVALID_PACKETS');
     harness.world.step(BATCH_NS);

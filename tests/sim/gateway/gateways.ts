@@ -66,7 +66,7 @@ class Pipe {
     this.setPaused(this.isPaused);
   }
 
-  /** Loses what is on its way. */
+  /** Loses what is in flight. */
   reset(): void {
     this.#frames.splice(0, this.#frames.length, null);
     this.setPaused(false);

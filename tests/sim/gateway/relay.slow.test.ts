@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sessions that share the streams of a gateway keep their own rights, time slices and order. See
+ * Sessions that share the streams of a gateway keep their own permissions, time slices and order. See
  * docs/internals/typed-services.md#the-gateway.
  */
 

@@ -14,7 +14,7 @@ import { HOSTILE_HOST } from './hostile-fixture.ts';
 
 export const CALL_NAMES = Object.keys(BUILT_IN_CALLS) as BuiltInName[];
 
-/** The names of one round of an attack, and the fields of the answers in it, such as epochs and leases. */
+/** The names of one round of an attack, and the fields of the responses in it, such as epochs and leases. */
 export interface Known {
   readonly topic: string;
   readonly consumer: string;
@@ -26,7 +26,7 @@ export interface Known {
 
 type Candidate = (known: Known) => unknown;
 
-/** What a round knows before its first answer. The lease is a guess. */
+/** What a round knows before its first response. The lease is a guess. */
 export const GUESSES: Known = { topic: 't', consumer: 'c', instance: 1, lease: 1, ids: [0] };
 
 const constants = (...values: unknown[]): Candidate[] => values.map((value) => () => value);

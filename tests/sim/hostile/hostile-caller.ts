@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The hostile client at the level of calls. `HostileClient` attacks streams and sessions. This one has an ordinary
- * session, because it must read long answers, and repeats a few built-in calls in bulk under ever new names.
+ * session, because it must read long responses, and repeats a few built-in calls in bulk under ever new names.
  */
 import type { ClusterClient } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
@@ -29,7 +29,7 @@ import { chooseInput, GUESSES, type Known } from './call-inputs.ts';
 const SECRET = 7;
 /** This many rounds run concurrently. */
 const WAVE_COUNT = 40;
-/** Some queries wait, and some duplicates get no answer. So it goes on after this long without a response. */
+/** Some queries wait, and some duplicates get no response. So it continues after this long without a response. */
 const TIMEOUT_MS = 400;
 const PADDING = new Uint8Array(12_000);
 /** Invalid requests that share a list with a valid command. */
@@ -76,14 +76,14 @@ type RequestMaker = (id: number, known: Known) => readonly unknown[];
 export class HostileCaller {
   /** The calls that have succeeded, and the topics of their rounds. */
   readonly successes: { readonly name: BuiltInName; readonly topic: string }[] = [];
-  /** How often each code was the answer. */
+  /** How often each code was the response. */
   readonly codes = new Map<string, number>();
   /** The bytes that it has sent and received. */
   length = 0;
   readonly #cluster: SimulatedCluster;
   readonly #client: ClusterClient;
   readonly #random: SeededRandom;
-  /** The ids that it waits for. A later answer still reaches its handler. */
+  /** The ids that it waits for. A later response still reaches its handler. */
   readonly #pending = new Set<number>();
   readonly #handlers = new Map<number, (outcome: Outcome) => void>();
   #clientId = 0;
@@ -128,7 +128,7 @@ export class HostileCaller {
     const inputOf = chooseInput(this.#random, name, isGreedy);
     if (kind === 'request') {
       const [type] = Object.entries(REQUEST_NAMES).find(([, each]) => each === name) ?? [];
-      // With a random id, the answer to this request would be mistaken for that of another call.
+      // With a random id, the response to this request would be mistaken for that of another call.
       return (id) => [
         Number(type),
         ...Object.entries(inputOf({ ...GUESSES, ...HELLO_FIELDS })).map(([field, value]) =>
@@ -149,7 +149,7 @@ export class HostileCaller {
     };
   }
 
-  /** Makes a request, and lets the round learn from its answer. */
+  /** Makes a request, and lets the round learn from its response. */
   #prepare(name: BuiltInName, requestOf: RequestMaker, known: Known): readonly unknown[] {
     const id = this.#nextId++;
     this.#pending.add(id);
@@ -168,7 +168,7 @@ export class HostileCaller {
     return requestOf(id, known);
   }
 
-  /** Sends the requests, and waits for their answers. */
+  /** Sends the requests, and waits for their responses. */
   async #exchange(
     name: BuiltInName,
     requests: readonly (readonly unknown[])[],

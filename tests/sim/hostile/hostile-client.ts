@@ -18,7 +18,7 @@ import {
 } from '../../../packages/cluster/src/protocol/message-writer.ts';
 import { FLAGS, frame, HEADER_LENGTH, PAYLOAD_LENGTH, RawStream } from './raw-stream.ts';
 
-/** The session ids of its streams, and the stream ids of its replies, begin here. */
+/** The session ids of its streams, and the stream ids of its replies, start here. */
 export const FIRST_HOSTILE_ID = 0x4000_0000;
 const INGRESS_STREAM_ID = 101;
 const ARCHIVE_STREAM_ID = 10;
@@ -54,7 +54,7 @@ export interface HostileOptions {
   readonly random: SeededRandom;
   /** `host:port` of the socket. */
   readonly endpoint: string;
-  /** `host:port` of a host that never answers. */
+  /** `host:port` of a host that never responds. */
   readonly victim: string;
   readonly ingresses: readonly SocketAddress[];
   readonly archives: readonly SocketAddress[];
@@ -73,7 +73,7 @@ export class HostileClient {
   /** Bytes of the datagrams that have named the victim. */
   reflectedLength = 0;
   openedCount = 0;
-  /** The messages of error frames and of refused sessions. */
+  /** The messages of error frames and of rejected sessions. */
   readonly rejections = new Set<string>();
   readonly #options: HostileOptions;
   readonly #random: SeededRandom;
@@ -170,7 +170,7 @@ export class HostileClient {
   }
 
   /**
-   * Sends valid calls as fast as its streams take them, on all sessions. From then on it reads none of their answers.
+   * Sends valid calls as fast as its streams take them, on all sessions. From then on it reads none of their responses.
    *
    * @returns whether it has a session.
    */

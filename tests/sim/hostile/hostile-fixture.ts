@@ -19,7 +19,7 @@ const MAX_MEMORY = 12 * 1024 * KIB;
 const MAX_STREAMS = 96;
 /** A publisher can pass its limit by one message. */
 const MEMORY_TOLERANCE = MAX_TERM_LENGTH;
-/** Bytes to an address that never answers, for each byte of a request. */
+/** Bytes to an address that never responds, for each byte of a request. */
 const MAX_AMPLIFICATION = 7;
 /** Its first sessions come before it has used up its streams. */
 const FIRST_SESSIONS_MS = 600;

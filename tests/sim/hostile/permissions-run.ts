@@ -36,7 +36,7 @@ const RIGHTS: readonly PermissionsPlan['rights'][] = [
   CREATOR,
   [...CREATOR, 'share'],
 ];
-/** Most calls do something only if a consumer exists, or holds messages. So a round begins with one of these. */
+/** Most calls do something only if a consumer exists, or holds messages. So a round starts with one of these. */
 const OPENINGS: readonly (readonly BuiltInName[])[] = [
   [],
   ['aeron.acquire'],
@@ -57,7 +57,7 @@ const SLIP_RATE = 0.3;
 /** A process runs one seed at a time. */
 const memory = new MemoryPool();
 
-/** @param slipRate how often it goes beyond its rights, or mutates its calls. */
+/** @param slipRate how often it goes beyond its permissions, or mutates its calls. */
 function chooseAttack(random: SeededRandom, rights: PermissionsPlan['rights'], slipRate: number): Attack {
   const usable = rights.includes('create') ? ['open-#', 'open-#', 'open-own'] : ['open'];
   const may = (right: TopicPermission): boolean => rights.includes(right) || random.chance(slipRate);
@@ -130,7 +130,7 @@ export class PermissionsRun implements SimulatedRun {
         prepare: (cluster) => prepare(cluster, plan),
         log: (line) => void this.trace.push(line),
         memory,
-        allowsServiceErrors: true, // The script judges them.
+        allowsServiceErrors: true, // The script evaluates them.
       },
       async (simulation) => {
         this.world = simulation.cluster.world;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The course of the scenario `rights`, and its invariants. They use only answers, counters and the free disk space. */
+/**
+ * The course of the scenario `rights`, and its invariants. They use only responses, counters and the free disk space.
+ */
 
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { isAeronError } from '@aeron/core/internal';
@@ -92,7 +94,7 @@ export function prepare(cluster: SimulatedCluster, { role, disk }: PermissionsPl
 /** The sum of docs/reference/TOPICS.md#quotas-and-the-size-of-the-disk, for the settings of this scenario. */
 function neededDiskLength({ attacks }: PermissionsPlan): number {
   const consumerCount = attacks.reduce((sum, { roundCount }) => sum + roundCount, 0);
-  // Ids, answers and held messages get 1/32 of the disk each, and leases a quarter of that.
+  // Ids, responses and held messages get 1/32 of the disk each, and leases a quarter of that.
   const snapshotLength = 3.25 * (FIRST_DISK_LENGTH / 32) + consumerCount * 8 * KIB;
   // With the long steps of this scenario, a snapshot takes seconds. A whole attack can enter the log meanwhile.
   const logLength = SNAPSHOT_LOG_BYTES + MAX_ATTACK_LENGTH;
@@ -203,7 +205,7 @@ async function furnish(cluster: SimulatedCluster, owner: Client): Promise<Topic>
   return diary;
 }
 
-/** All that the rights of the hostile key don't let it change, as a member sees it. */
+/** All that the permissions of the hostile key don't let it change, as a member sees it. */
 async function protectedState(operator: Client, rights: readonly TopicPermission[]): Promise<string> {
   const state: unknown[] = [(await operator.status()).memoryLimits, await operator.admin.grants()];
   const mayAdd = rights.includes('create') || rights.includes('consume');

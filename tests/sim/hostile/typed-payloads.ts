@@ -28,7 +28,7 @@ export function typedPayloads(random: SeededRandom, names: { command: string; qu
       clientIds.set(session, result);
     }
     const clientId = clientIds.get(session);
-    // It never releases an answer.
+    // It never releases a response.
     const command = (key: string | null, value: unknown) => [
       1,
       nextId++,

@@ -110,7 +110,7 @@ export class LimitedDriver {
     }
   }
 
-  /** @throws RegistrationError if the driver refuses the publication. */
+  /** @throws RegistrationError if the driver rejects the publication. */
   add(channel: string, subscribed = channel): Stream {
     const { aeron } = this;
     const streamId = this.#nextStreamId++;

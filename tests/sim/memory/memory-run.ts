@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Streams whose logs are together far longer than the shared memory, which a drawn file system and a drawn memory limit
- * bound. None may be refused, the pages in use must stay within the smaller of both whichever subscriber stops reading,
- * and each stream must move again when it is read. Then a peer attacks drivers with the same sizes.
+ * bound. None may be rejected, the pages in use must stay within the smaller of both whichever subscriber stops
+ * reading, and each stream must move again when it is read. Then a peer attacks drivers with the same sizes.
  */
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/internal-testing';
 import { expectThat } from '../model/expect.ts';

@@ -28,7 +28,7 @@ export class ClientTimeouts {
   }
 
   /**
-   * A client has stopped before its first answer. If the disk is too full for its request, the driver never knows it.
+   * A client has stopped before its first response. If the disk is too full for its request, the driver never knows it.
    */
   onStoppedWithoutResponse(firstRequestNs: number): void {
     this.#firstRequestTimesNs.push(firstRequestNs);

@@ -28,14 +28,14 @@ export interface HeldCounter {
   value: number;
 }
 
-/** A request without an answer so far. */
+/** A request without a response so far. */
 interface PendingAdd {
   readonly kind: 'publication' | 'exclusive' | 'subscription' | 'counter' | 'static';
   readonly registrationId: number;
-  /** Expected message of the refusal, for requests that must be refused. */
+  /** Expected message of the rejection, for requests that must be rejected. */
   readonly rejection: RegExp | undefined;
   readonly sentNs: number;
-  /** Virtual time at which the client could first see the answer. */
+  /** Virtual time at which the client could first see the response. */
   waitsSinceNs: number;
 }
 
@@ -183,7 +183,7 @@ export class ClientNode {
     this.#forget();
   }
 
-  /** Closes the client. The process goes on, so that leaked resources are detected at the end. */
+  /** Closes the client. The process continues, so that leaked resources are detected at the end. */
   close(): void {
     this.#abandonPublishers();
     for (const subscriber of this.subscribers) {
@@ -315,7 +315,7 @@ export class ClientNode {
     }
   }
 
-  /** @returns whether the driver has answered. */
+  /** @returns whether the driver has responded. */
   #collect(add: PendingAdd): boolean {
     try {
       const hasResponded = this.#take(add);

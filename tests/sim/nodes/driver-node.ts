@@ -65,7 +65,7 @@ export class DriverNode {
     return this.options.directory;
   }
 
-  /** A client cancels a request that the driver has refused meanwhile, so there is nothing to remove. */
+  /** A client cancels a request that the driver has rejected meanwhile, so there is nothing to remove. */
   onWithdrawn(kind: 'publication' | 'subscription', registrationId: number): void {
     this.#withdrawals.add(`unknown ${kind}: ${registrationId}`);
   }
@@ -88,7 +88,8 @@ export class DriverNode {
 
   /**
    * @param isDiskFull whether the disk may have no space for its files.
-   * @returns whether a driver runs now. It takes over from a killed one at once, because that one's process is gone.
+   * @returns whether a driver runs now. It takes over from a killed one immediately, because that one's process is
+   * gone.
    */
   async start(isDiskFull = false): Promise<boolean> {
     const { hostName } = this.options;

@@ -30,7 +30,7 @@ export class Subscriber {
   readonly wishes: SubscriberOptions;
   /** Image id → its follower. */
   readonly followers = new Map<number, ImageFollower>();
-  /** Undefined until the driver has answered. */
+  /** Undefined until the driver has responded. */
   subscription: Subscription | undefined;
   isClosing = false;
   /** Checked bytes of payload of closed images. */

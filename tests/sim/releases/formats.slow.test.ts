@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a newer release has written is refused by name, and nothing repairs or skips it. See
+ * What a newer release has written is rejected by name, and nothing repairs or skips it. See
  * docs/internals/typed-services.md#formats.
  */
 import { readFileSync } from 'node:fs';
@@ -51,7 +51,7 @@ const CHECKPOINT_ROW: Row = [FORMATS.checkpoint, '/data/billing.checkpoint'];
 const run = (nodes: number, script: (cluster: SimulatedCluster) => Promise<void>) =>
   runService({ rules: () => shop.rules }, { nodes, allowsNodeFailures: true }, script);
 
-/** Raises one format header for a while. @param attempt gets the message of the refusal, and must change no file. */
+/** Raises one format header for a while. @param attempt gets the message of the rejection, and must change no file. */
 async function withNewer(cluster: SimulatedCluster, [format, path, offset]: Row, attempt: (text: string) => unknown) {
   const { files } = cluster.world.platform(HOST);
   const old = files.kind(path) === 'file' ? Uint8Array.from(files.read(path)) : undefined;

@@ -37,10 +37,10 @@ export const shop = shopV1.upgrade({ version: 2, activation: 'manual' });
 
 type Client = ClientOf<typeof shop>;
 
-/** A refusal is a result too. */
+/** A rejection is a result too. */
 const attempt = (call: Promise<unknown>) => call.catch(({ code }) => code);
 
-/** Makes each built-in call but `announce` and `activate`, on topics whose names begin with `name`. */
+/** Makes each built-in call but `announce` and `activate`, on topics whose names start with `name`. */
 export async function useEverything(cluster: SimulatedCluster, name: string): Promise<void> {
   const client = await connect(cluster, shop);
   const { admin } = client;
@@ -135,7 +135,7 @@ async function useRawCalls(cluster: SimulatedCluster, topic: string): Promise<vo
   const send = ([name, input]: [string, object]) => calls.command(name, undefined, input);
   const { epoch } = (await send(valid('aeron.acquire', { topic }))) as { epoch: number };
   await send(valid('aeron.commitLate', { topic, epoch }));
-  // It is refused, because a snapshot would follow it. `loseMessage` makes one that succeeds.
+  // It is rejected, because a snapshot would follow it. `loseMessage` makes one that succeeds.
   await attempt(send(valid('aeron.acceptLoss', { topic })));
   const queries = CALL_NAMES.filter(isBuiltInQuery).map((name) => [QUERY, 1000, ...valid(name)]);
   for (const message of [[STATUS, 1000], ...queries]) {

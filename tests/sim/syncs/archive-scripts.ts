@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a running archive guarantees for power cuts. power-loss-archive.ts explains the states. */
+/** What a running archive guarantees for power failures. power-loss-archive.ts explains the states. */
 import type { ArchiveOptions } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/client/recording/integrity';
 import { ARCHIVE_DIRECTORY } from '@aeron/archive/testing/archive-fixture';
@@ -30,7 +30,7 @@ function inModes(
   }));
 }
 
-/** Sends while earlier syncs are running, and goes on into the second segment. */
+/** Sends while earlier syncs are running, and continues into the second segment. */
 async function recordAcrossSegments(archive: PowerLossArchive, cuts: PowerCuts, mode: Mode): Promise<void> {
   cuts.confirm('a*( unused)?');
   await archive.begin();

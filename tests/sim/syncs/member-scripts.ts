@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the files in a member's directory guarantee for power cuts. */
+/** What the files in a member's directory guarantee for power failures. */
 import { ArchiveError } from '@aeron/archive';
 import type { MemberPolicy } from '@aeron/cluster/config/member-policy';
 import { requireAccessChecks } from '@aeron/cluster/files/access-checks';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Leaves out each sync one at a time. The other tests of this folder show that the scripts pass with all syncs. */
+/** Skips each sync one at a time. The other tests of this directory show that the scripts pass with all syncs. */
 import { RECORDING_SCRIPTS, SEGMENT_SCRIPTS } from './archive-scripts.ts';
 import { MEMBER_SCRIPTS } from './member-scripts.ts';
 import { NODE_SCRIPTS } from './node-scripts.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What whole nodes, their backups and cluster-tool guarantee for power cuts. */
+/** What whole nodes, their backups and cluster-tool guarantee for power failures. */
 import { crc32 } from 'node:zlib';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { storedRecordings } from '@aeron/archive/storage/stored-recordings';
@@ -37,7 +37,7 @@ function afterSnapshot(run: (vault: BackupHost, cuts: PowerCuts) => Promise<void
     });
 }
 
-/** Lists the ids of the restore points. @throws if a part is missing or damaged. */
+/** Lists the ids of the restore points. @throws if a part is missing or corrupt. */
 function readPoints({ files }: Platform): string {
   const { points, parts, corruptIds } = new BackupDirectory(files, BACKUP).load();
   for (const part of points.flatMap(partsOf)) {

@@ -91,8 +91,8 @@ export class PowerCuts {
 }
 
 /**
- * The system may write any unsynced file or directory early. So a power cut keeps none of them, only one, all but one,
- * or parts of each.
+ * The system may write any unsynced file or directory early. So a power failure keeps none of them, only one, all but
+ * one, or parts of each.
  */
 function crashesOf({ disk }: SimulatedHost): Map<string, (copy: SimulatedHost) => void> {
   const files = disk.filesBelow('/').filter((path) => disk.file('stat', path).hasUnsynced);

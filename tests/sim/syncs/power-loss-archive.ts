@@ -2,7 +2,7 @@
 /**
  * A real archive whose power is cut at each step. Its state is a string with one letter for each message, such as
  * `--aab,cc` for two recordings. A dash is a message before the start position. ` damaged` follows a recording whose
- * damage is known, and ` unused` ends the string if a segment file belongs to no recording.
+ * corruption is known, and ` unused` ends the string if a segment file belongs to no recording.
  */
 import type { ArchiveClient, ArchiveOptions } from '@aeron/archive';
 import type { ArchiveEvents } from '@aeron/archive/common/archive-events';
@@ -22,13 +22,13 @@ export const FRAME_LENGTH = 8192;
 export const SEGMENT_LENGTH = 8 * FRAME_LENGTH;
 const CHANNEL = 'aeron:ipc?term-length=64k|mtu=8192';
 const SETTINGS = { archiveDirectoryName: ARCHIVE_DIRECTORY, catalogCapacity: 4096, segmentFileLength: SEGMENT_LENGTH };
-/** A sync takes longer than an answer, so that an answer that does not wait for it comes too early. */
+/** A sync takes longer than a response, so that a response that does not wait for it comes too early. */
 const SYNC_MS = 12;
 
 const messageOf = (letter: string): string => letter.repeat(FRAME_LENGTH - 32);
 
 export class PowerLossArchive extends ProtectedFixture {
-  /** Damages the disk after each power cut, before the archive starts. */
+  /** Corrupts the disk after each power failure, before the archive starts. */
   corruption: ((disk: SimulatedHost['disk']) => void) | undefined;
   #active!: { readonly publication: Publication; readonly recordingId: number };
 
@@ -55,7 +55,7 @@ export class PowerLossArchive extends ProtectedFixture {
     return this.stage.settle(request(this.client));
   }
 
-  /** Begins a recording at a message of a segment. */
+  /** Starts a recording at a message of a segment. */
   async begin(segmentIndex = 0, messageIndex = 0): Promise<void> {
     const channel = `${CHANNEL}|init-term-id=0|term-id=${segmentIndex}|term-offset=${messageIndex * FRAME_LENGTH}`;
     const { publication, recording } = await this.ask((client) => client.addRecordedPublication(channel, 1001));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the catalog, the commit files, the archive's tools and the helpers of core guarantee for power cuts. */
+/** What the catalog, the commit files, the archive's tools and the helpers of core guarantee for power failures. */
 import { CheckpointFile } from '@aeron/archive/client/following/checkpoint';
 import { MARK_FILE_LAYOUT } from '@aeron/archive/server/base/archive-mark-file';
 import { Catalog } from '@aeron/archive/storage/catalog';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Damage in the files of a topic costs only the messages that it has hit. See docs/internals/typed-services.md#topics.
+ * Corruption in the files of a topic costs only the messages that it has hit. See
+ * docs/internals/typed-services.md#topics.
  */
 import { FileWindow, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-blocks';
 import type { Topic } from '@aeron/typed';

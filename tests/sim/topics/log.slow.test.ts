@@ -292,7 +292,7 @@ it('a publish waits for as long as its timeout specifies, also beside those with
     await orders.publish('first');
     cluster.nodes.forEach((node) => void node.kill());
     const outcomes: Promise<unknown>[] = [];
-    // So many that some are on their way, and the others wait in the client.
+    // So many that some are in flight, and the others wait in the client.
     for (const n of range(24)) {
       const published = orders.publish(`${n}`, n % 2 === 0 ? { timeoutMs: 200_000 } : {});
       outcomes.push(published.then(() => 'stored').catch(({ code }) => code));

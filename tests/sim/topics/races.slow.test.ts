@@ -92,7 +92,7 @@ it('a read continues at a leader whose terms are shorter than those of the one b
     const offsets: number[] = [];
     for await (const { offset } of own.read({ end: 'now' })) {
       if (offsets.push(offset) === 20) {
-        first.kill(); // the next reads are on their way
+        first.kill(); // the next reads are in flight
       }
     }
     expect(offsets).toEqual(range(100));

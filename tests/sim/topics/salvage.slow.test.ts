@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A single server with a damaged log or snapshot names a command, and works after it. See
+ * A single server with a corrupt log or snapshot names a command, and works after it. See
  * docs/internals/recovery.md#salvage.
  */
 import type { ClusterToolOptions } from '@aeron/cluster';
@@ -119,7 +119,7 @@ it('a dry run changes nothing, and an interrupted salvage can be repeated', () =
     node.disk.overwrite(...placeOf(node, 75), GARBAGE);
     expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/discarded: lostBytes=\d+/);
     await expectRejection(stage, node);
-    await stage.cluster.advance('11s'); // a power cut can bring back the last heartbeat in the mark file
+    await stage.cluster.advance('11s'); // a power failure can bring back the last heartbeat in the mark file
     let killAfterMs = 1;
     for (; !(await salvage(stage, node, {}, killAfterMs)).isDone && killAfterMs < 200; killAfterMs += 4) {
       node.losePower();

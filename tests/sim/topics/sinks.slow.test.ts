@@ -69,7 +69,7 @@ it('each message has one effect, in order, through failovers, crashes of the sin
         await cluster.awaitLeader();
         leader.start();
       }
-      // Its commands are on their way, and it gets no chance to say how far it is.
+      // Its commands are in flight, and it gets no chance to report how far it is.
       await sinkProgram.client.cluster.close();
       await sinking;
       expect(round > 0 || (await offset()) < 400).toBe(true);

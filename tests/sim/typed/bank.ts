@@ -25,7 +25,7 @@ function add({ state, fail }: Context, id: string, amount: bigint): void {
   state.accounts.set(id, { balance: balance + amount });
 }
 
-/** The check comes last, so that a refusal has much to undo. */
+/** The check comes last, so that a rejection has much to undo. */
 function transfer(context: Context, { id, from, to, amount }: v.InferOutput<typeof Transfer>, fee: bigint) {
   context.state.applied.set(id, (context.state.applied.get(id) ?? 0) + 1);
   context.emit('transferred', { id, fee });

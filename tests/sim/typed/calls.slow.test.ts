@@ -12,7 +12,7 @@ import { bankV1, bankWith, pay } from './bank.ts';
 
 const notApplied = (code: string) => ({ code, outcome: 'not-applied' });
 
-/** Lets the next command commit while no answer reaches a client. */
+/** Lets the next command commit while no response reaches a client. */
 function muteCluster(cluster: SimulatedCluster): void {
   for (const node of cluster.nodes) {
     cluster.partitionOneWay(node, 'clients');

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * At a full disk a typed service refuses commands that need space, and serves all else. See
+ * At a full disk a typed service rejects commands that need space, and serves all else. See
  * docs/internals/recovery.md#low-disks.
  */
 import { healthOf } from '@aeron/cluster/launcher/node-health';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * No long command reaches the log before its schema has ended within the time limit. The client here writes its own
+ * No long command reaches the log before its schema has ended within the timeout. The client here writes its own
  * requests, because ours would run the schema itself. See docs/internals/typed-services.md#validation.
  */
 import { DATA_HEADER_FRAME_LENGTH_OFFSET, DATA_HEADER_TERM_OFFSET_OFFSET } from '@aeron/codecs/internal';
@@ -67,7 +67,7 @@ it('rejects a slow long input before the log, in each form, and keeps the order 
       ...input,
     ];
 
-    // An early validation refuses nothing, because it may not see the command that gives the permission.
+    // An early validation rejects nothing, because it may not see the command that gives the permission.
     await Promise.all([send(command(1, 'open')), send(command(2, 'guarded', HONEST)), send(command(3, 'put', HONEST))]);
     expect([await responseTo(2), await responseTo(3)]).toEqual(Array(2).fill([null, LENGTH]));
 
@@ -103,7 +103,7 @@ it('appends the long command that it has validated, although the client tries to
     await raw.offerAsync(encode([1, 1, responses[0]?.[2], SECRET, 0, null, 'echo', input]).slice());
     await cluster.advance(100);
 
-    // This packet begins in the middle of another frame, where the term has zeros.
+    // This packet starts in the middle of another frame, where the term has zeros.
     const last = tap.seen.find(({ content }) => Buffer.from(content).includes(name)) ?? fail('no last fragment');
     const original = Buffer.from(last.content);
     const nameOffset = original.indexOf(name);

@@ -98,7 +98,7 @@ it.each([false, true])('a new leader responds on a path as soon as where it call
     const clients = [await connect(reach(cluster.nodes)), await connect({})];
     cluster.leader?.kill();
     const [onPathMs = 0, calledMs = 0] = await Promise.all(clients.map((each) => each.one().then(() => cluster.nowMs)));
-    // The two take turns in each driver. A wait for a probe, or for a second SETUP, would take 100 ms or more.
+    // The two alternate in each driver. A wait for a probe, or for a second SETUP, would take 100 ms or more.
     expect(onPathMs - calledMs).toBeLessThan(100);
   }),
 );

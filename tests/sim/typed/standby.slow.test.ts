@@ -221,7 +221,7 @@ it('tells its readers after a crash that their sessions are gone', () =>
 it('never reports too low an age, and loses no event, under random faults', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const { random } = cluster;
-    /** By count. A command is committed before its answer arrives. */
+    /** By count. A command is committed before its response arrives. */
     const respondedAtMs = [0];
     const timeoutMs = 200_000;
     const seen: number[] = [];

@@ -26,7 +26,7 @@ describe('an upgrade', () => {
       const readyCount = async (count: number) => {
         await cluster.poll(async () => (await client.status()).readyMembers.length === count);
       };
-      await client.transfer(pay(1, 1000n)); // version 2 would refuse it, because of the fee
+      await client.transfer(pay(1, 1000n)); // version 2 would reject it, because of the fee
       deploy(a, bankV2);
       await cluster.settle();
       deploy(b, bankV2);
@@ -314,7 +314,7 @@ describe('changed code under an unchanged version', () => {
         deploy(node, bankWith({}, { fee: 1n }));
         node.disk.delete(/new results, delete (\S+)/.exec(String(await rejectionOf(cluster, node)))?.[1] ?? '');
         deploy(node, bankWith({}, { fee: 1n }));
-        expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was refused
+        expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was rejected
       },
     );
   });
@@ -331,7 +331,7 @@ describe('changed code under an unchanged version', () => {
         const edited = bankWith({}, { fee: 1n }).command('added', v.void(), () => 1);
         for (let start = 0; start < 2; start++) {
           deploy(node, edited);
-          expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was refused
+          expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was rejected
         }
         expect(lines.filter((line) => line.includes('different results'))).toHaveLength(1);
         expect(lines.join('\n')).toMatch(

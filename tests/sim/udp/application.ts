@@ -20,7 +20,7 @@ const NS_PER_MS = 1e6;
 const KEEP_ALIVE_INTERVAL_NS = 200 * NS_PER_MS;
 const RETRY_NS = 300 * NS_PER_MS;
 const HEADER_LENGTH = 32;
-/** Refusals of valid requests that arrive at the wrong moment. */
+/** Rejections of valid requests that arrive at the wrong moment. */
 const TRANSIENT_REJECTIONS = [
   /image.*not found/, // the image for the response has ended meanwhile
   ...TRANSIENT_PROBLEMS,
@@ -287,7 +287,7 @@ export class Application {
     }
   }
 
-  /** Handles the answer of the driver. Requests with temporary refusals are retried. */
+  /** Handles the response of the driver. Requests with temporary rejections are retried. */
   #settled(end: PublicationEnd | SubscriptionEnd, take: () => void): void {
     try {
       take();

@@ -11,7 +11,7 @@ const TIMER_INTERVAL_MS = 50;
 /** Reason with which applications reject images. */
 export const REJECTION = 'not like this';
 
-/** Temporary refusals, which end when an old resource is released. */
+/** Temporary rejections, which end when an old resource is released. */
 export const TRANSIENT_PROBLEMS: readonly RegExp[] = [/EADDRINUSE/, /found in CLOSING state/, /clashing sessionId/];
 /** Errors that drivers may report on this network. */
 const TOLERATED_ERRORS: readonly RegExp[] = [

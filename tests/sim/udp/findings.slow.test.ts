@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges what `aeron-stat --explain` and `aeron-view` report about a stream. Each seed draws a stream and the paces of
- * its two ends. The findings of each driver alone, and of both together, must be true, and must name a responsible
+ * Evaluates what `aeron-stat --explain` and `aeron-view` report about a stream. Each seed draws a stream and the paces
+ * of its two ends. The findings of each driver alone, and of both together, must be true, and must name a responsible
  * subscriber.
  */
 import { BACK_PRESSURED } from '@aeron/client';

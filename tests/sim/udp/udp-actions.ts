@@ -276,7 +276,7 @@ async function trickle(simulation: UdpSimulation, source: PublicationEnd, stepNs
     }
     await new Promise((resolve) => setImmediate(resolve));
     simulation.elapse(stepNs);
-    await new Promise((resolve) => setImmediate(resolve)); // a call may have waited for the next turn of the event loop
+    await new Promise((resolve) => setImmediate(resolve)); // a call may have waited for the next event loop iteration
   }
 }
 

@@ -82,7 +82,7 @@ describe('a dormant recorder', () => {
     });
     await world.pass(130 + SYNCED_MS);
     const position = publication.position;
-    // The answer reports what was durable before the request.
+    // The response reports what was durable before the request.
     expect(await world.within(AT_ONCE_MS, client.getDurablePosition(recordingId))).toBe(position);
   });
 });

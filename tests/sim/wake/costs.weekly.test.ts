@@ -12,8 +12,8 @@ const MIB = 1024 ** 2;
 /** Heartbeats and timeouts of idle streams take a fixed share of the time, and so add a little to each command. */
 const MAX_GROWTH = 1.1;
 /**
- * The sums over three members and their client. `print-costs.ts` shows which folder has grown. Function calls have no
- * bound, because a refactoring changes their number.
+ * The sums over three members and their client. `print-costs.ts` shows which directory has grown. Function calls have
+ * no bound, because a refactoring changes their number.
  */
 const BOUNDS: [table: 'alone' | 'mebibyte' | 'shortMessages', measure: Measure, bound: number][] = [
   ['alone', 'visits', 41],

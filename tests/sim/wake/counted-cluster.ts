@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The program behind costs.ts. Three simulated nodes, in the threads of real ones, serve one client. It prints what
- * each folder of the packages does for a lone command, for a MiB of a topic under load, and for a lone command beside
- * idle clients and recordings. With the argument `raw`, it counts for 1,000 short messages to a clustered service.
+ * each directory of the packages does for a lone command, for a MiB of a topic under load, and for a lone command
+ * beside idle clients and recordings. With the argument `raw`, it counts for 1,000 short messages to a clustered
+ * service.
  */
 import { Archive, ArchiveClient } from '@aeron/archive';
 import { ClusterClient, type ClusteredService, ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
@@ -16,7 +17,7 @@ import { type Costs, startMeters } from './meters.ts';
 import { WakeupWorld } from './wakeup-world.ts';
 
 const HOSTS = ['a', 'b', 'c'];
-/** They take more than a second, so a count has the keep-alives of idle clients whenever it begins. */
+/** They take more than a second, so a count has the keep-alives of idle clients whenever it starts. */
 const COMMAND_COUNT = 1000;
 const IDLE_COUNT = 30;
 /** A simulated sync takes a millisecond. A wake-up that is lost costs at least 50. */

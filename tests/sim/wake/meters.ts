@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Counts what our code does in a bundled simulation. Wrappers around the ports and the copying functions count the
- * operations, and find the calling folder on the stack. The product has no hook for any of it.
+ * operations, and find the calling directory on the stack. The product has no hook for any of it.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
@@ -17,7 +17,7 @@ export type Measure = keyof typeof NO_COST;
 
 /** The sums over three members and their client, for one command or one MiB. */
 export interface Costs {
-  /** By the folder that has caused them, such as `driver/sender`. */
+  /** By the directory that has caused them, such as `driver/sender`. */
   readonly byDirectory: Record<string, Record<Measure, number>>;
   /** Only for comparing two runs of the same code. */
   readonly functionCalls: number;
@@ -188,7 +188,7 @@ class BundledFiles {
     return this.#starts.findLast((start) => start.offset <= offset)?.directory;
   }
 
-  /** The nearest folder on the stack that is not shared code. @returns undefined if the simulation has called. */
+  /** The nearest directory on the stack that is not shared code. @returns undefined if the simulation has called. */
   callingDirectory(): string | undefined {
     const { prepareStackTrace, stackTraceLimit } = Error;
     Object.assign(Error, { prepareStackTrace: (_: unknown, sites: unknown) => sites, stackTraceLimit: 16 });

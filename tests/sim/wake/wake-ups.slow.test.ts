@@ -50,7 +50,7 @@ describe.each([IPC, UDP])('without the fall-back timer, %s', (channel) => {
         onMessage = resolve;
       });
       const offer = (): number => OFFERS[below(OFFERS.length)]?.(publication, 1 + below(1300)) ?? 0;
-      expect(offer() > 0 || offer() > 0).toBe(true); // the end of a term refuses one offer
+      expect(offer() > 0 || offer() > 0).toBe(true); // the end of a term rejects one offer
       await world.within(AT_ONCE_MS, received);
     }
     expect(world.errors).toEqual([]);

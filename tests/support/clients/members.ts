@@ -7,7 +7,7 @@ import type { ServeOptions } from '@aeron/typed';
 import { ClusterNodes } from '../cluster-nodes.ts';
 import { bundleSuitePrograms } from './bundles.ts';
 
-/** Plans the nodes, and writes their program into their folder. */
+/** Plans the nodes, and writes their program into their directory. */
 export async function planSuiteMembers(count: number): Promise<ClusterNodes> {
   const nodes = await ClusterNodes.plan({ count, parentDirectory: tmpdir() });
   bundleSuitePrograms(nodes.rootDirectory);

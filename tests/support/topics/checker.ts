@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges a history by the guarantees in docs/reference/TOPICS.md. It is pure, and knows nothing of the product. See
+ * Evaluates a history by the guarantees in docs/reference/TOPICS.md. It is pure, and knows nothing of the product. See
  * docs/internals/testing.md#random-runs.
  *
- * Each restore begins an era, in which offsets are used again. So a position is an offset and the era in which it was
+ * Each restore starts an era, in which offsets are used again. So a position is an offset and the era in which it was
  * filled.
  */
 import {
@@ -154,7 +154,7 @@ class TopicCheck {
   /**
    * The first messages after a restore may be known only from their duplicates: their program has crashed, and
    * retention has deleted them unread. Such a duplicate shows that its offset was filled again. The other checks then
-   * judge whether the backup was allowed to end there.
+   * evaluate whether the backup was allowed to end there.
    */
   #collectUnseen(): void {
     const outstanding = new Set<string>();
@@ -263,7 +263,7 @@ class TopicCheck {
       const isRestored = this.#eraAt(at.timeMs) > 0;
       const mayBeGone = (maxAge ?? maxBytes) !== undefined && !(keepUnread && consumer !== undefined && !isRestored);
       const isBeyond = code === 'INVALID_INPUT' && text.includes('past the end');
-      // A consumer that runs must wait for space. Only one that starts may be refused.
+      // A consumer that runs must wait for space. Only one that starts may be rejected.
       const isStart = code === 'DISK_FULL' && /^aeron\.(join|acquire):/.test(text);
       if (
         !isStart &&
@@ -311,7 +311,7 @@ class TopicCheck {
     }
   }
 
-  /** The effects in the store are the topic, once. Only a deleted checkpoint begins another row. */
+  /** The effects in the store are the topic, once. Only a deleted checkpoint starts another row. */
   #checkJournal(consumer: Consumer): void {
     const { handlings, grants, resets } = consumer;
     const effects = handlings.filter(({ done }) => done !== undefined).sort((a, b) => stepOf(a.done) - stepOf(b.done));

@@ -69,7 +69,7 @@ export interface Handling {
   /** Only for a consumer with a checkpoint. */
   readonly epoch?: number;
   readonly began: Moment;
-  /** When the function ended, its signal fired, or its program crashed, whichever was first. */
+  /** When the function ended, its signal aborted, or its program crashed, whichever was first. */
   released?: Moment;
   /** When the function succeeded. For a consumer with a checkpoint, that is its transaction. */
   done?: Moment;
@@ -79,7 +79,7 @@ export interface Handling {
   failed?: Moment;
   /** The wait that the function has chosen. */
   retryMs?: number;
-  /** Whether its signal has fired. */
+  /** Whether its signal has aborted. */
   isOverdue?: boolean;
   /** Whether its program has crashed while it ran. */
   hasCrashed?: boolean;
@@ -116,7 +116,7 @@ export interface LoopError {
 
 export interface Restore {
   readonly backupBegan: Moment;
-  /** A moment at which no member ran, well after the last answer of the old ones. */
+  /** A moment at which no member ran, well after the last response of the old ones. */
   readonly at: Moment;
 }
 

@@ -53,9 +53,9 @@ export interface WorkloadContext {
   readonly maxPauseMs: number;
   now(): Moment;
   sleep(durationMs: number): Promise<void>;
-  /** Stops the event loop of a client. Undefined where all programs share one. @returns what lets it go on. */
+  /** Stops the event loop of a client. Undefined where all programs share one. @returns what lets it continue. */
   readonly block: ((client: WorkloadClient) => () => void) | undefined;
-  /** Goes on at the oldest message, as the error of a gap advises. */
+  /** Continues at the oldest message, as the error of a gap advises. */
   reset(consumer: Consumer, reset: Reset): Promise<void>;
 }
 
@@ -106,7 +106,7 @@ export class Program {
   /** Resolves at the end of the present block. */
   #blocked: Promise<void> | undefined;
 
-  /** @param crash must call `end` at once. */
+  /** @param crash must call `end` immediately. */
   constructor(scene: WorkloadContext, id: number, client: WorkloadClient, crash: () => void) {
     this.#crash = crash;
     this.#scene = scene;
@@ -243,7 +243,7 @@ export class Program {
     }
   }
 
-  /** @param output the topic to which the functions publish, if this is a stream processor. */
+  /** @param output the topic to which the functions publish, if this is a stream CPU. */
   async work(topic: Topic, consumer: Consumer, output: Topic | undefined): Promise<void> {
     const { history, now } = this.#scene;
     const options: WorkOptions = {

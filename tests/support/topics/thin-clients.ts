@@ -8,7 +8,7 @@ import type { WorkloadClient } from './program.ts';
 
 const cutters = new WeakMap<WorkloadClient, () => void>();
 
-/** Connects through a TCP tunnel of its own, which takes the ports of 127.0.0.1 in turn. */
+/** Connects through its own TCP tunnel, which takes the ports of 127.0.0.1 in turn. */
 export async function connectThroughTunnel<Client extends WorkloadClient>(
   ports: readonly number[],
   connectTo: (url: string) => Promise<Client>,

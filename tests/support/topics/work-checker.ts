@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Judges what the workers of one topic have done, by "Work" and "Repeats" in docs/reference/TOPICS.md. */
+/** Evaluates what the workers of one topic have done, by "Work" and "Repeats" in docs/reference/TOPICS.md. */
 import {
   type Consumer,
   FAILING_KEYS,
@@ -27,7 +27,9 @@ export function stepOf(moment: Moment | undefined): number {
   return moment?.step ?? Number.POSITIVE_INFINITY;
 }
 
-/** A reset and a restore take names and messages from their holders at once, who may go on until their deadline. */
+/**
+ * A reset and a restore take names and messages from their holders immediately, who may continue until their deadline.
+ */
 export function isDisrupted(
   { deadlineMs, restores }: History,
   { resets }: Consumer,
@@ -88,7 +90,7 @@ export class WorkCheck {
     if (before === undefined || stepOf(before.released) < handling.began.step || this.#isDisrupted(before, handling)) {
       return;
     }
-    // The signal of a blocked program can't fire. Its function has begun with at least half of a deadline left.
+    // The signal of a blocked program can't fire. Its function has started with at least half of a deadline left.
     if (!(before.wasBlocked && handling.began.timeMs - before.began.timeMs >= this.#history.deadlineMs / 2)) {
       this.#report('two holders', `two workers hold one key: ${infoOf(before, handling)}`);
     }
@@ -121,7 +123,7 @@ export class WorkCheck {
       deadline: all.some(({ isOverdue, released }) => isOverdue === true && stepOf(released) < began.step),
       // Whether the cluster has learned of a worker is known only if a later call got a response. See below.
       lost: true,
-      // The first answer about a refusal can come after the redelivery at another worker.
+      // The first response about a rejection can come after the redelivery at another worker.
       order: this.#consumer.rejections.length > 0 || this.#mayHaveFailedBehindLost(last, handling),
       rejected: hasRejection,
       // Only a full disk keeps a dead letter from being written in these runs, after a last failure.
@@ -141,8 +143,8 @@ export class WorkCheck {
 
   /**
    * A worker can run two messages of a key in a row, and report only after their lease has ended. If the first message
-   * is then with another worker, the failure of the second does not count, and it comes again for the sake of order.
-   * The other worker need not have begun the first message, so the history may not show that delivery.
+   * is then with another worker, the failure of the second does not count, and it is redelivered for the sake of order.
+   * The other worker need not have started the first message, so the history may not show that delivery.
    */
   #mayHaveFailedBehindLost(last: Handling, repeat: Handling): boolean {
     const { key } = this.#callOf(last);
@@ -152,7 +154,7 @@ export class WorkCheck {
     if (key === undefined || before?.program !== last.program || before.message.call === last.message.call) {
       return false;
     }
-    // This is the earliest end of the lease, because a worker begins a message only while half a deadline is left.
+    // This is the earliest end of the lease, because a worker starts a message only while half a deadline is left.
     const leaseEndMs = before.began.timeMs + this.#history.deadlineMs / 2;
     return isUnclean(last) && repeat.began.timeMs >= leaseEndMs && !this.#isReported(before, leaseEndMs);
   }
@@ -204,7 +206,7 @@ export class WorkCheck {
       const twice = outputs.filter((call, index) => outputs.indexOf(call) < index);
       this.#report('doubled', `a stream processor has published twice: calls=${twice}`);
     }
-    // The last message may be done, while its report is on its way.
+    // The last message may be done, while its report is in flight.
     for (const { call, offset } of messages.slice(0, -1)) {
       if (!FAILING_KEYS.includes(this.#history.publishes[call]?.key) && calls.has(call) === dead.has(call)) {
         const kind = calls.has(call) ? 'doubled' : 'lost';

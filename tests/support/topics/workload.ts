@@ -150,7 +150,7 @@ export class TopicWorkload implements WorkloadContext {
   /**
    * Ends the load, gives the consumers time to reach the end, and reads what remains. The cluster must be healthy.
    *
-   * @param limitMs it begins anew whenever the lag of a topic reaches a new low.
+   * @param limitMs it restarts whenever the lag of a topic reaches a new low.
    */
   async finish(limitMs: number): Promise<void> {
     const { history } = this;
@@ -163,7 +163,7 @@ export class TopicWorkload implements WorkloadContext {
     this.isLoaded = false;
     const lengths = (): Promise<number[]> =>
       Promise.all(Array.from(this.#topics.values(), async (topic) => (await topic.info()).nextOffset));
-    // The calls of crashed programs never end, so the topics themselves must show that nothing is on its way.
+    // The calls of crashed programs never end, so the topics themselves must show that nothing is in flight.
     await waitFor(async () => {
       const before = await this.#retryUntilSuccess(lengths);
       await this.sleep(1000);
@@ -182,7 +182,7 @@ export class TopicWorkload implements WorkloadContext {
         lowestLag = Math.min(lowestLag, lag);
         return lag === 0;
       });
-      // Healthy keys must go on beside the failing ones. The same workers have lived through all earlier hangs.
+      // Healthy keys must continue beside the failing ones. The same workers have lived through all earlier hangs.
       await Promise.all([...FAILING_KEYS, FAILING_KEYS[0], 'healthy'].map(send));
       const lastCall = history.publishes.length - 1;
       const { handlings = [] } = history.consumers.find((each) => each.topic === name && each.name === 'shared') ?? {};

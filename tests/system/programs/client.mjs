@@ -195,7 +195,7 @@ const operations = {
     resources.get(handle).isReading = true;
   },
 
-  /** The stream ends at once, for all subscribers. */
+  /** The stream ends immediately, for all subscribers. */
   revoke: ({ handle }) => resources.get(handle).publication.revoke(),
 
   /** Rejects all images of the subscription. */
@@ -212,7 +212,7 @@ const operations = {
   status: () => ({ isClosed: aeron.isClosed, clientId: aeron.clientId, errors, frames }),
 };
 
-/** How a subscriber reads. Each goes on until its subscription is closed. */
+/** How a subscriber reads. Each continues until its subscription is closed. */
 const readers = {
   poll(resource) {
     const assembler = new FragmentAssembler((buffer, offset, length, header) => {
@@ -322,7 +322,7 @@ async function when(condition, describe) {
   }
 }
 
-/** A long wait leaves the processor to the other processes of the test. */
+/** A long wait leaves the CPU to the other processes of the test. */
 function pause(sinceMs) {
   return new Promise((resolve) => setTimeout(resolve, Math.min(MAX_PAUSE_MS, (Date.now() - sinceMs) / 10)));
 }

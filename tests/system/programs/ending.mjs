@@ -66,7 +66,7 @@ if (ending === 'terminate' && isMainThread) {
     await blocked;
     await sleep(1200);
     await work();
-    // A busy machine can hold this thread after its exit callbacks, while the other threads go on.
+    // A busy machine can hold this thread after its exit callbacks, while the other threads continue.
     process.on('exit', () => block(SLOW_EXIT_MS));
     process.exit(0);
   }

@@ -11,7 +11,7 @@ const MESSAGES = 300;
 
 const aeron = await Aeron.connect({ aeronDirectoryName: directory });
 const control = `aeron:udp?control=localhost:${controlPort}|control-mode=dynamic`;
-// On a busy machine the image may time out before it says that it leaves. Flow control must then drop it within the
+// On a busy machine the image may time out before it reports that it leaves. Flow control must then drop it within the
 // linger time.
 const channel = `${control}|fc=min,t:1s|term-length=64k`;
 const subscription = await aeron.addSubscription(`${control}|endpoint=localhost:${port}`, STREAM);

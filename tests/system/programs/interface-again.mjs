@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends to a multicast group, recreates its interface, and sends again. It needs a network namespace of its own.
-// Arguments: the directory of the driver, the transport of datagrams, and IPv4 or IPv6.
+// Sends to a multicast group, recreates its interface, and sends again. It needs its own network namespace. Arguments:
+// the directory of the driver, the transport of datagrams, and IPv4 or IPv6.
 import { execSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Aeron } from '@aeron/client';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A replicated service that remembers every message with its session, so that a test can compare the members. It
-// answers a number with `number@position in the ledger`. For `check NAME` each member writes its ledger into a file of
-// the folder LEDGER_DIRECTORY, and the text comes back.
+// responds to a number with `number@position in the ledger`. For `check NAME` each member writes its ledger into a file
+// of the directory LEDGER_DIRECTORY, and the text comes back.
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

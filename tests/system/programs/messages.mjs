@@ -47,7 +47,7 @@ function firstDifference(bytes, offset, length, publisher, index) {
 
 /**
  * Checks the messages of one subscription: of each publisher all, in order, each as it was published. One that comes
- * late may begin anywhere, but then must see all the same.
+ * late may start anywhere, but then must see all the same.
  */
 export class StreamCheck {
   counts = {};

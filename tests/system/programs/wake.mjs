@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Exchanges messages with the fall-back timer switched off. So a lost wake-up makes it wait for ever.
+// Exchanges messages with the fall-back timer switched off. So a lost wake-up makes it wait forever.
 //   node wake.mjs DIRECTORY echo      responds to the last message of each burst
-//   node wake.mjs DIRECTORY ping N    sends N bursts, and awaits the answer to each
+//   node wake.mjs DIRECTORY ping N    sends N bursts, and awaits the response to each
 //   node wake.mjs DIRECTORY hog       claims all free wake pipes
 import { readdirSync } from 'node:fs';
 import { Aeron } from '@aeron/client';

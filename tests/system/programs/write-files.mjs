@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a member in the given folder until it has applied a command, and leaves its files there. Settings come from the
- * environment.
+ * Runs a member in the given directory until it has applied a command, and leaves its files there. Settings come from
+ * the environment.
  */
 import { defineService, serve } from '@aeron/typed';
 

@@ -6,7 +6,7 @@ import { ArchiveClient } from './archive-client.ts';
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-/** Challenges every client with a question, until the answer is `right`. `silence` keeps it from deciding. */
+/** Challenges every client with a question, until the response is `right`. `silence` keeps it from deciding. */
 function questioner(): Authenticator {
   const responses = new Map<number, string>();
   const decide = (session: SessionProxy): void => {

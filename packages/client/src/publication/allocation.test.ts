@@ -85,7 +85,7 @@ describe.each<[string, 'concurrent' | 'exclusive', position: number, maxPerCall:
       () => {
         const exclusive = publication as ExclusivePublication;
         if (exclusive.termOffset === exclusive.termBufferLength) {
-          exclusive.appendPadding(0); // goes on to the next term
+          exclusive.appendPadding(0); // continues to the next term
         }
         block.putInt32(DATA_HEADER_TERM_OFFSET_OFFSET, exclusive.termOffset);
         block.putInt32(DATA_HEADER_TERM_ID_OFFSET, exclusive.termId);

@@ -71,7 +71,7 @@ describe('assembling fragments allocates nothing', () => {
   const fixture = new SubscriptionFixture();
   const { image, log } = fixture.addImage({ termLength: TERM_LENGTH });
   const payload = bytes(32);
-  const fragmentFlags = [0x80, 0, 0x40] as const; // begins, goes on, ends
+  const fragmentFlags = [0x80, 0, 0x40] as const; // starts, continues, ends
   const messageCount = Math.floor(MESSAGE_COUNT / fragmentFlags.length);
   for (let i = 0; i < messageCount; i++) {
     for (const flags of fragmentFlags) {

@@ -35,7 +35,7 @@ describe('Subscription.poll', () => {
       }, 1);
       expect(count).toBe(1);
     }
-    // The poll that runs past the end begins at the first image, and the one after at the second.
+    // The poll that runs past the end starts at the first image, and the one after at the second.
     expect(firsts).toEqual([1, 2, 3, 1, 2, 3, 1]);
   });
 

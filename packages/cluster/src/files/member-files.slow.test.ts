@@ -280,7 +280,7 @@ describe('any two changes and a vote', () => {
 });
 
 describe('a change in the background', () => {
-  /** Adds a set of snapshots, and goes on until the sync of the file with this index has begun. */
+  /** Adds a set of snapshots, and continues until the sync of the file with this index has started. */
   function begin(seed: number, fileIndex: number) {
     const stage = start(seed);
     const { world, member } = stage;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Nothing that a service does with its buffers and outputs can damage a log, or stop the next start. */
+/** Nothing that a service does with its buffers and outputs can corrupt a log, or stop the next start. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArchiveFixture } from '@aeron/archive/testing/archive-fixture';

@@ -84,7 +84,7 @@ describe('client sessions', () => {
   it('have the same snapshot on the leader and on a follower', () => {
     const leader = new SessionTable(LIMITS);
     const follower = new SessionTable(LIMITS);
-    leader.takeId(); // refused
+    leader.takeId(); // rejected
     for (const [id, position] of [
       [leader.takeId(), 96],
       [leader.takeId(), 192],

@@ -70,7 +70,7 @@ describe('TermScanner', () => {
           available += length;
           if (kind === 'padding') {
             padding = end - at - 32;
-            // Padding of one header has nothing to skip, so the scan goes on after it.
+            // Padding of one header has nothing to skip, so the scan continues after it.
             if (padding > 0) {
               break;
             }

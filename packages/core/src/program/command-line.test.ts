@@ -27,7 +27,7 @@ function parse(...args: string[]) {
   return { ...commandLine.resolve(), args: commandLine.arguments };
 }
 
-/** Runs a command line that exits the process. @returns exit status and output. */
+/** Runs a command line that exits the process. @returns exit code and output. */
 function printed(...args: string[]): { readonly status: number; readonly out: string; readonly err: string } {
   const spies = [process.stdout, process.stderr].map((stream) => jest.spyOn(stream, 'write').mockReturnValue(true));
   try {

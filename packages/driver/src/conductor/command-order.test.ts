@@ -10,7 +10,7 @@ const MANUAL = 'aeron:udp?control-mode=manual';
 const HOSTS = { slow: '127.0.0.1', slower: '127.0.0.2', quick: '127.0.0.3' };
 const at = (endpoint: string): string => `aeron:udp?endpoint=${endpoint}`;
 
-/** A conductor whose clients do not wait for answers. */
+/** A conductor whose clients do not wait for responses. */
 class ConductorScene {
   readonly harness = new ConductorHarness({ options: { publicationTermBufferLength: '64k' } });
   readonly responses = new Map<number, string>();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Misbehaving clients: whatever they put into the ring, the logs and the counters, the conductor goes on serving the
+ * Misbehaving clients: whatever they put into the ring, the logs and the counters, the conductor keeps serving the
  * others.
  */
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A stranger without a key forwards the datagrams of a client to a member that the client has not called. */
+/** An unknown peer without a key forwards the datagrams of a client to a member that the client has not called. */
 import { SecureFixture } from '../testing/security-harness.ts';
 
 const NAMES = ['production', 'staging', ''];

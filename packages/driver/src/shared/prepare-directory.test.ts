@@ -136,7 +136,7 @@ describe('preparing the directory', () => {
       await setImmediate();
     };
     await pass(HEARTBEAT_LIMIT_MS - 10);
-    // A driver in another container began to wait earlier, so it takes the directory over first.
+    // A driver in another container started to wait earlier, so it takes the directory over first.
     const winner = world.platform('host');
     winner.files.deleteTree(DIRECTORY);
     winner.files.createDirectories(DIRECTORY);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the generator refuses, with its two-line errors, and how it names things. The code itself:
+ * What the generator rejects, with its two-line errors, and how it names things. The code itself:
  * tools/codegen/sbe-messages.slow.test.ts.
  */
 

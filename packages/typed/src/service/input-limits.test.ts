@@ -176,7 +176,7 @@ it.each([3, 4, 7])('a union of ten options collects few issues for an invalid tr
   );
   const tree = (level: number): unknown => level > 0 && { left: tree(level - 1), right: tree(level - 1) };
   expect(outcomesOf(Term, tree(depth)).map(codeOf)).toEqual(rejections('INVALID_INPUT'));
-  // The count is taken without the time limit, which starts the schema again if the machine is busy.
+  // The count is taken without the timeout, which starts the schema again if the machine is busy.
   runCount = 0;
   expect(() => requireBoundedValidation(Term, tree(depth), 10_000)).toThrow('invalid input');
   expect(runCount).toBeLessThan(2000);

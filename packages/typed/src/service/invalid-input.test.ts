@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** No call can carry arbitrary bytes into the log, even if its caller has all rights. */
+/** No call can carry arbitrary bytes into the log, even if its caller has all permissions. */
 
 import type { AtomicBuffer } from '@aeron/core';
 import { defineService } from '@aeron/service-protocol/definition/service-definition';

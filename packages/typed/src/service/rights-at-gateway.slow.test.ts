@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The table of calls and rights, over HTTP and over WebSocket. A pipe leads from the relay to the service. */
+/** The table of calls and permissions, over HTTP and over WebSocket. A pipe leads from the relay to the service. */
 
 import { on, once } from 'node:events';
 import { assert, mixHashString } from '@aeron/base/internal';
@@ -150,7 +150,7 @@ it.concurrent.each(clients)('%s', async (_, caller) => {
       }
     }
     await close();
-    // An announcement gets no answer.
+    // An announcement gets no response.
     expect(fixture.state.announcements.size > 0).toBe(abilities.includes('announce'));
     return wrong;
   }

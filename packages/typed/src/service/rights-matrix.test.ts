@@ -11,7 +11,7 @@ import { CALL_NAMES, valid } from './fixtures/valid-inputs.ts';
 const REJECTED_AT_FULL_DISK: readonly BuiltInName[] = ['aeron.publish', 'aeron.finish', 'activate'];
 const ABOUT_THE_TOPIC = CASES.filter(({ subject }) => subject.topic?.startsWith('orders'));
 
-/** A refusal in the log changes only the hash of the results, and the stored answers of its caller. */
+/** A rejection in the log changes only the hash of the results, and the stored responses of its caller. */
 function stateOf({ state: { topics, scalars, announcements } }: Fixture): string {
   return JSON.stringify([topicSections(topics), { ...scalars, resultHash: 0 }, [...announcements]]);
 }
@@ -28,11 +28,11 @@ function observe(fixture: Fixture, each: Case) {
   const standby = codeOf(client.askStandby(message));
   const { outcome, isInvalid } = client.log(message);
   const log = each.name === 'announce' && state.announcements.size > 0 ? 'ok' : codeOf(outcome);
-  // Whether a hello is invalid does not depend on rights. See validation.test.ts.
+  // Whether a hello is invalid does not depend on permissions. See validation.test.ts.
   return { validation, fullDisk, leader, standby, log, isInvalid: isInvalid && each.name !== 'hello' };
 }
 
-/** @param code `ok`, or that of the refusal. */
+/** @param code `ok`, or that of the rejection. */
 function expectationOf({ name, subject }: Case, code: string): ReturnType<typeof observe> {
   if (BUILT_IN_CALLS[name].kind === 'query' || name === 'status') {
     const standby = code === 'ok' && subject.consumer !== undefined ? 'READ_ONLY' : code;
@@ -88,7 +88,7 @@ describe.each(Object.entries(CALLERS))('%s', (_, caller) => {
       if (each.name === 'aeron.create') {
         check(prepare(caller, { hasTopic: false }), each, mayCreate ? 'ok' : 'FORBIDDEN');
       } else if (['aeron.await', 'aeron.receive'].includes(each.name) && fulfils(ifMissing, each.need)) {
-        // A standby refuses each wait for a consumer before it looks for the topic.
+        // A standby rejects each wait for a consumer before it looks for the topic.
         expectSame(each, observe(fixture, each), { ...expectationOf(each, 'UNKNOWN_TOPIC'), standby: 'READ_ONLY' });
       } else {
         check(fixture, each, mayCreate || fulfils(ifMissing, each.need) ? 'UNKNOWN_TOPIC' : 'FORBIDDEN');

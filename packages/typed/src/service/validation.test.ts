@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Validation decides more than rights. These tests are about hellos, duplicates, lists and a full disk. */
+/** Validation decides more than permissions. These tests are about hellos, duplicates, lists and a full disk. */
 
 import { DISK_EXHAUSTED } from '@aeron/cluster/consensus/disk-levels';
 import { ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/protocol/session-header';
@@ -16,7 +16,7 @@ const shop = defineService(shape)
   .command('miss', v.void(), ({ fail }) => fail('SOLD_OUT'))
   .allow('topics', () => true);
 const closed = shop.allow('order', () => false);
-/** The quota of the reserve is 3,000 bytes, so it has room for three such entries. */
+/** The quota of the reserve is 3,000 bytes, so it has space for three such entries. */
 const FULL = { isDiskFull: true, length: 1000 - ENTRY_OVERHEAD_LENGTH };
 
 function start(definition: Definition = shop) {

@@ -67,11 +67,11 @@ export class ControlLink {
     const [reply] = await link.query({ name: 'ConnectRequest', version: PROTOCOL_VERSION, ...response });
     link.#controlSessionId = reply?.controlSessionId ?? 0;
     await link.query({ name: 'ArchiveIdRequest' });
-    link.messages = []; // the answer to the connect request may have been repeated
+    link.messages = []; // the response to the connect request may have been repeated
     return link;
   }
 
-  /** Sends requests by their correlation ids, and waits for their answers. */
+  /** Sends requests by their correlation ids, and waits for their responses. */
   async send(requests: ReadonlyMap<Int64, Request>): Promise<void> {
     await awaitAll(() => this.#requests.availableWindow < this.#buffer.capacity && 'room for requests');
     const claims = [...requests].map(([correlationId, { name, ...fields }]) => {
@@ -95,7 +95,7 @@ export class ControlLink {
     });
   }
 
-  /** @returns the answers, which are taken out of `messages`. */
+  /** @returns the responses, which are taken out of `messages`. */
   async query(request: Request): Promise<Message[]> {
     const id = -this.#requests.position - 2;
     await this.send(new Map([[id, request]]));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by interop/archive/operations and refusals.
+// In CI, this feature is tested by interop/archive/operations and rejections.
 /**
  * The same seeded random steps on our archive and on Java Aeron's. After each step their responses, signals,
  * catalogs, replays, segment files and error logs must be equal. AERON_DIFFERENTIAL_SEEDS=1-500 chooses other seeds.
@@ -52,7 +52,7 @@ function* stepsOf(seed: number, archive: { readonly state: State }): Generator<S
   for (let i = 0; i < STEPS_PER_SEED; i++) {
     yield new RandomSteps(random, archive.state).next();
   }
-  // The next seed begins with an empty archive.
+  // The next seed starts with an empty archive.
   const send = (request: Request): Step => ({ kind: 'send', requests: [request] });
   const { subscriptions, publications, recordings } = archive.state;
   yield send({ name: 'StopAllReplaysRequest', recordingId: NONE });

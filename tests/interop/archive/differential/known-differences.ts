@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Everything that the differential test leaves out. docs/interop.md has the reason for each difference. */
+/** Everything that the differential test omits. docs/interop.md has the reason for each difference. */
 import {
   FRAME_LENGTH,
   MAX_RECORDINGS,
@@ -160,14 +160,14 @@ export function isComparable(step: Step, state: State): boolean {
   });
 }
 
-/** Error messages that are compared only as far as this. Each archive goes on with its own details. */
+/** Error messages that are compared only as far as this. Each archive continues with its own details. */
 const COMMON_STARTS = [
   /^invalid detach: replay in progress -/,
   /^unable to create replay limit counter id= \d+ because of:/,
   /^cannot extend recording \d+ image\.\w+=\d+ != rec\.\w+=\d+/,
   /^cannot extend active recording \d+/,
   /^Replication fileIoMaxLength \(\d+\) is less than/,
-  // A replication passes on the refusal of its source, in the words of its own archive client.
+  // A replication passes on the rejection of its source, in the words of its own archive client.
   /(?<=^ERROR - |^replay: )max concurrent replays reached \d+/,
   /does not point to a valid frame/,
   /carrier-pigeon/,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes a step on one archive, waits until all that its answers promise has happened, and describes the result. */
+/** Takes a step on one archive, waits until all that its responses promise has happened, and describes the result. */
 import { RecordingPos } from '@aeron/archive/low-level';
 import { Aeron, type ExclusivePublication } from '@aeron/client';
 import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/internal-archive';
@@ -32,10 +32,10 @@ export class ObservedArchive {
   readonly #link: ControlLink;
   readonly #transcript: Transcript;
   readonly #publications = new Map<number, ExclusivePublication>();
-  /** By the number of the request that began the subscription. */
+  /** By the number of the request that started the subscription. */
   readonly #imageCounts = new Map<number, number>();
   readonly #startRequests = new Map<number, Request>();
-  /** The number of the request that last began a recording, by its id. */
+  /** The number of the request that last started a recording, by its id. */
   readonly #startedBy = new Map<number, number>();
   #replays: ObservedReplay[] = [];
   /** Messages that must come in this step. */
@@ -148,7 +148,7 @@ export class ObservedArchive {
     }
   }
 
-  /** An image begins a recording, or is refused. */
+  /** An image starts a recording, or is rejected. */
   #awaitImage(number: number): void {
     const matches = (message: Message) => message.kind !== 'response' || message.code === ControlResponseCode.ERROR;
     this.#imageCounts.set(number, (this.#imageCounts.get(number) ?? 0) + 1);

@@ -4,7 +4,7 @@ import type { ARCHIVE_SCHEMA, RecordingDescriptorFields } from '@aeron/codecs/in
 
 export const TERM_LENGTH = 65_536;
 export const SEGMENT_LENGTH = 2 * TERM_LENGTH;
-/** Every frame has this aligned length, so a step knows where frames begin. */
+/** Every frame has this aligned length, so a step knows where frames start. */
 export const FRAME_LENGTH = 1024;
 export const MAX_RECORDINGS = 3;
 export const MAX_REPLAYS = 2;
@@ -28,7 +28,7 @@ export interface Request {
   readonly newStartPosition?: number;
   readonly recordCount?: number;
   readonly subscriptionCount?: number;
-  /** Number of the request that began the subscription or replay to stop. Each archive has its own id for it. */
+  /** Number of the request that started the subscription or replay to stop. Each archive has its own id for it. */
   readonly target?: number | undefined;
   /** Value of the counter of a bounded replay. Undefined: there is no such counter. */
   readonly bound?: number | undefined;

@@ -11,7 +11,7 @@ import { type Int64, NONE } from './steps.ts';
 const nameIn = (values: object, value: number) => Object.entries(values).find(([, each]) => each === value)?.[0];
 
 export class Transcript {
-  /** Ids of subscriptions, replays and replications, by the number of the request that began them. */
+  /** Ids of subscriptions, replays and replications, by the number of the request that started them. */
   readonly ids = new Map<number, Int64>();
   readonly #directory: string;
 

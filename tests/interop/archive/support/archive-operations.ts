@@ -66,7 +66,7 @@ export interface PersistentChannels {
   readonly replayStreamId: number;
 }
 
-/** A refusal is an error whose message contains `errorCode=<name>`. */
+/** A rejection is an error whose message contains `errorCode=<name>`. */
 export interface ArchiveOperations {
   readonly controlSessionId: number;
   readonly archiveId: bigint;
@@ -154,13 +154,13 @@ export interface ArchiveOperations {
    */
   recordingEvents(name: string): Promise<string[]>;
 
-  /** Begins a ReplayMerge into the subscription of this name. */
+  /** Starts a ReplayMerge into the subscription of this name. */
   openMerge(name: string, channels: MergeChannels, recordingId: number, startPosition: number): Promise<void>;
   /** Takes messages of a merge. @param untilMerged waits for the end of the merge, too. */
   consumeMerge(name: string, run: MessageSequence, untilMerged: boolean): Promise<void>;
   closeMerge(name: string): Promise<void>;
 
-  /** Begins a PersistentSubscription. */
+  /** Starts a PersistentSubscription. */
   openPersistent(name: string, channels: PersistentChannels, recordingId: number, startPosition: number): Promise<void>;
   /** Takes messages of a PersistentSubscription. @param untilLive waits until it reads the live stream, too. */
   consumePersistent(name: string, run: MessageSequence, untilLive: boolean): Promise<void>;

@@ -37,7 +37,7 @@ export interface InteropArchive {
 export interface ArchiveStart {
   /** Properties such as `aeron.archive.file.sync.level`. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** That of an archive that has stopped, to go on with what it recorded. A new one when left out. */
+  /** That of an archive that has stopped, to continue with what it recorded. A new one when left out. */
   readonly archiveDirectory?: string;
   /** That of a driver that has stopped. A new one when left out. */
   readonly aeronDirectory?: string;

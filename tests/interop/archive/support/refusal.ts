@@ -2,14 +2,14 @@
 import { ArchiveError } from '@aeron/archive';
 import { RejectionByJava } from '../../support/java-peer.ts';
 
-/** Why an archive refuses a request. */
+/** Why an archive rejects a request. */
 export interface Rejection {
   /** Name of the error code. */
   readonly errorCode: string;
   readonly text: string;
 }
 
-/** @throws if the archive does not refuse, or the error is of another kind. */
+/** @throws if the archive does not reject it, or the error is of another kind. */
 export async function rejectionBy(operation: Promise<unknown>): Promise<Rejection> {
   try {
     await operation;
@@ -26,7 +26,7 @@ export async function rejectionBy(operation: Promise<unknown>): Promise<Rejectio
   throw new Error('the archive did not refuse');
 }
 
-/** The error code of a refusal. @throws as `rejectionBy`. */
+/** The error code of a rejection. @throws as `rejectionBy`. */
 export async function rejectionOf(operation: Promise<unknown>): Promise<string> {
   return (await rejectionBy(operation)).errorCode;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers each message with its number in the log and its text, as the Java CountingService does. The number
+// Responds to each message with its number in the log and its text, as the Java CountingService does. The number
 // survives in snapshots.
 export function createService() {
   let count = 0;

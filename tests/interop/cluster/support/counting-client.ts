@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client of the counting service that checks each answer. It has its own media driver, so any node may die. */
+/** A client of the counting service that checks each response. It has its own media driver, so any node may die. */
 import { ClusterClient } from '@aeron/cluster';
 import { MediaDriver } from '@aeron/driver';
 
 const RESPONSE = { timeoutMs: 90_000, idempotent: true };
 
 export class CountingClient {
-  /** The number in the last answer. */
+  /** The number in the last response. */
   count = 0;
   readonly client: ClusterClient;
   readonly #driver: MediaDriver;

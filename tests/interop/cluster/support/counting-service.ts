@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A service that numbers the messages of the log. It answers as the Java service of these tests does, and keeps
- * its state in snapshots.
+ * A service that numbers the messages of the log. It responds as the Java service of these tests does, and keeps its
+ * state in snapshots.
  */
 
 import type { AtomicBuffer } from '@aeron/client';

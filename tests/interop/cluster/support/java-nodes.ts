@@ -67,7 +67,7 @@ export function kindOf(nodes: ClusterNodes, memberId: number): NodeKind {
   return nodes.isOurs(memberId) ? 'ours' : 'java';
 }
 
-/** Kills a node, so that a Java node can start on its files at once. */
+/** Kills a node, so that a Java node can start on its files immediately. */
 export async function killForRestart(nodes: ClusterNodes, memberId: number): Promise<void> {
   await nodes.kill(memberId);
   // Java Aeron would mistake them for those of a running node until its driver timeout, and refuse to start.
@@ -100,7 +100,7 @@ export function untilCaughtUp(nodes: ClusterNodes, logStreamId = '100'): Promise
 }
 
 export interface JavaNodesOptions extends Pick<ClusterNodesOptions, 'count' | 'properties'> {
-  /** Whether the nodes run the Java echo service, which answers `number:text`. Default true. */
+  /** Whether the nodes run the Java echo service, which responds with `number:text`. Default true. */
   readonly hasService?: boolean;
 }
 

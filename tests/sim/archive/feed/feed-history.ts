@@ -21,7 +21,7 @@ export interface Accepted {
 export class FeedHistory {
   /** The last message that the recording must come to have. */
   last: Accepted | undefined;
-  /** Each text begins with its index. */
+  /** Each text starts with its index. */
   readonly all: Accepted[] = [];
 
   add(text: string, position: number, promised: Promised): void {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A whole feed under a seed: a publisher, a plain subscriber, an archive and late joiners. They and their drivers stop,
- * die, stand still and return. What must hold:
+ * die, stall and return. What must hold:
  *
  * - an accepted message is recorded, or its publisher is notified;
  * - a late joiner gets each message once and in order, or an error with the true cause;

@@ -397,7 +397,7 @@ describe('the claims and batches of a publication with autoRecover', () => {
     const { publication } = await resuming();
     const { claim } = claimOf(publication, 'held');
     const position = publication.offer('behind');
-    // After a stall, the archive goes on recording the old stream. So the media driver must not pad the claim in it.
+    // After a stall, the archive keeps recording the old stream. So the media driver must not pad the claim in it.
     vault.stalled = fault === 'stall' ? 'archive' : undefined;
     await (fault === 'kill' ? vault.end('driver', 'kill') : undefined);
     await until(() => !publication.isConnected);

@@ -146,7 +146,7 @@ export class Publisher extends Program {
     for (; !signal.aborted && !publication.isClosed; await pause(random.nextInt(300))) {
       for (let count = random.nextInt(8); count > 0; count--) {
         const text = `${history.all.length} `.padEnd(random.nextInt(random.pick([100, 100, 6000])), '.');
-        // After a refusal the next message has another length, which matters at the end of a term.
+        // After a rejection the next message has another length, which matters at the end of a term.
         await (resumes && random.chance(0.5) ? publication.offerAsync(text, { signal }) : publication.offer(text));
       }
       await calls?.makeOne(signal, pause);
@@ -210,7 +210,7 @@ export class LateJoiner extends Program {
     }
   }
 
-  /** A PersistentSubscription also fails with its driver, and if an unrecorded stream goes on. */
+  /** A PersistentSubscription also fails with its driver, and if an unrecorded stream continues. */
   #isAsInJava({ message }: FollowError): boolean {
     return (
       this.name === 'persistent' && /the Aeron client is closed|is ahead of the end of the recording/.test(message)

@@ -112,7 +112,7 @@ describe('cluster-tool', () => {
           node.wipeDisk();
           await stage.restore(node);
           node.start();
-          // It refuses while a member of the old incarnation runs. The last one finds none.
+          // It rejects while a member of the old incarnation runs. The last one finds none.
           await cluster.until(() => !node.isRunning || hasReported(node, 'was restored and is waiting'));
         }
         const rejected = expect.stringContaining('rejection=CLUSTER_RUNNING');
@@ -135,7 +135,7 @@ describe('cluster-tool', () => {
         await stage.mirror();
         expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^0 backup is readable/);
         const bytes = Buffer.from(files.read(LOG_SEGMENT));
-        // With its old checksum the changed frame would be damage, and not another log.
+        // With its old checksum the changed frame would be corruption, and not another log.
         const frame = new AtomicBuffer(bytes, (bytes.indexOf('xxxx') - 64) & ~31);
         const epoch = epochOfFrame(frame, 0, frame.getInt32(0));
         bytes.write('y', bytes.indexOf('xxxx'));

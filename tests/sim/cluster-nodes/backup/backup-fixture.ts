@@ -53,7 +53,7 @@ export class BackupFixture {
   readonly cluster: SimulatedCluster<Tally>;
   readonly endpoints: string;
   sentCount = 0;
-  /** The time of one turn of the event loop of a tool or a backup. */
+  /** The time of one event loop iteration of a tool or a backup. */
   turnMs = 1;
   #client: ClusterClient | undefined;
 

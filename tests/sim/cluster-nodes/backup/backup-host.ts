@@ -40,7 +40,7 @@ export class BackupHost {
     return { text, pointId: figure('point'), addedBytes: figure('addedBytes'), lengths: new Map(this.site.lengths) };
   }
 
-  /** Expects that a backup is refused for this reason, and follows its advice. */
+  /** Expects that a backup is rejected for this reason, and follows its advice. */
   async accept(reason: string, options?: ClusterToolOptions) {
     const { points } = this;
     const text = await this.run('backup', options);

@@ -20,7 +20,7 @@ const on = (stage: BackupFixture, id: number, ...args: string[]) => stage.tool(`
 const countOf = (stage: BackupFixture, type: string) =>
   stage.entries('node0', DIRECTORY).filter((entry) => entry.type === type && entry.isValid).length;
 
-/** Sends as a standby does. @returns the answers. */
+/** Sends as a standby does. @returns the responses. */
 async function sendToMember<Name extends 'StandbySnapshot' | 'HeartbeatRequest'>(
   { cluster }: BackupFixture,
   name: Name,

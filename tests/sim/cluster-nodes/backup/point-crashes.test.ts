@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A kill and a power cut at each file operation of backup, prune and restore. */
+/** A kill and a power failure at each file operation of backup, prune and restore. */
 import { crc32 } from 'node:zlib';
 import type { ClusterToolOptions } from '@aeron/cluster';
 import { readNewestCopy } from '@aeron/cluster/files/member-record';

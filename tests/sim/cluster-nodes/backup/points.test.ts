@@ -200,7 +200,7 @@ it('a following backup notices within seconds that its member is killed, and ask
       'aeron.archive.message.timeout': '10s',
       'aeron.cluster.backup.response.timeout': '10s',
     };
-    // The second attempt would begin with the second endpoint.
+    // The second attempt would start with the second endpoint.
     const endpoints = vault.stage.endpoints.split(',');
     const ordered = endpoints.toSpliced(leader.id, 1).toSpliced(1, 0, `${endpoints[leader.id]}`);
     const options = { follow: true, properties, signal: stop.signal, print: (line: string) => void lines.push(line) };

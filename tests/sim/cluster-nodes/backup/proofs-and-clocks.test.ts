@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A backup prunes only on proof, and a wrong clock loses nothing. See docs/internals/recovery.md#backups. */
+/** A backup prunes only on proof, and a skewed clock loses nothing. See docs/internals/recovery.md#backups. */
 import { ResponseStream } from '@aeron/cluster/module/sessions/response-stream';
 import { hasReported } from '../counter-service.ts';
 import { type FileFixture, PURGING, writeAndPurge } from '../file-fixture.ts';
@@ -22,7 +22,7 @@ async function restart(site: FileFixture, clockStepMs = 0): Promise<void> {
   await site.reconnect();
 }
 
-/** The members answer without their summary, as Java members do. */
+/** The members respond without their summary, as Java members do. */
 function hideSummary(): void {
   const { send } = ResponseStream.prototype;
   jest.spyOn(ResponseStream.prototype, 'send').mockImplementation(function (this: ResponseStream, name, fields) {

@@ -88,7 +88,7 @@ export class MemberMachine {
     return this.record?.configuration;
   }
 
-  /** A power cut kills the process that reads the files. */
+  /** A power failure kills the process that reads the files. */
   get #files(): SimulatedPlatform['files'] {
     if (this.#reader?.process.isAlive !== true) {
       this.#reader = this.#cluster.world.platform(this.name);

@@ -43,7 +43,7 @@ export class OperatorRun implements SimulatedRun {
       log,
       memory,
       allowsNodeFailures: true,
-      // An answer names the incarnation, so it differs when a restored member replays it.
+      // A response names the incarnation, so it differs when a restored member replays it.
       checksDeterminism: false,
     };
     let operator!: MembershipOperator;

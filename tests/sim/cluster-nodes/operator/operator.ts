@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * An operator who knows only what the members print. After each action the operator reads their errors, picks one of
- * the remedies that a message offers, and applies it, until all members are ready again. See
+ * the fixes that a message offers, and applies it, until all members are ready again. See
  * docs/internals/testing.md#random-runs.
  */
 import type { ClusterToolOptions } from '@aeron/cluster';
@@ -23,7 +23,7 @@ export interface Backup {
   readonly writes: readonly number[];
 }
 
-/** What the operator wants. It becomes `keep` when a new incarnation answers. */
+/** What the operator wants. It becomes `keep` when a new incarnation responds. */
 type Goal =
   | { readonly type: 'keep' }
   | { readonly type: 'restore'; readonly backup: Backup; attemptCount: number }
@@ -35,7 +35,7 @@ export class MembershipOperator {
   /** The machines that are meant to be members. */
   members: MemberMachine[];
   readonly standbys = new Set<MemberMachine>();
-  /** Members with empty disks that are started when the cluster answers again. */
+  /** Members with empty disks that are started when the cluster responds again. */
   readonly held = new Set<MemberMachine>();
   readonly backups: Backup[] = [];
   readonly actions = new Map<string, number>();
@@ -282,10 +282,10 @@ export class MembershipOperator {
 
   /** @returns false if the message offers nothing that serves the goal. */
   async #follow(machine: MemberMachine, text: string): Promise<boolean> {
-    // The cluster's refusal of a new member names the command of that remedy with its address.
+    // The cluster's rejection of a new member names the command of that fix with its address.
     const message = text
       .replace(/On a member, first run: cluster-tool \S+ add-member .*/, FIXES.JOIN)
-      // The guide offers this remedy for addresses that are wrong.
+      // The guide offers this fix for addresses that are wrong.
       .replace(/look up WAITING_FOR_RESTORE/, FIXES.LIST_MEMBERS);
     if (!Object.values(FIXES).some((fix) => message.includes(fix))) {
       return false;
@@ -301,7 +301,7 @@ export class MembershipOperator {
     return fixes.length > 0;
   }
 
-  /** Each remedy does what its sentence says, and no more. It is false where it does not serve the goal. */
+  /** Each fix does what its sentence says, and no more. It is false where it does not serve the goal. */
   #fixes(machine: MemberMachine, message: string): Record<Fix, false | (() => Promise<void>)> {
     const { goal, members } = this;
     const isKept = goal.type === 'keep';
@@ -359,7 +359,7 @@ export class MembershipOperator {
     };
   }
 
-  /** Stops these members for good. Their machines come back empty. */
+  /** Stops these members permanently. Their machines come back empty. */
   abandon(machines: readonly MemberMachine[]): void {
     for (const machine of machines) {
       machine.node.wipeDisk();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The invariant of the runs with an operator: two groups never both acknowledge writes, and no answered write is lost,
- * unless a command has announced that it would lose it. Each answer shows all writes that its sender has.
+ * The invariant of the runs with an operator: two groups never both acknowledge writes, and no acknowledged write is
+ * lost, unless a command has announced that it would lose it. Each response shows all writes that its sender has.
  */
 import type { Cluster, ClusteredService } from '@aeron/cluster';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An operator deploys a release under traffic, and may roll back. The operator stops at each refusal, and does what its
- * message says. In the end, all members must be ready, and must have all that was acknowledged.
+ * An operator deploys a release under traffic, and may roll back. The operator stops at each rejection, and does what
+ * its message says. In the end, all members must be ready, and must have all that was acknowledged.
  */
 import { deepStrictEqual, ok } from 'node:assert';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
@@ -11,13 +11,13 @@ import type { Code, Method, ReleasePlan, Sale, Shop } from './release-plan.ts';
 /** Long enough for two comparisons of the members. */
 const STABLE_MS = 1200;
 const WAIT_MS = 120_000;
-/** A remedy may lead to another refusal, but not for ever. */
+/** A fix may lead to another rejection, but not forever. */
 const MAX_FIX_COUNT = 4;
 const ALARM = /\d diverged|of the service disagree|a different minor app version/;
 
 const NEWER_SNAPSHOT = /Start this member with version \S+ again.* aeron.cluster.accept.snapshot.version/;
 
-/** The words by which the operator recognises each remedy. */
+/** The words by which the operator recognises each fix. */
 const FIXES = [
   ['shutdown', /cluster-tool CLUSTER_DIR shutdown/],
   ['newer snapshot', NEWER_SNAPSHOT],
@@ -124,7 +124,7 @@ export class ReleaseOperator {
     });
   }
 
-  /** @returns the refusal that has stopped the steps, if any. */
+  /** @returns the rejection that has stopped the steps, if any. */
   async #take(steps: readonly (() => Promise<void>)[]): Promise<string | undefined> {
     for (const step of steps) {
       for (const act of this.#random.chance(0.4) ? [() => this.#requestSnapshot(), step] : [step]) {
@@ -138,7 +138,7 @@ export class ReleaseOperator {
     return undefined;
   }
 
-  /** @param wanted the code whose deployment was refused. */
+  /** @param wanted the code whose deployment was rejected. */
   async #fix(firstRejection: string | undefined, wanted: Code): Promise<void> {
     let last = wanted;
     for (let count = 0, rejection = firstRejection; rejection !== undefined; count++) {
@@ -168,7 +168,7 @@ export class ReleaseOperator {
     }
   }
 
-  /** Waits until all members have been ready for a while. @returns the message of a refusal that comes first. */
+  /** Waits until all members have been ready for a while. @returns the message of a rejection that comes first. */
   async #watch(): Promise<string | undefined> {
     const cluster = this.#cluster;
     let rejection: string | undefined;

@@ -10,8 +10,8 @@ export interface ReleasePlan {
   readonly kind: 'sbe' | 'typed';
   readonly change: (typeof CHANGES)[number];
   /**
-   * `right` follows the guide. `patch` raises only the patch version, and makes the change at once: with SBE it has no
-   * feature flag, and a typed service has no `upgrade`. `forgotten` keeps the version.
+   * `right` follows the guide. `patch` raises only the patch version, and makes the change immediately: with SBE it has
+   * no feature flag, and a typed service has no `upgrade`. `forgotten` keeps the version.
    */
   readonly version: 'right' | 'patch' | 'forgotten';
   readonly method: Method;
@@ -62,7 +62,7 @@ export interface Shop {
   deploy(node: SimulatedNode, code: Code): void;
   /** @returns the sale of this seat, which may be an earlier one; undefined if the outcome is unknown. */
   book(seat: number, buyer: number): Promise<Sale | undefined>;
-  /** Begins to use the change. All members have the new code. */
+  /** Starts to use the change. All members have the new code. */
   switchOn(): Promise<void>;
   /** Whether the old code reads all that the new code has written so far. */
   isReadableByOld(): boolean;

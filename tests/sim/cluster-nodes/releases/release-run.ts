@@ -54,7 +54,7 @@ export class ReleaseRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
-    // With a forgotten version, the members can't tell the release from damage.
+    // With a forgotten version, the members can't tell the release from corruption.
     const repair = this.trace.find((line) => /REPAIR_NEEDED/.test(line) && /\d diverged/.test(line));
     ok(repair === undefined || plan.version === 'forgotten', `a member has given up its data for a release: ${repair}`);
     return {

@@ -103,7 +103,7 @@ export async function backUpWithWrongClocks(site: StorageClusterFixture, operato
   await withWrongClocks(() => operator.backUpToRescue(moment, { keepWithinMs: '14d' }));
 }
 
-/** All members start once with a wrong clock. The backup may run meanwhile, and may share that clock. */
+/** All members start once with a skewed clock. The backup may run meanwhile, and may share that clock. */
 export async function startWithWrongClock(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { nodes, random, world } = site.cluster;
   const hosts = [...nodes.map(({ host }) => host), ...(random.chance(0.5) ? [world.host(VAULT)] : [])];
@@ -173,7 +173,7 @@ async function publishAroundMoment(site: StorageClusterFixture) {
   return { logPosition, model, to };
 }
 
-/** All members come back with empty disks, and the scheduled backups go on unnoticed. */
+/** All members come back with empty disks, and the scheduled backups continue unnoticed. */
 export async function backUpEmptiedServer(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const rules = cluster.random.pick([{ keepLast: 1 }, { keepLast: 2 }, { keepWithinMs: 0 }]);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The episodes that damage files. They find a message by its content, and know no format. */
+/** The episodes that corruption files. They find a message by its content, and know no format. */
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { FileCorrupter } from '../swarm/file-corrupter.ts';
 import type { StorageClusterFixture } from './fixture.ts';
@@ -9,7 +9,7 @@ import { contentOf, VALUE_LENGTH } from './topics-model.ts';
 
 type Corruption = (node: SimulatedNode, path: string, offset: number) => void;
 
-/** Damage on different members is this many messages apart, and in one file. */
+/** Corruption on different members is this many messages apart, and in one file. */
 const DISTANCE_COUNT = 50;
 /** A bit or a block hits at most this many messages with their batches. */
 const NEARBY_COUNT = 6;
@@ -42,7 +42,7 @@ export function corruptAll(site: StorageClusterFixture, operator: StorageOperato
 export async function corruptRecording(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { nodes, random } = site.cluster;
   const corrupter = new FileCorrupter(random.fork(), ['.rec']);
-  await operator.backUp(); // the damage may leave nothing else
+  await operator.backUp(); // the corruption may leave nothing else
   await site.publish('churn', 3 * UNIT_LENGTH + random.nextInt(UNIT_LENGTH));
   site.stop();
   for (let count = random.nextBetween(1, 5); count > 0; count--) {

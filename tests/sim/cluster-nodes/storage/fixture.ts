@@ -58,7 +58,7 @@ export class StorageClusterFixture {
   crashCount = 0;
   /** Rises whenever the cluster is replaced by one with other data. */
   incarnation = 0;
-  /** Whether all members have once started with a wrong clock. */
+  /** Whether all members have once started with a skewed clock. */
   hadWrongClock = false;
   readonly #topics = new Map<string, Topic>();
   readonly #connect: () => Promise<Client>;

@@ -48,7 +48,7 @@ export async function fillByTimers(site: StorageClusterFixture, operator: Storag
   }
 }
 
-/** Another process takes most of the reserve at once, and keeps it. */
+/** Another process takes most of the reserve immediately, and keeps it. */
 export async function addForeignFile(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const ballast = await addBallast(site, 10 * UNIT_LENGTH);
   await site.cluster.advance(SETTLE_MS);
@@ -57,7 +57,7 @@ export async function addForeignFile(site: StorageClusterFixture, operator: Stor
   await emptyDisks(site, operator, ballast);
 }
 
-/** One disk fills up while the majority has room. Later, the majority may need that member. */
+/** One disk fills up while the majority has space. Later, the majority may need that member. */
 export async function fillSmallMember(site: StorageClusterFixture, operator: StorageOperator): Promise<void> {
   const { cluster } = site;
   const [small, large] = cluster.random.shuffle([...cluster.nodes]) as [SimulatedNode, SimulatedNode];
@@ -79,7 +79,7 @@ export async function fillSmallMember(site: StorageClusterFixture, operator: Sto
   await operator.awaitService();
 }
 
-/** A topic whose deletion makes enough room. */
+/** A topic whose deletion makes enough space. */
 async function addBallast(site: StorageClusterFixture, length = 7 * UNIT_LENGTH): Promise<string> {
   const { name } = await site.create(`ballast-${site.writeCount}`);
   await site.publish(name, length);
@@ -95,7 +95,7 @@ function shrinkDisks({ cluster: { nodes, random } }: StorageClusterFixture, room
   }
 }
 
-/** Publishes until the refusal lasts. */
+/** Publishes until the rejection lasts. */
 async function fillUp(site: StorageClusterFixture, name: string): Promise<void> {
   const { cluster } = site;
   let code: string | undefined;

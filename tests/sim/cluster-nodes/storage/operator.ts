@@ -15,7 +15,7 @@ import type { TopicsModel } from './topics-model.ts';
 const CLUSTER_DIRECTORY = '/data/cluster';
 /** Another volume than that of the member, so the backup takes none of its space. */
 const MOUNTED_BACKUP = '/dev/shm/backup';
-/** After a power cut, a tool considers a member running until its mark file is this old. */
+/** After a power failure, a tool considers a member running until its mark file is this old. */
 const MARK_TTL_MS = 11_000;
 const TOOL_LIMIT_MS = 180_000;
 const ACCEPT_ADVICE = /--accept-incarnation (\S+)/;
@@ -199,7 +199,7 @@ export class StorageOperator {
     }
   }
 
-  /** If nothing is left to go on with, the command advises to restore a backup. */
+  /** If nothing is left to continue with, the command advises to restore a backup. */
   async #salvage(node: SimulatedNode): Promise<void> {
     const site = this.#site;
     const point = this.points.at(-1);
@@ -232,7 +232,7 @@ export class StorageOperator {
     return crashCount === this.#site.crashCount ? undefined : this.#repair(node);
   }
 
-  /** While a member may still have a copy, the command advises to start all members, and to try again. */
+  /** While a member may still have a copy, the command advises to start all members, and to retry. */
   async #acceptLoss(name: string): Promise<{ readonly firstOffset: number; readonly nextOffset: number }[]> {
     try {
       return await this.#topicsTool('accept-loss', name);

@@ -50,7 +50,7 @@ export interface StoragePlan {
   readonly episodes: readonly EpisodeName[];
   /** Members lose power during the episodes, also while the operator acts. */
   readonly hasCrashes: boolean;
-  /** The programs of the scenario `topics` run too, and its checker judges them. */
+  /** The programs of the scenario `topics` run too, and its checker evaluates them. */
   readonly hasPrograms: boolean;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The scenario `storage`: disks fill up, files are damaged, and backups run beside retention. Each point that was
+ * The scenario `storage`: disks fill up, files are corrupted, and backups run beside retention. Each point that was
  * reported as complete must restore to exactly its state, and the documented commands must lead back to service. See
  * docs/internals/testing.md#random-runs.
  */

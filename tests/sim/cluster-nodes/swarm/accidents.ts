@@ -19,7 +19,7 @@ export interface FaultContext {
   readonly node: SimulatedNode;
   /** Waits for the condition, and fails the run if it takes too long. */
   expect(what: string, condition: () => boolean): Promise<void>;
-  /** Keeps the supervisor from starting the member. It may exit with an error, and counts as damaged. */
+  /** Keeps the supervisor from starting the member. It may exit with an error, and counts as corrupt. */
   takeOut(): void;
   /** Kills a member, which stays down until the faults end. */
   holdDown(node: SimulatedNode): void;
@@ -95,7 +95,7 @@ export const ACCIDENT_KINDS = Object.keys(ACCIDENTS) as readonly AccidentKind[];
 /** The disks of all members of another cluster with the same names and ids. */
 let foreignVolumes: readonly (readonly FileCopy[])[] = [];
 
-/** Runs a simulation of its own, so call it before the one that needs the volumes. */
+/** Runs a separate simulation, so call it before the one that needs the volumes. */
 export async function prepareForeignVolumes(): Promise<void> {
   if (foreignVolumes.length === 0) {
     await simulate({ service: createTally, seed: -1, stepMs: 8 }, async (cluster) => {
@@ -146,7 +146,7 @@ async function expectBoundedDisks(scene: FaultContext): Promise<void> {
   const { cluster, load, node } = scene;
   const others = cluster.nodes.filter((other) => other !== node);
   const segmentsOf = ({ disk }: SimulatedNode): string[] => disk.files().filter((path) => path.endsWith('.rec'));
-  // The member that is down is missing the segments that begin from now on.
+  // The member that is down is missing the segments that start from now on.
   const known = others.map(segmentsOf);
   const seen = others.map(() => new Set<string>());
   const hasDeletedNewLog = (other: SimulatedNode, index: number): boolean => {

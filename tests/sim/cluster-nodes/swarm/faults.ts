@@ -141,7 +141,7 @@ function whileDown(corruption: Exclude<keyof FileCorrupter, 'remember'>): Fault 
     cutsPower: true,
     async begin({ cluster, random, corrupter, node }) {
       const end = random.pick(['kill', 'stop', 'power'] as const);
-      // A disk that loses a synced write in the power cut right after it is outside of the fault model.
+      // A disk that loses a synced write in the power failure right after it is outside of the fault model.
       await cluster.inject(end === 'power' && ROLLBACKS.includes(corruption) ? 'kill' : end, node);
       do {
         corrupter[corruption](node);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Damages files. It knows nothing about their formats, so it also finds the files that are added later. */
+/** Corrupts files. It knows nothing about their formats, so it also finds the files that are added later. */
 import type { FileCopy, SimulatedNode } from '@aeron/cluster/testing';
 import type { SeededRandom } from '@aeron/core/internal-testing';
 
@@ -10,7 +10,7 @@ export class FileCorrupter {
   readonly #copies = new Map<SimulatedNode, FileCopy[]>();
   readonly #endings: readonly string[];
 
-  /** @param endings one of them is drawn for each damage, and limits the choice of the file. */
+  /** @param endings one of them is drawn for each corruption, and limits the choice of the file. */
   constructor(random: SeededRandom, endings: readonly string[] = ['', '', '.rec']) {
     this.#random = random;
     this.#endings = endings;

@@ -28,7 +28,7 @@ export class Load {
   readonly responses = new Map<number, number>();
   /** Two messages that got the same number. */
   conflict: string | undefined;
-  /** The cluster time of the last answer, minus the true time at its arrival. */
+  /** The cluster time of the last response, minus the true time at its arrival. */
   clockErrorMs = 0;
   maxClockErrorMs = 0;
   readonly #cluster: SimulatedCluster;

@@ -43,7 +43,7 @@ export interface Plan {
   /** Comes before the faults. */
   readonly accident?: AccidentKind | undefined;
   readonly hasHostileClient?: boolean;
-  /** Whether each round that can survive the loss of a member begins to replace one. */
+  /** Whether each round that can survive the loss of a member starts to replace one. */
   readonly replacesMembers?: boolean;
   /** The memory limit of each member's container. */
   readonly memoryLimitMiB?: number | undefined;

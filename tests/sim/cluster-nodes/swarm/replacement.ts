@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An operator replaces a member while the faults go on: it is removed, emptied, added under a new id, and promoted. */
+/**
+ * An operator replaces a member while the faults continue: it is removed, emptied, added under a new id, and promoted.
+ */
 import type { AuthorisationService } from '@aeron/client/low-level';
 import { ClusterTool } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { CHANGE_MEMBERS } from '../../../../packages/cluster/src/module/base/request-actions.ts';
 
-/** Longer than a member retries the request. A power cut kills the tool without a result. */
+/** Longer than a member retries the request. A power failure kills the tool without a result. */
 const TOOL_LIMIT_MS = 31_000;
 
 /** A replaced member adds itself. The hostile client still may not change the members. */
@@ -14,7 +16,7 @@ export const ALLOW_JOINS: AuthorisationService = {
 };
 
 /**
- * Begins the removal. The supervisor does the rest when the member has exited.
+ * Starts the removal. The supervisor does the rest when the member has exited.
  *
  * @returns whether the request is over.
  */

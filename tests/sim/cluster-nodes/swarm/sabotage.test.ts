@@ -114,7 +114,7 @@ describe('at sync level 0', () => {
     const choices = { ...blackout, messagesPerStep: 1, messageLengths: [16], properties: { [SYNC_LEVEL]: '0' } };
     skipsLogSync = true;
     jest.spyOn(RecordingLog.prototype, 'invalidate').mockReturnValue([]);
-    // The member loads it only if a frame of the new log happens to begin at its position.
+    // The member loads it only if a frame of the new log happens to start at its position.
     const seed = await expectFinding(choices, /members diverged|position is not the start of a frame/, isUnsynced);
     endSabotage();
     await prepare(seed, choices).run();

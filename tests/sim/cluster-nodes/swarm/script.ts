@@ -22,7 +22,7 @@ type TallyCluster = SimulatedCluster<ReturnType<typeof createTally>>;
 /** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
 const LIVENESS_LIMIT_MS = 45_000;
 const POLL_MS = 100;
-/** It includes the time that an answer takes. */
+/** It includes the time that a response takes. */
 const CLOCK_TOLERANCE_MS = 2500;
 /** Some end before they are noticed, some cause elections, and some outlast all timeouts. */
 const MAX_FAULT_MS = [100, 1000, 1000, 4000, 4000, 4000, 14_000];
@@ -34,7 +34,7 @@ const HOSTILE_MOVE_COUNT = 30;
 const HOSTILE_PAUSE_MS = 250;
 /** The hostile client has this much time before the first fault. */
 const HOSTILE_LEAD_MS = 2500;
-/** Its valid calls are 3 s of work. They go on during the first faults. */
+/** Its valid calls are 3 s of work. They continue during the first faults. */
 const FLOOD_COUNT = 300;
 const FLOOD_CALL_MS = 10;
 const FLOOD_LEAD_MS = 500;
@@ -67,7 +67,8 @@ export class Script {
   readonly #corrupter: FileCorrupter;
   readonly #hostile: HostileFixture | undefined;
   /**
-   * Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready.
+   * Members with corruption, and their service at that time. Corruption counts as repaired when a later start has
+   * become ready.
    */
   readonly #corrupt = new Map<SimulatedNode, unknown>();
   readonly #payloads = new TallyPayloads();
@@ -228,7 +229,7 @@ export class Script {
     await cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS)));
   }
 
-  /** The member counts as damaged, because the others must do without it. */
+  /** The member counts as corrupt, because the others must do without it. */
   async #beginReplacement(): Promise<void> {
     const cluster = this.#cluster;
     const { random, nodes } = cluster;
@@ -311,8 +312,8 @@ export class Script {
   }
 
   /**
-   * Damage loses an entry only if the member then forms a quorum with members that are missing the entry. Chance seldom
-   * does that.
+   * Corruption loses an entry only if the member then forms a quorum with members that are missing the entry. Chance
+   * seldom does that.
    */
   async #asLastWitness(node: SimulatedNode, corrupt: () => unknown): Promise<void> {
     const cluster = this.#cluster;

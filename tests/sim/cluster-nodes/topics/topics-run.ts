@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The scenario `topics`: programs use topics on real nodes under random faults, and a checker judges what they saw. See
- * docs/internals/testing.md#random-runs.
+ * The scenario `topics`: programs use topics on real nodes under random faults, and a checker evaluates what they saw.
+ * See docs/internals/testing.md#random-runs.
  */
 
 import { createHash } from 'node:crypto';
@@ -67,7 +67,7 @@ export function chooseTopicsPlan(seed: number): TopicsPlan {
 export class TopicsRun implements SimulatedRun {
   world = { nowNs: 0 };
   readonly trace: string[];
-  /** Undefined until the run has begun. */
+  /** Undefined until the run has started. */
   history: History | undefined;
   readonly #seed: number;
   readonly #plan: TopicsPlan;

@@ -19,9 +19,9 @@ const LIVENESS_LIMIT_MS = 60_000;
 const BACKUP_LIMIT_MS = 120_000;
 const MAX_FAULT_MS = [100, 1000, 4000, 4000, 14_000];
 const IDLE_STEP_MS = 48;
-/** The answers of the old members have arrived by then. */
+/** The responses of the old members have arrived by then. */
 const RESTORE_PAUSE_MS = 500;
-/** Most damage hits the files of the topics. */
+/** Most corruption hits the files of the topics. */
 const CORRUPT_ENDINGS = ['', '.seg.dat', '.seg.dat', '.seg.dat'];
 
 export interface TopicsPlan extends WorkloadPlan {
@@ -51,7 +51,7 @@ export class TopicsScript {
   readonly #supervisor: Supervisor;
   readonly #corrupter: FileCorrupter;
   readonly #voters: readonly SimulatedNode[];
-  /** The only voter whose disk may be damaged. A flipped bit can stay unnoticed until the end of the run. */
+  /** The only voter whose disk may be corrupted. A flipped bit can stay unnoticed until the end of the run. */
   readonly #unlucky: SimulatedNode | undefined;
 
   constructor(cluster: SimulatedCluster, plan: TopicsPlan, workload: TopicWorkload) {

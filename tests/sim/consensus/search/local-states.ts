@@ -65,7 +65,7 @@ export class LocalStates {
     return { ...configuration, members: members.sort((left, right) => left.id - right.id) };
   }
 
-  /** The event by which that member hears of the configuration. */
+  /** The event by which that member learns of the configuration. */
   heard(configuration: Configuration, offset: number): MemberEvent & ReceivedConfiguration {
     const events = cached(this.#heard, configuration, () => []);
     const info = { type: 'heard', senderId: this.#idAt(0, offset), isCommitted: false, isVerified: true };
@@ -81,7 +81,7 @@ export class LocalStates {
     );
   }
 
-  /** The member after a wipe, once these members have responded to it. Undefined if it waits for more answers. */
+  /** The member after a wipe, once these members have responded to it. Undefined if it waits for more responses. */
   rejoin(responding: readonly LocalState[]): LocalState | undefined {
     const key = responding.map(({ disk }) => this.start(disk).id).join();
     const disk = cached(this.#wiped, key, () => diskAfterWipe(responding.map((state) => state.disk)));

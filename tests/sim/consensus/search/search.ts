@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Visits every state that a few members with the real rules can reach within bounds, breadth first. At any moment a
- * member may campaign, time out, record an entry, repeat its messages, or crash, also between two disk writes.
- * Any message may be lost. Otherwise it arrives at once, and so does its answer.
+ * member may campaign, time out, record an entry, repeat its messages, or crash, also between two disk writes. Any
+ * message may be lost. Otherwise it arrives immediately, and so does its response.
  *
  * With `roles`, any leader may also try to promote a learner or to remove a voter, and any member may receive the
  * configuration of any other. With `moves`, it may also try to give a member another address. With `wipe`, one member
@@ -21,7 +21,7 @@ interface Bounds {
   /**
    * - `pairs`: when two members talk, the others restart; after a crash and before a campaign, all others do.
    *   That reaches the most terms.
-   * - `all`: all keep their memory, so deposed leaders and competing candidates go on.
+   * - `all`: all keep their memory, so deposed leaders and competing candidates continue.
    * - `delays`: in addition, one message at a time may arrive at any later moment, and repeatedly.
    */
   readonly concurrency: 'pairs' | 'all' | 'delays';
@@ -57,7 +57,7 @@ const RECORD = [...'0123456789'].map((entry) => ({ type: 'record', entry }) as c
 const APPENDED = RECORD.map((_, index) => ({ type: 'logAppended', publishedPosition: index + 1 }) as const);
 const CHANGE = [0, 1, 2, 3].map((memberId) => ({ type: 'change', memberId }) as const);
 const MOVE = [0, 1, 2, 3].map((memberId) => ({ type: 'move', memberId }) as const);
-/** A message and its answer. */
+/** A message and its response. */
 const HOPS = 2;
 const FIXED = initialConfiguration([0, 1, 2].map((id) => ({ id, role: 'voter' })));
 const ID_LIMIT = 2 ** 17;
@@ -165,7 +165,7 @@ class Search {
 
   /**
    * Either of the other members may respond to the wiped one, or both. A delayed message may outlast the disk of its
-   * sender. One to the wiped member can't, because the answers follow it in the same ordered stream.
+   * sender. One to the wiped member can't, because the responses follow it in the same ordered stream.
    */
   #expandWipe(world: World, id: number): void {
     if (this.#bounds.wipe !== true || world.hasLostDisk || world.delayed?.to === id) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The real rules of one member, on an adapter whose operations end at once. Time stands still between timeouts.
+ * The real rules of one member, on an adapter whose operations end immediately. Time does not advance between timeouts.
  * Each member calls itself 0, and the next ones in the ring 1, 2 and so on. So all share one graph of local states.
  */
 import type { MemberConfiguration } from '@aeron/cluster/consensus/addresses';
@@ -76,8 +76,8 @@ export function choiceOf(
 }
 
 /**
- * The disk with which a wiped member starts, after the members with these disks have answered its recovery probe. It
- * has had no contact with a leader, and has waited as long as it likes. Undefined if it waits for more answers.
+ * The disk with which a wiped member starts, after the members with these disks have responded to its recovery probe.
+ * It has had no contact with a leader, and has waited as long as it likes. Undefined if it waits for more responses.
  */
 export function diskAfterWipe(responding: readonly Disk[]): Disk | undefined {
   const disks = responding.map(({ candidateTermId, entries, isRejoining, terms }) => {
@@ -114,7 +114,7 @@ export class SearchedMember {
     this.#rules = new ConsensusRules(this.member);
     this.member.backoff.onSyncTimed(hasSlowSyncs ? TIMEOUT_MS : 0);
     if (this.member.peers.voters.length > 0) {
-      this.#step(TICK); // the only voter would begin a term at each restart
+      this.#step(TICK); // the only voter would start a term at each restart
     }
   }
 
@@ -158,7 +158,7 @@ export class SearchedMember {
     }
     this.#reportProgress();
     const supporters = this.member.peers.voters.filter(({ vote }) => vote === true);
-    this.member.peers.resetElection(); // only votes count, and a leader responds to each canvass at once
+    this.member.peers.resetElection(); // only votes count, and a leader responds to each canvass immediately
     for (const peer of supporters) {
       peer.vote = true;
     }
@@ -198,7 +198,7 @@ export class SearchedMember {
   }
 
   /**
-   * A member that would terminate goes on here, which allows more than can happen. The search checks each such
+   * A member that would terminate continues here, which allows more than can happen. The search checks each such
    * termination.
    */
   #hear(heard: ReceivedConfiguration): void {

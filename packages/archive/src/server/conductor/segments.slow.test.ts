@@ -229,7 +229,7 @@ it('deleting many files of several recordings blocks no client', async () => {
   }
   const before = countFiles();
   await stage.advance(50); // the test is about the rate
-  // One in each duty cycle, or a slow disk would hold up all clients.
+  // One in each duty cycle, or a slow disk would block all clients.
   expect(before - countFiles()).toBeLessThanOrEqual(50);
   expect(before - countFiles()).toBeGreaterThan(25);
   await stage.until(() => countFiles() === 0);
@@ -239,7 +239,7 @@ describe('migrating segments', () => {
   const SHORT_SEGMENT_LENGTH = 64 * 1024;
   const JOIN_POSITION = 2 * SHORT_SEGMENT_LENGTH;
 
-  /** Two recordings of one stream: the first has two segments, and the second goes on where it ends. */
+  /** Two recordings of one stream: the first has two segments, and the second continues where it ends. */
   async function openContiguous() {
     const opened = await open(SHORT_SEGMENT_LENGTH);
     const { stage, client } = opened;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Every request gets one answer, and the answer is accurate when it arrives. */
+/** Every request gets one response, and the response is accurate when it arrives. */
 import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/internal-archive';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { ARCHIVE_DIRECTORY, ArchiveFixture } from '../../testing/archive-fixture.ts';

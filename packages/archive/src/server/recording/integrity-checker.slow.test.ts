@@ -269,7 +269,7 @@ describe('awaitDurable of a recording without protection', () => {
       await ('isDurable' in rest[0] && rest[0].isDurable && ++askedCount === 2 && refilled);
       return request(name, ...rest);
     });
-    stage.host.disk.faults.syncMs = 1500; // longer than the archive holds an answer
+    stage.host.disk.faults.syncMs = 1500; // longer than the archive holds a response
     const outcome = stranger.awaitDurable(0, END).catch((error) => error.message);
     await stage.until(() => askedCount === 2);
     stage.host.disk.faults.syncMs = 0;

@@ -56,7 +56,7 @@ it.each([0, 1, 2, 3, 4, 6, 8])('a recording can be stopped %i ms after its publi
   await isStopped;
   (await stage.settle(publishing)).close();
   const signals = () => client.received.flatMap(({ fields }) => ('signal' in fields ? [fields.signal] : []));
-  await stage.advance(20); // a recording that begins late would show now
+  await stage.advance(20); // a recording that starts late would show now
   await stage.until(() => client.poll() === 0 && signals().length !== 1);
   expect([[], [RecordingSignal.START, RecordingSignal.STOP]]).toContainEqual(signals());
   await client.ask('StartRecordingRequest2', START);

@@ -10,7 +10,7 @@ const SHORT = 'x'.repeat(32);
 it.each([
   ['the same frames', COPIED_COUNT, SHORT, 'ended'],
   ['other data in the same frames', COPIED_COUNT, 'y'.repeat(32), 'is not a continuation of recording 0'],
-  // One of these frames ends where the copy ends, but none begins 64 KiB before that.
+  // One of these frames ends where the copy ends, but none starts 64 KiB before that.
   ['other frame boundaries', 130, 'x'.repeat(1024), 'is not a continuation of recording 0'],
 ])('a long copy is continued only from a matching source, which was rewritten with %s', async (_, count, text, end) => {
   const stage = await ArchiveFixture.open();

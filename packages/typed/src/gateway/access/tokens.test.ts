@@ -55,7 +55,7 @@ interface Gateway {
   readonly tokens: Tokens;
   /** Changes files, and lets the gateway read them. */
   change(files: Files): void;
-  /** The caller, or the reason for the refusal. The gateway keeps reading its files meanwhile. */
+  /** The caller, or the reason for the rejection. The gateway keeps reading its files meanwhile. */
   verdictOn(token: string | undefined, bearer?: ReturnType<typeof newBearer>): Promise<string>;
 }
 

@@ -86,7 +86,7 @@ it('a value that is converted in steps is the same as one that is decoded in one
       }
     };
     const results = [parsed(inSteps), parsed(() => JSON.stringify(toJson(decode(bytes))))];
-    // Damaged values can differ, because the library decodes invalid UTF-8 together with the bytes that follow it.
+    // Corrupt values can differ, because the library decodes invalid UTF-8 together with the bytes that follow it.
     const [found, expected] = results.map((result) => (corruption === null ? result : result === 'rejected'));
     expect(found).toEqual(expected);
   });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A request that waits keeps only memory that is charged to its caller. The cluster here never answers. */
+/** A request that waits keeps only memory that is charged to its caller. The cluster here never responds. */
 import { connect } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

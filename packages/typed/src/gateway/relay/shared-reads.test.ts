@@ -166,7 +166,7 @@ it('followers that wait long for their turn still get a message from the shared 
   fixture.sendMs = 0;
   fixture.nowMs += 10;
   first?.sendQuery('aeron.read', { ...READ, topic: 'news', reader: 1 });
-  response(pendingQueries.pop(), READ_RESULT.pack({ start: next, next, batches: [] })); // each answer trims the tail
+  response(pendingQueries.pop(), READ_RESULT.pack({ start: next, next, batches: [] })); // each response trims the tail
   turn();
   expect(fixture.served).toHaveLength(10);
 });

@@ -117,7 +117,7 @@ function start(
         messages = take({ ...of, failed: messages }).messages;
       }
     };
-    /** @returns how many messages of 100 KB the topic accepted before it refused one; at most 200. */
+    /** @returns how many messages of 100 KB the topic accepted before it rejected one; at most 200. */
     const fill = (topic: string): number =>
       range(200).filter(() => codeOf('aeron.publish', { topic, records: recordOf(100_000) }) === null).length;
     return { command, codeOf, take, holdAll, failAll, fill, worker };
@@ -165,7 +165,7 @@ it('a list starts only a few commands that scan all topics, but every publish, a
   const { command, codeOf } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: {} });
   const publish = () => command('aeron.publish', { topic: 't', records: recordOf(0) });
-  /** Its client still waits for all answers. */
+  /** Its client still waits for all responses. */
   const pending = (fields: unknown[]) => fields.map((field, index) => (index === 4 ? 0 : field));
   const late = publish();
   const list = [...range(50).map(() => command('aeron.configure', { topic: 't', settings: {} })), publish()];

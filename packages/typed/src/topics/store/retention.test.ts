@@ -17,7 +17,7 @@ const RECORD = encodeRecord({ key: undefined, id: undefined, headers: {}, value:
 const AGE_MS = 1600;
 const BY_AGE = { maxAgeMs: AGE_MS };
 const DAY_MS = 86_400_000;
-/** Message `offset` was stored at this time. The segments begin at the offsets 0, 4 and 8. */
+/** Message `offset` was stored at this time. The segments start at the offsets 0, 4 and 8. */
 const timeMsOf = (offset: number): number => DAY_MS * (1 + Math.floor(offset / 4)) + (offset % 4);
 /** The first time at which that message is too old. */
 const expiryMsOf = (offset: number): number => timeMsOf(offset) + AGE_MS + 1;
