@@ -27,7 +27,7 @@ const ONE_CALL = { exemption: 'The server works, and refuses one wrong call.' };
 const SETTING = { exemption: 'It is about an invalid setting.' };
 const HINT = { exemption: 'The command only shows more.' };
 
-/** By file: what each place names, in the order of the source. `REFUSALS` gets its rows by its type. */
+/** By file: what each place names, in the order of the source. `REJECTIONS` gets its rows by its type. */
 export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, proof: Proof])[]>> = {
   'archive/src/server/base/archive-mark-file.ts': [
     ['migrate', by('packages/archive/src/tools/migrate.test.ts', 'an archive rejects')],

@@ -76,7 +76,7 @@ async function leaveOneBehind() {
   await turnUntil(() => reader.imageCount === 1 && idler.imageCount === 1);
   const message = Buffer.alloc(1000);
   await turnUntil(() => {
-    publication.offer(message); // until there is back-pressure, and beyond: the driver does not wait for the idle subscriber forever
+    publication.offer(message); // beyond back pressure: the driver drops the idle subscriber
     reader.poll(() => undefined, 50);
     return idler.imageCount === 0;
   });

@@ -570,7 +570,7 @@ describe('a unicast name', () => {
       peer.sendStatusMessage();
       asked.push(...times(harness, 1));
     }
-    expect(asked).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // so that any address counts as a change
+    expect(asked).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // so that any address is new
     resolve(RECEIVER_ADDRESS);
     end();
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(true)], 1]);
