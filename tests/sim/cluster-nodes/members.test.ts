@@ -304,7 +304,7 @@ it('with keys, only the key of a member adds members', () => {
   });
 });
 
-it('with keys, nobody joins through an ingress that is open to clients without keys', () => {
+it('with keys, no member joins through an ingress that is open to clients without keys', () => {
   const properties = { ...KEY_PROPERTIES, 'aeron.cluster.ingress.channel': 'aeron:udp?term-length=64k|security=off' };
   const prepare = (cluster: SimulatedCluster): void => {
     cluster.addNode();

@@ -71,7 +71,7 @@ const NETWORKS = [
 ] as const;
 const networks = variants(NETWORKS, ([kind]) => kind === 'nat');
 
-it.each(networks)('a session outlasts a failover, silence and new mappings: network=%s keys=%s', (kind, hasKeys) =>
+it.each(networks)('a session outlasts a failover, inactivity and new mappings: network=%s keys=%s', (kind, hasKeys) =>
   run(kind, { hasKeys }, async ({ cluster, reach, complaints, connect }) => {
     const leader = await cluster.awaitLeader();
     const startMs = cluster.nowMs;

@@ -269,7 +269,7 @@ describe('a ClusterClient', () => {
     expect(await responsesTo([request], [...new Array(100).fill('event'), 'answer'])).toEqual(['answer']);
   });
 
-  it('backs off while the service closes its sessions, and gives up the request that causes it', async () => {
+  it('backs off while the service closes its sessions, and abandons the request that causes it', async () => {
     const client = await connected();
     const { clock } = client.config.platform;
     const fatal = client.request('fatal', () => false, { idempotent: true }).catch(String);

@@ -116,7 +116,7 @@ describe('a command', () => {
 });
 
 describe('a list', () => {
-  it('passes if one of its commands does, and is otherwise answered call by call', () => {
+  it('passes if one of its commands does, and otherwise gets a response for each call', () => {
     const { ann } = start();
     const invalid = [ann.command('steal'), ann.hello(), messageFor(ann, 'aeron.topics'), []];
     const { passes, responses } = ann.validate(invalid);

@@ -9,7 +9,7 @@ const STREAM = { streamId: 1000, channel: RECORDED_CHANNEL };
 const START = { ...STREAM, sourceLocation: SourceLocation.LOCAL };
 
 describe('the limit of recordings', () => {
-  it('does not count what was stopped before anybody published', async () => {
+  it('does not count what was stopped before any publisher published', async () => {
     const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
     const client = await RawArchiveClient.connect(stage);
     for (let count = 0; count < 50; count++) {
