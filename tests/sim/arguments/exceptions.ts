@@ -96,7 +96,7 @@ export const NAMED_AS: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(Object.entries(URI_PARAMETERS).map(([key, { name }]) => [key, [name]])),
 };
 
-/** These accessors throw a RangeError for a offset outside of their message, as those of a Buffer do. */
+/** These accessors throw a RangeError for an offset outside of their message, as those of a Buffer do. */
 export const THROWS_RANGE_ERROR = ['Message', 'BufferClaim'];
 
 /** These slots take an object that may have state of its own, so an unknown member is no mistake. */

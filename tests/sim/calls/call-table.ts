@@ -14,7 +14,7 @@ import { type CallFixture, IPC } from './call-fixture.ts';
  * - `fair`: a loop of the call lets timers and I/O run, whether the call succeeds or fails.
  * - `ends`: when the driver has gone, the call fails and reports it.
  * - `delivers`: the call ends only when the receivers have what was offered.
- * - `resumes`: after a recording was rewritten, the call skips nothing silently. rewritten-recording.slow.test.ts
+ * - `resumes`: after a recording was rewritten, the call silently skips nothing. rewritten-recording.slow.test.ts
  *   exercises it.
  */
 export type Kind = 'fair' | 'ends' | 'delivers' | 'resumes';

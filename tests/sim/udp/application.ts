@@ -382,7 +382,7 @@ export class Application {
   #onAvailableImage(image: Image): void {
     const end = this.#endOf(image);
     if (end?.subscriber === undefined) {
-      return; // closed before the driver answered
+      return; // closed before the driver responded
     }
     const { sessionId, initialTermId, termBufferLength: termLength, mtuLength, correlationId } = image;
     const { streamId } = end.wish;

@@ -3,8 +3,8 @@
  * One run: two or three hosts with a driver and an application each, a faulty network between them, and routes of all
  * kinds; stepped in one thread, in virtual time, in an order that the seed decides.
  *
- *     safety     messages, faults of the network, of drivers and of applications; every byte that is received is compared
- *     liveness   the network heals, all come back: every route carries again, and everything that is published is received
+ *     safety     messages, faults of the network, of drivers and of applications; every received byte is compared
+ *     liveness   the network heals, all come back: every route delivers again, and all published data is received
  *     end        all close; no counter, log file or socket may remain
  */
 
