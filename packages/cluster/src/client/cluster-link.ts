@@ -99,7 +99,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     this.#permit = permit;
     this.#config = config;
     this.#listener = {
-      onForeignMessage: () => undefined, // A message of another schema may be meant for another client on the same egress channel.
+      onForeignMessage: () => undefined, // may be for another client on the same egress channel
       ...listener,
       onSessionEvent: (event) => {
         if (event.code === 'CLOSED' && event.detail === 'SERVICE_ACTION') {
