@@ -21,7 +21,7 @@ import type { NodeSources } from './node-defaults.ts';
 
 export interface NodeThreadData {
   readonly sources: NodeSources;
-  /** If the built-in logger is used, the thread writes the log directly. */
+  /** The options of the built-in logger, if it is used. The thread then logs directly. */
   readonly logOptions: StandardLogOptions | undefined;
   readonly hasErrorHandler: boolean;
 }
@@ -44,8 +44,7 @@ export async function startNodeThread(
   beforeModuleStart: () => Promise<void>,
 ): Promise<RunningNode> {
   const module = threadModule('node-thread', '../bin', import.meta.url);
-  // A missing thread script is an error. A driver alone could run on the event loop instead, but a member can't,
-  // because application code would delay its heartbeats and votes.
+  // Don't fall back to the event loop, as a driver does: application code would delay heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
       withFields`the member's thread script is missing from the bundle: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
@@ -62,7 +61,7 @@ export async function startNodeThread(
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));
   const platform = nodePlatform();
   let atExit: (() => void) | undefined;
-  // This precedes the exit callbacks of the service, which starts during the next call.
+  // Register before starting the node, so that this runs before the service's exit callbacks.
   const cancel = platform.host.onExit(() => atExit?.());
   const started = startServerThread(
     platform,
@@ -74,7 +73,7 @@ export async function startNodeThread(
   const directory = sources.properties['aeron.dir'];
   const path = directory === undefined ? undefined : platform.files.canonical(directory);
   atExit = () => {
-    // A thread that kept running would report the loss of its service and of its directory as failures.
+    // Terminate the thread first, or it would report the loss of its service and directory as failures.
     node.terminate();
     if (path !== undefined) {
       OwnedDirectory.releaseForThread(platform.files, path);

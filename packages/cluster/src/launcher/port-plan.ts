@@ -13,24 +13,21 @@ export const DEFAULT_BASE_PORT = 9000;
 
 const PORTS_PER_MEMBER = 100;
 
-/** @param hosts name or address of each member, by its id. They may be the same. */
+/** Assigns ports to the members. @param hosts each member's host, by id. Hosts may repeat. */
 export function planMembers(hosts: readonly string[], basePort = DEFAULT_BASE_PORT): readonly ClusterMember[] {
   return hosts.map((host, id) => memberFromAddress(id, `${host}:${basePort + PORTS_PER_MEMBER * id}`));
 }
 
-// The members of a typed service, from one address each.
+// The default member address of a typed service.
 
 export const DEFAULT_ADDRESS = `localhost:${DEFAULT_BASE_PORT}`;
 
-/**
- * Whether a peer is given as a single `host:port` address, and not as a list of endpoints. Such an address is also the
- * peer's reply endpoint.
- */
+/** Whether a member is given as one `host:port`, which is also its reply endpoint, instead of an endpoint list. */
 export function isAddress(peer: string): boolean {
   return !String(peer).includes(',');
 }
 
-/** Builds the setting `replyEndpoints` for a client of these peers. It is undefined if no peer has a reply endpoint. */
+/** Builds a client's `replyEndpoints` setting. Undefined if no member has a reply endpoint. */
 export function replyEndpointsOf(addresses: readonly string[]): string | undefined {
   return addresses.flatMap((peer, id) => (isAddress(peer) ? [`${id}=${peer}`] : [])).join() || undefined;
 }

@@ -25,16 +25,13 @@ export interface Reloadable {
   readonly canReload: boolean;
   /** Starts the threads for the next `load`. They load no application code until then. */
   prepareLoad(): void;
-  /** Closes consensus module and services. */
+  /** Closes the consensus module and the services. */
   unload(): Promise<void>;
-  /** Starts them again. @throws what their start throws. */
+  /** Restarts the consensus module and the services. @throws their startup error. */
   load(): Promise<void>;
 }
 
-/**
- * In a node, handles the parent process's reload commands. A node that can't reload does not respond, so its process is
- * restarted.
- */
+/** Handles the parent's reload commands. A node that can't reload stays silent, so the parent restarts it. */
 export async function handleReloads(node: Reloadable): Promise<never> {
   process.on('message', (message) => message === RELOAD_MESSAGES.prepare && node.prepareLoad());
   while (node.canReload) {
@@ -59,7 +56,7 @@ function sendAndAwait(report: string, request: string): Promise<void> {
   });
 }
 
-/** A part that can be closed and started again, without counting as exited in between. */
+/** A part that can be unloaded and loaded again without settling `closed`. */
 export class ReloadablePart implements Part {
   readonly closed: Promise<void>;
   readonly #start: () => Promise<Part>;
@@ -77,7 +74,7 @@ export class ReloadablePart implements Part {
     this.closed.catch(() => undefined); // a failure may come before the owner awaits `closed`, which still rejects
   }
 
-  /** Does nothing after `close`. @throws what the start of the part throws. */
+  /** Starts the part, unless it is closed. @throws the part's startup error. */
   load(): Promise<void> {
     return this.#serialise(async () => {
       if (!this.#isClosing) {

@@ -16,7 +16,7 @@ export const WATCH_VARIABLE = 'WATCH_REPORT_DEPENDENCIES';
 
 const OWN_PACKAGE = /(?<=\bfrom\s*['"])@aeron\/[a-z-]+(?=['"])/g;
 
-/** Whether the parent of this process reads reports of imports. `node --watch-path` sets the variable, but does not. */
+/** Whether the parent reads import reports. `node --watch-path` sets the variable too, but has no IPC channel. */
 export function isWatched(): boolean {
   return Boolean(process.env[WATCH_VARIABLE]) && process.send !== undefined;
 }
@@ -28,11 +28,7 @@ export async function forwardImports(): Promise<void> {
   }
 }
 
-/**
- * In the thread of a service, reports what `start` and later code import, also if that fails.
- *
- * @param hooks URL of bin/import-hooks.
- */
+/** In a service's thread, reports all imports from `start` on, even if it fails. @param hooks bin/import-hooks. */
 export async function reportImports<Result>(hooks: URL, start: () => Promise<Result>): Promise<Result> {
   if (!process.env[WATCH_VARIABLE]) {
     return start();
@@ -56,9 +52,8 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
 }
 
 /**
- * Loads the packages of this project that a service's module imports, which is most of the work of loading the service.
- * Other packages are left alone, because they may do anything when they are loaded. It never rejects: the import of the
- * service itself reports what is wrong.
+ * Preloads the @aeron packages that a service module imports, which dominate its load time. Other packages may have
+ * side effects, and are skipped. It never rejects, because importing the service reports any error.
  */
 export async function importOwnPackages(servicePath: string): Promise<void> {
   const text = await readFile(servicePath, 'utf8').catch(() => '');

@@ -14,12 +14,7 @@ export const INSPECT_VARIABLE = 'AERON_DEV_NODE_INSPECTOR';
 
 const INSPECT_OPTION = /(^|\s)--inspect(-brk|-wait)?(=\S+)?(?=\s|$)/g;
 
-/**
- * Parses the address of the first service.
- *
- * @param count the number of services in all nodes.
- * @throws ConfigurationError.
- */
+/** Parses the first service's debug address. @param count the services in all nodes. @throws ConfigurationError. */
 export function inspectAddressOf(text: string, count: number): HostAndPort {
   const problem = `expected host:port with a port up to ${PORT_MAX + 1 - count}: --inspect-address ${text}`;
   let address: HostAndPort;
@@ -34,14 +29,14 @@ export function inspectAddressOf(text: string, count: number): HostAndPort {
   return address;
 }
 
-/** Port 0 is kept, because it selects any free port. */
+/** Adds an offset to the port, unless it is 0, which selects any free port. */
 export function offsetAddress(address: HostAndPort, distance: number): HostAndPort {
   return { ...address, port: address.port === 0 ? 0 : address.port + distance };
 }
 
 /**
- * Makes `node --inspect aeron-cluster dev` debug the services, since the launcher runs no user code. It closes the
- * inspector of this process, and returns its address, and the options and the environment without `--inspect`.
+ * Redirects `node --inspect aeron-cluster dev` to the services, because the launcher runs no user code. Closes this
+ * process's inspector, and returns its address with `execArgv` and the environment stripped of `--inspect`.
  */
 export async function takeOverInspector(given: NodeSources['environment']) {
   const execArgv = process.execArgv.filter((option) => option.search(INSPECT_OPTION) < 0);
@@ -62,11 +57,7 @@ export function prepareInspectors(): void {
   }
 }
 
-/**
- * In the thread of a service, opens its inspector if the launcher requested it. Node prints the address.
- *
- * @throws ConfigurationError if the address can't be used.
- */
+/** In a service's thread, opens its inspector if requested. @throws ConfigurationError for an unusable address. */
 export async function openInspector(serviceId: number): Promise<void> {
   const first = process.env[INSPECT_VARIABLE];
   if (first === undefined) {
@@ -80,6 +71,6 @@ export async function openInspector(serviceId: number): Promise<void> {
       withFields`the service cannot listen for a debugger: host=${host} port=${port}; choose another address with --inspect-address`,
     );
   }
-  // Otherwise the thread would not exit until the debugger disconnects.
+  // Close the inspector on exit, or the thread would wait for the debugger to disconnect.
   process.once('exit', () => inspector.close());
 }

@@ -59,7 +59,6 @@ export class ServiceThread {
   }
 }
 
-/** The main function of the thread. */
 export async function runService({ data, log }: ServerThread<ServiceThreadData, never>): Promise<StartedServer> {
   const { options } = data;
   const plan = await planContainer({ ...options, logger: log.logger });

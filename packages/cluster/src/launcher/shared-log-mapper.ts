@@ -13,8 +13,8 @@ interface SharedLog {
   readonly file: MappedFile;
   readonly users: Set<MappedFile>;
   /**
-   * Keeps a large log open once its users start to unmap it. The driver deletes the file before its clients unmap it,
-   * so the last of them would otherwise free all pages in this thread.
+   * Keeps a large log's file open until the last unmap, so that its pages are freed by a background close. The driver
+   * has already unlinked the file, so that unmap would otherwise free them in this thread.
    */
   retainedFile?: OpenFile | undefined;
 }
@@ -37,8 +37,7 @@ export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'fi
         get memory() {
           return file.memory;
         },
-        // This sync is not needed for durability, because log buffers do not outlive a reboot. `MappedFile` requires
-        // it.
+        // Required by `MappedFile`. Log buffers need no durability.
         sync: () => file.sync(),
         discard: (offset, length) => file.discard(offset, length),
         unmap() {

@@ -24,8 +24,7 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
     try {
       parts.push(await Promise.race([starting, firstExit(parts)]));
     } catch (error) {
-      // The part that was starting may still finish its start, and is then closed. Its errors are dropped, because the
-      // caller gets the first error.
+      // Close the part that was starting, if it still starts. Ignore its errors, because the caller gets the first one.
       void starting.then(
         (part) => part.close().catch(() => undefined),
         () => undefined,
@@ -44,10 +43,7 @@ export async function closeInReverse(parts: readonly Part[]): Promise<void> {
   }
 }
 
-/**
- * Rejects when one of the running parts exits. Otherwise the part that is starting might wait for the exited part
- * indefinitely.
- */
+/** Rejects when a running part exits, so that a starting part does not wait for it indefinitely. */
 function firstExit(parts: readonly Part[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {
@@ -80,8 +76,7 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
       if (isClosing || failures.length === 0) {
         return;
       }
-      // All failures are searched for a restart request, because the module may notice a service's exit before that
-      // service's request arrives.
+      // Check all failures, because the module may fail on a service's exit before its restart request arrives.
       if (!failures.some(isRestartRequest)) {
         throw failures[0];
       }
@@ -98,15 +93,12 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
   return { closed, close };
 }
 
-/**
- * Wraps a part so that only a failure counts as its exit. When the cluster shuts down, the services exit first, and
- * that must not close the module, which still has work to do.
- */
+/** Wraps a part so that only a failure settles `closed`. In a cluster shutdown, the services exit before the module. */
 export function ignoreCleanExit(part: Part): Part {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
-/** Enough for a driver to process the commands of the closed parts, and to send. */
+/** The duty cycles that a driver needs to process the closed parts' commands and send its last packets. */
 const LAST_CYCLE_COUNT = 32;
 
 /** Wraps an invoked driver, so that the last message of its member is sent before it closes. */
@@ -121,9 +113,7 @@ export function flushBeforeClose(driver: Part, invoker: { invoke(): number }): P
 }
 
 /**
- * Waits until a part exits or the node closes, and then closes all parts.
- *
- * @returns the errors of the parts; none if the first part to exit did so cleanly.
+ * Waits until a part exits or the node closes, then closes all parts. @returns their errors, if the exit was a failure.
  */
 async function runUntilExit(parts: readonly Part[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];

@@ -4,9 +4,9 @@ import v8 from 'node:v8';
 import { isBunOrDeno } from '@aeron/core/internal';
 
 /**
- * The options that make V8 optimise a function after some hundred calls, and not after many thousand. With less
- * inlining, each compilation is short. They are listed by the major version of Node, because V8 renames them.
- * Node 24 and later need no options, because their V8 has a further compiler that optimises early.
+ * The options that make V8 optimise a function after some hundred calls, instead of many thousand. With less inlining,
+ * each compilation is short. They are listed by the major version of Node, because V8 renames them. Node 24 and later
+ * need no options, because their V8 has a mid-tier compiler (Maglev).
  *
  * Do not add `--max-inlined-bytecode-size`. These options are set while V8 compiles in other threads. V8 compares a
  * function with that limit twice, and aborts the process if the two results differ. The cumulative limit is safe.

@@ -10,25 +10,22 @@ import { fileURLToPath } from 'node:url';
 import { ComponentLogger, ConfigurationError, NS_PER_MS, realTime } from '@aeron/core/internal';
 import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 
-/**
- * The files are polled. A service has few, and polling works equally for a save by rename, for a file whose directory
- * does not exist yet, and in a directory that is mounted into a container.
- */
+/** Files are polled, because that also handles saves by rename, missing directories and container mounts. */
 const POLL_INTERVAL_MS = 50;
 const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
 const MISSING = 0;
-/** After a failure, the syntax of this many files is checked, beginning with the one that was saved last. */
+/** After a failure, this many of the most recently saved files are checked for syntax errors. */
 const CHECKED_FILE_COUNT = 3;
 
 export class WatchedCluster {
-  /** Resolves after `close`, because a failed cluster waits for the next edit. */
+  /** Resolves only after `close`, because a failed cluster waits for the next edit. */
   readonly ended: Promise<boolean>;
   readonly #options: DevClusterOptions;
   readonly #services: readonly string[];
   readonly #logger: ComponentLogger;
-  /** The time of the last change of each file that the running code uses. */
+  /** The change time of each file that the running code uses. */
   readonly #files = new Map<string, number>();
-  /** When the nodes were told to load their code, and the times that the known files had then. */
+  /** When the nodes were told to load their code. `#timesAtLoad` has each file's change time at that moment. */
   #loadedMs = 0;
   #timesAtLoad: ReadonlyMap<string, number> = new Map();
   #cluster: DevCluster | undefined;
@@ -43,7 +40,6 @@ export class WatchedCluster {
     this.ended = this.#run();
   }
 
-  /** Restarts the nodes that have exited. */
   restartStopped(): void {
     if (this.#hasExited) {
       this.#start();
@@ -77,7 +73,7 @@ export class WatchedCluster {
 
   async #restart(): Promise<void> {
     const cluster = this.#cluster;
-    // Nothing may revive a node now, and a node's exit is no reason to wait for the next save.
+    // Detach the cluster during the restart, so that `restartStopped` and the exit handler ignore its nodes.
     this.#cluster = undefined;
     this.#hasExited = false;
     if (await cluster?.unload()) {
@@ -91,7 +87,7 @@ export class WatchedCluster {
     }
   }
 
-  /** Call it before the nodes read their code. */
+  /** Resets the watched files. Call it before the nodes load their code. */
   #beginWatch(paths: readonly string[]): void {
     const known = [...this.#services, ...this.#files.keys()];
     this.#loadedMs = realTime.epochMs();
@@ -104,8 +100,8 @@ export class WatchedCluster {
 
   #watch(path: string): void {
     if (!this.#files.has(path)) {
-      // A node reports a file some time after it has read it. So a file that has changed since the start counts as
-      // changed, although the node may have its new content.
+      // Imports are reported late, so a file modified since the load counts as changed, even if the node has the new
+      // content.
       const timeMs = changeTimeMsOf(path);
       this.#files.set(path, this.#timesAtLoad.get(path) ?? (timeMs > this.#loadedMs ? MISSING : timeMs));
     }
@@ -134,7 +130,7 @@ export class WatchedCluster {
 
   async #onEnded(cluster: DevCluster): Promise<void> {
     this.#hasExited = true;
-    // Node's error for a syntax error in an imported ES module names neither the file nor the line.
+    // Look for syntax errors here, because Node's error for an imported ES module names neither file nor line.
     const scripts = [...this.#files].filter(([path, timeMs]) => /\.m?js$/.test(path) && timeMs !== MISSING);
     const newest = scripts.sort(([, left], [, right]) => right - left).slice(0, CHECKED_FILE_COUNT);
     const problem = (await Promise.all(newest.map(([path]) => syntaxErrorOf(path)))).find(Boolean);
@@ -152,9 +148,7 @@ export class WatchedCluster {
   }
 }
 
-/**
- * Returns the location, the source line and the message of the first syntax error in a JavaScript file, if it has one.
- */
+/** Returns the first syntax error in a JavaScript file, with its location, if there is one. */
 function syntaxErrorOf(path: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     execFile(process.execPath, ['--check', path], { env: {} }, (_error, _output, errors) =>
@@ -163,11 +157,11 @@ function syntaxErrorOf(path: string): Promise<string | undefined> {
   });
 }
 
-/** Unlike the modification time, this time also advances if an older file is moved to the path. */
+/** Returns a file's ctime. Unlike the mtime, it also advances if an older file is moved to the path. */
 function changeTimeMsOf(path: string): number {
   try {
     const status = statSync(path, { bigint: true, throwIfNoEntry: false });
-    // An import may name a directory, which changes with each temporary file of an editor.
+    // Ignore directories, whose ctime changes with each temporary file of an editor.
     return status?.isFile() ? Number(status.ctimeNs) / NS_PER_MS : MISSING;
   } catch {
     return MISSING; // a node that needs the file reports why it can't be read

@@ -156,8 +156,7 @@ export class ActiveMember {
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 
-    // The following objects drive the parts above. They handle the effects of the rules, the periodic work, and the
-    // messages of members and services.
+    // The drivers of the parts above: effect execution, periodic work, and messages from members and services.
     const status = new StatusReporter(log, view, inbox);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;
@@ -233,7 +232,7 @@ export class ActiveMember {
       trySnapshot,
       releaseResponses: (serviceId, logPosition) => {
         if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseResponses', { serviceId, logPosition })) {
-          // The send failed, which can happen when the stream is full of queries. So the message is queued for later.
+          // Queue the message if the send fails, for example because the stream is full of queries.
           serviceLink.post('ReleaseResponses', { serviceId, logPosition });
         }
       },
@@ -296,8 +295,8 @@ export class ActiveMember {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
     const pollInbox = (): number => {
-      // Only during an election can each message require storing a vote or a term. Otherwise reading them in a batch is
-      // faster.
+      // During an election, each message may block on storing a vote or term, so check after each. Otherwise read a
+      // batch.
       const mustPause = this.view.electionState === 'CLOSED' ? undefined : this.#hasBlocked;
       const count = this.#hasBlocked() ? 0 : inbox.poll(this.#inboxHandlers, mustPause);
       if (this.#hasBlocked()) {
@@ -314,10 +313,7 @@ export class ActiveMember {
     return ingressJob;
   }
 
-  /**
-   * Whether a change of the member's files blocked this duty cycle. Messages, ticks and tasks then wait for the next
-   * cycle, because each of them could block for another vote or term.
-   */
+  /** Whether a disk sync has blocked this duty cycle. If so, messages, ticks and tasks wait for the next cycle. */
   readonly #hasBlocked = (): boolean => {
     const { blockingCount } = this.#logDependencies.memberFiles;
     if (blockingCount !== this.#blockingCount) {
@@ -368,8 +364,7 @@ export class ActiveMember {
       this.#ingressJob.wake();
     }
     const sentCount = this.#links.sendDue(nowNs);
-    // The job runs again if it did work. On a follower, it also runs again if the new recorded position lets the
-    // follower read entries that were committed in the meantime.
+    // Run again after doing work, or if a follower's new recorded position lets it read more committed entries.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
       this.schedule.advanceJob.wake();
     }
@@ -414,9 +409,7 @@ export class ActiveMember {
     }
   }
 
-  /**
-   * Notifies the other members that this is a graceful shutdown, not a crash. That is unnecessary for a removed member.
-   */
+  /** Notifies the other members of a graceful shutdown, unless this member was removed. */
   announceStop(): void {
     const { memberId, members, others } = this.#logDependencies.membership;
     for (const { id } of members.some(({ id }) => id === memberId) ? others : []) {
@@ -489,8 +482,7 @@ export class ActiveMember {
 }
 
 /**
- * The members that may not know this member's address. The list is empty on a follower that has a leader, because other
- * members need not find such a follower.
+ * The members that may not know this member's address. Empty on a follower with a leader, which nobody needs to find.
  */
 function lostIds(
   { membership }: ModuleDependencies,

@@ -59,7 +59,7 @@ import { MemberInbox } from './peers/member-inbox.ts';
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;
 const SLICE_NS = 500_000_000;
-/** Long enough for a sleeping driver and archive to have a duty cycle. */
+/** The pause between slices of blocking work, which gives a sleeping driver and archive a duty cycle. */
 const SLICE_PAUSE_MS = 100;
 
 export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent; readonly config: ConsensusModuleConfig };
@@ -70,9 +70,7 @@ interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
-  /**
-   * The member's id and configuration. It is undefined if the member must first request them from a running cluster.
-   */
+  /** The member's id and configuration, or undefined if it must first request them from a running cluster. */
   readonly storedMembership: StoredMembership | undefined;
 }
 
@@ -104,8 +102,7 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
         files.deleteTree(`${clusterDirectoryName}/${name}`);
       }
     }
-    // A removed member must not start. A member that has lost its disk could copy the removed member's old state, and
-    // the two would form a second cluster.
+    // A removed member must not start, or it could form a second cluster with a member that lost its disk.
     if (isRemoved(files, clusterDirectoryName)) {
       throw startRejectionError(reject('REMOVED', ''), clusterDirectoryName);
     }
@@ -135,10 +132,7 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
   });
 }
 
-/**
- * Runs blocking steps, and lets a driver in this thread work between them. On a slow disk, their total time would
- * exceed the timeouts of the driver's clients.
- */
+/** Runs blocking steps with pauses for a driver in this thread, whose clients could time out on a slow disk. */
 async function runInSlices(steps: Iterable<string>, { clock, scheduler }: Platform, markFile: MarkFile): Promise<void> {
   let startNs = clock.nanoTime();
   for (const _ of steps) {
@@ -189,9 +183,8 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     resources.storedMembership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
   if (resources.storedMembership === undefined) {
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
-    // The record's member id must match the id from the cluster, except in two cases. A record that is marked as lost
-    // proves nothing, and the repair replaces all of it. A record without an incarnation or a term was never used, so
-    // the member has neither voted nor acknowledged anything.
+    // The stored member id must match the assigned one, unless the record is marked as lost, which a repair replaces,
+    // or was never used (no incarnation and no term).
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
     const rejection = ownerRejection(isOwned ? memberId : undefined, storedMembership.memberId);
     if (rejection !== undefined) {

@@ -170,7 +170,7 @@ export class ConsensusModuleAgent implements Agent {
 
   *#newStart(): Task<StartedMember> {
     const { counters, memberFiles } = this.#dependencies.shared;
-    // Tools group members by this id, and a startup that includes a repair can take long.
+    // Publish the incarnation id early, because tools group members by it and a repair can make startup slow.
     counters.incarnationId.set(memberFiles.record.incarnationId ?? NO_INCARNATION);
     yield* pauseAfterDivergence(this.#dependencies.shared);
     const connecting = new AsyncConnect(this.#dependencies.shared.aeron, this.#archiveConfig);

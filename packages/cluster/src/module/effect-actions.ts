@@ -66,7 +66,7 @@ export class RuleRunner {
    *
    * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
    * @throws AgentTerminationError for any error. After an error, the state of the consensus rules may disagree with the
-   * disk, or with what this member has already acknowledged to other members.
+   * disk, or with what this member has acknowledged to other members.
    */
   readonly submit = (input: Input): number => {
     if (this.#isStepping) {
@@ -164,7 +164,7 @@ export class EffectActions {
         break;
       case 'storeCandidateTerm':
         this.#vote = effect;
-        // A single voter wins immediately, so its vote may wait for the term that follows, and share that term's sync.
+        // A sole voter wins immediately, so it defers storing its vote and shares one sync with the term that follows.
         if (this.#dependencies.membership.voters.otherIds.length > 0) {
           this.#storeVote();
         }
@@ -318,8 +318,7 @@ export class EffectActions {
       }
     } catch (error) {
       onError(toError(error));
-      // The input below closes the log, which cancels this task. A running task can't be cancelled, so it is removed
-      // first.
+      // Remove this task first, because `logFailed` closes the log, which would try to cancel it while it is running.
       this.#tasks.delete('addLiveLog');
       submit({ type: 'logFailed', reason: toError(error).message, isEndOfStream: false });
     }
@@ -372,10 +371,7 @@ export class EffectActions {
     this.#hasShutdownSnapshotFailed ||= isLast;
   }
 
-  /**
-   * Tells the services to terminate, once no snapshot is being stored. A follower may still be storing one, because it
-   * can be notified of the shutdown after it has copied its state. The consensus rules limit this wait.
-   */
+  /** Tells the services to terminate, once no snapshot is being stored in the background. The rules limit this wait. */
   *#terminateServices(logPosition: number): Task<void> {
     yield* until('AWAIT_SNAPSHOT', () => !this.isStoringSnapshot || undefined);
     this.#dependencies.serviceLink.post('ServiceTerminationPosition', { logPosition, ackRequired: true });

@@ -104,8 +104,7 @@ export class Housekeeping {
       started.hangDetector?.check(nowNs);
     }
     const { publication } = this.#dependencies.streams;
-    // The check terminates a leader whose service is stuck. A single voter skips it, because no other member could take
-    // over.
+    // Terminate a leader whose service is stuck, unless it is the sole voter and no other member could take over.
     if (view.isAppending && publication !== undefined && view.voters.quorum > 1) {
       started.serviceProgress?.check(nowNs, publication, view.commitPosition);
     }
@@ -124,8 +123,7 @@ export class Housekeeping {
     if (action !== undefined && toggle.takeOperatorRequest() !== undefined) {
       logCommand(this.#dependencies, action);
     }
-    // A new leader may still be storing a snapshot of the previous term. A second snapshot would pause the log, so the
-    // request is postponed.
+    // Postpone a snapshot request while the previous snapshot is being stored, because it would pause the log.
     if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {
       this.#dependencies.submit({ type: 'control', action });
     }

@@ -18,7 +18,7 @@ interface FoundFormat {
 
 const timeUnitName = enumNames(ClusterTimeUnit);
 
-/** @returns a description of the difference, or undefined. */
+/** Describes how the time unit or application version is incompatible, or returns undefined. */
 export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): MessageText | undefined {
   if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
     return withFields`an incompatible time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;

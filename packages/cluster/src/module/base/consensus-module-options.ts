@@ -102,7 +102,7 @@ const AUTHORISATION_SERVICES: ReadonlyMap<string, AuthorisationService> = new Ma
   ['DENY_ALL', DENY_ALL],
 ]);
 
-/** @throws ConfigurationError, which names all invalid settings. */
+/** Resolves the options. @throws ConfigurationError that lists all invalid settings. */
 export async function planConsensusModule(options: ConsensusModuleOptions): Promise<ConsensusModulePlan> {
   const { settings } = splitOptions(options, consensusModuleSettings, DEPENDENCIES);
   const {

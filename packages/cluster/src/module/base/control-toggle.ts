@@ -20,7 +20,6 @@ const ACTIONS: Readonly<Record<ControlAction, number>> = {
   STANDBY_SNAPSHOT: 7,
 };
 
-/** All values of the counter. */
 export const CLUSTER_TOGGLE = { INACTIVE, NEUTRAL, ...ACTIONS };
 
 const NAMES: ReadonlyMap<number, ControlAction> = new Map(
@@ -31,7 +30,7 @@ export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
   #isHeld = false;
-  /** The current request, if it is the member's own, or was returned by `takeOperatorRequest`. */
+  /** The current request, if the member made it itself or `takeOperatorRequest` has already returned it. */
   #known: ControlAction | undefined;
 
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
@@ -43,17 +42,14 @@ export class ControlToggle {
     return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
   }
 
-  /** Returns each request of a tool once. */
+  /** Returns a request made by a tool, at most once. */
   takeOperatorRequest(): ControlAction | undefined {
     const action = this.requested === this.#known ? undefined : this.requested;
     this.#known = action ?? this.#known;
     return action;
   }
 
-  /**
-   * Makes the counter ready for the next request. Call it when the member becomes the leader, and when a request is
-   * done.
-   */
+  /** Readies the counter for the next request. Call it on becoming the leader, and when a request is done. */
   reset(): void {
     if (!this.#isHeld) {
       this.#known = undefined;
@@ -81,10 +77,7 @@ export class ControlToggle {
     this.#counter.set(INACTIVE);
   }
 
-  /**
-   * Requests an action in the same way as a tool does.
-   * @returns false if the member is not the leader, or is busy with another request.
-   */
+  /** Requests an action as a tool would. @returns false if the member is not the leader, or is busy. */
   tryRequest(action: ControlAction): boolean {
     const isAccepted = this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);
     this.#known = isAccepted ? action : this.#known;

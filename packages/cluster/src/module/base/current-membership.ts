@@ -81,7 +81,7 @@ export class CurrentMembership {
       JSON.stringify([changeTermId, members]);
     const hasChanged = configurationKey(configuration) !== configurationKey(old);
     if (hasChanged || configuration.termId !== old.termId || addTerm !== undefined) {
-      // Completing an earlier change also blocks for a sync, so two more syncs would block for too long.
+      // Block for only one sync if adding a term, or if a background change must be completed first.
       if (addTerm === undefined && !this.#memberFiles.isStoring) {
         this.#memberFiles.change({ configuration });
       } else {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hosts an extension. The host also gives the consensus rules the responses that the services would otherwise give.
+ * Hosts an extension, and acknowledges to the consensus rules in place of the services.
  *
  * The extension sees the committed log. A follower reads the log anyway, and passes each entry to the extension. A
  * leader does not read its own log, so on a leader this host subscribes to the log.
@@ -60,10 +60,7 @@ export class ExtensionHost {
   #subscription: PendingResource<Subscription> | undefined;
   #ownLog: Image | undefined;
   #archive: AeronArchive | undefined;
-  /**
-   * The log position of a pending snapshot or termination. When the extension has read the log up to here, this host
-   * acknowledges the position in place of the services.
-   */
+  /** The position of a pending snapshot or termination, to acknowledge once the extension has read up to it. */
   #ackPosition: number | undefined;
 
   constructor(extension: ConsensusModuleExtension, dependencies: ExtensionHostDependencies) {
@@ -102,11 +99,7 @@ export class ExtensionHost {
     }).onFragment;
   }
 
-  /**
-   * Opens the extension's archive session. It uses the response stream that a service would otherwise use.
-   *
-   * @param own the consensus module's archive session.
-   */
+  /** Opens the extension's archive session, on the response stream that a service would otherwise use. */
   *connectArchive(own: ArchiveSession): Task<void> {
     const { aeron, config, onError, platform } = this.#dependencies;
     const { clientName, controlResponseStreamId } = own.config.settings;
@@ -133,7 +126,7 @@ export class ExtensionHost {
     assert(this.#archive !== undefined, 'the extension has no archive client');
     requireSyncResult('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.#snapshot));
     this.#snapshot = undefined;
-    this.snapshotVersions(); // An invalid declaration must fail the deployment, and not only the next snapshot.
+    this.snapshotVersions(); // fails at startup if `minReaderVersion` is invalid
   }
 
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
@@ -152,7 +145,7 @@ export class ExtensionHost {
     }
   }
 
-  /** Call it before the effect is executed. */
+  /** Handles an effect of the consensus rules. Call it before the effect is executed. */
   onEffect(effect: Effect): void {
     if (effect.type === 'electionCompleted') {
       requireSyncResult('onElectionComplete', this.#extension.onElectionComplete?.(effect.role));
@@ -174,10 +167,7 @@ export class ExtensionHost {
     }
   }
 
-  /**
-   * Passes a client's message to the extension. An error is reported and affects only this message, because a client
-   * must not be able to crash the leader.
-   */
+  /** Passes a client's message to the extension. Errors are only reported, so that no client can crash the leader. */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     try {
       return requireSyncResult('onIngressMessage', this.#extension.onIngressMessage(buffer, offset, length, header)) ===
@@ -215,7 +205,7 @@ export class ExtensionHost {
     }
   }
 
-  /** @throws AeronError INVALID_ARGUMENT. */
+  /** Returns the versions to record in a snapshot. @throws AeronError INVALID_ARGUMENT. */
   snapshotVersions(): SnapshotVersions {
     return declaredVersions(this.#dependencies.config.appVersion, this.#extension);
   }
@@ -239,10 +229,7 @@ export class ExtensionHost {
   }
 }
 
-/**
- * Builds the error that terminates the member after its extension fails. The extension's state may now differ from its
- * state on other members.
- */
+/** Builds the error that terminates the member after its extension fails, because its state may have diverged. */
 function failure(cause: unknown): AgentTerminationError {
   return new AgentTerminationError(`the extension failed: ${toError(cause).message}`, { cause });
 }

@@ -70,12 +70,7 @@ export class LogPublisher {
     return this.#onResult(result);
   }
 
-  /**
-   * Appends the batch of ingress messages that follows the message of the last `appendMessage`, with that message's
-   * header.
-   *
-   * @returns how many of the first `count` messages the log accepted.
-   */
+  /** Appends a batch of messages with the header of the last `appendMessage`. @returns how many were appended. */
   appendBatch(buffer: AtomicBuffer, { offsets, lengths }: MessageBatchScanner, count: number): number {
     const { publication } = this;
     if (publication === undefined) {
@@ -150,10 +145,7 @@ export class LogPublisher {
     return logPosition;
   }
 
-  /**
-   * Claims space for an entry before it is written. Some entries need that, because they contain their own end
-   * position.
-   */
+  /** Claims space for an entry. @returns its end position, which some entries contain. */
   #tryClaim(length: number): number | undefined {
     let result = ADMIN_ACTION;
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
@@ -172,7 +164,7 @@ export class LogPublisher {
     return this.#onResult(result);
   }
 
-  /** A closed publication counts as back pressure. The log monitor detects it, and ends the leadership. */
+  /** Records the result of an append. A closed publication counts as back pressure; `LogMonitor` detects it. */
   #onResult(result: number): number | undefined {
     if (result === MAX_POSITION_EXCEEDED) {
       throwUnusable();

@@ -95,10 +95,7 @@ export class RuleEvents {
   readonly #dependencies: RuleEventDependencies;
   readonly #view: ConsensusView;
   #role: Role = 'FOLLOWER';
-  /**
-   * The election state as of the last effect. The view can't supply it, because the view already shows the state at the
-   * end of the step.
-   */
+  /** The election state as of the last effect. The view already shows the state at the end of the step. */
   #state: ElectionState = 'INIT';
   #leaderPosition = NULL_VALUE;
 
@@ -115,7 +112,7 @@ export class RuleEvents {
     logReceived(this.#dependencies, message);
   }
 
-  /** Call it before the effect is executed. */
+  /** Logs the event for an effect. Call it before the effect is executed. */
   onEffect(effect: Effect): void {
     const dependencies = this.#dependencies;
     switch (effect.type) {

@@ -15,9 +15,8 @@ type Action = readonly [message: MessageName, type?: number];
 const SNAPSHOT: Action = ['AdminRequest', AdminRequestType.SNAPSHOT];
 
 /**
- * A request that is specific to this implementation needs the closest Java Aeron action, so that a deny-list written
- * for Java can't miss it. A membership change also needs a separate action, because the permission to take snapshots
- * must not grant it.
+ * Each of this implementation's own requests also requires the closest Java Aeron action, so that a deny-list written
+ * for Java covers it. A membership change needs an extra action, so that the snapshot permission does not grant it.
  */
 const ACTIONS = {
   // As in Java Aeron, only the authenticator decides about sessions.

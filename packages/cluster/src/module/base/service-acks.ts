@@ -12,10 +12,7 @@ export interface ServiceAck {
   readonly serviceId: number;
   readonly ackId: number;
   readonly logPosition: number;
-  /**
-   * The recording id after a snapshot, or the service's client id after its start. It is -1 after a failure, or if no
-   * id applies.
-   */
+  /** The recording id after a snapshot, or the service's client id after its start; otherwise, or on failure, -1. */
   readonly relevantId: number;
 }
 
@@ -33,10 +30,7 @@ export interface WrittenSnapshot {
   readonly recordingId: number;
 }
 
-/**
- * The number of written snapshots to remember for each service. A service starts a snapshot only when its previous one
- * is written, so it is at most two snapshots ahead of another service.
- */
+/** The number of written snapshots kept per service. A service is at most two snapshots ahead of another. */
 const KEPT_SNAPSHOTS = 4;
 
 export class ServiceAcks {
@@ -54,7 +48,7 @@ export class ServiceAcks {
     this.#written = Array.from({ length: serviceCount }, () => []);
   }
 
-  /** @throws AgentTerminationError if there is no such service. */
+  /** Records a background snapshot. @throws AgentTerminationError if there is no such service. */
   onSnapshotWritten(snapshot: WrittenSnapshot): void {
     const written = this.#written[snapshot.serviceId];
     if (written === undefined) {
@@ -67,9 +61,7 @@ export class ServiceAcks {
   }
 
   /**
-   * Looks up a snapshot that a service writes in the background.
-   *
-   * @returns its recording id; -1 if it failed, and undefined while it is still being written.
+   * Returns the recording id of a service's background snapshot: -1 if it failed, undefined while it is being written.
    */
   writtenSnapshot(serviceId: number, logPosition: number): number | undefined {
     return this.#written[serviceId]?.find((each) => each.logPosition === logPosition)?.recordingId;
@@ -94,9 +86,7 @@ export class ServiceAcks {
   }
 
   /**
-   * The next acknowledgement that all services have sent; undefined until then.
-   *
-   * @throws AgentTerminationError if their positions differ.
+   * Takes the next acknowledgement once all services have sent it. @throws AgentTerminationError if positions differ.
    */
   take(): CommonAck | undefined {
     let ack = this.#takeNext();
@@ -129,10 +119,7 @@ export class ServiceAcks {
   }
 }
 
-/**
- * Builds the error for an unexpected acknowledgement. The state of the services is then unknown, so the member must
- * terminate.
- */
+/** Builds the error for an unexpected acknowledgement. It is fatal, because the services' state is unknown. */
 function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: MessageText): AgentTerminationError {
   const details = withFields`serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
   return new AgentTerminationError(withFields`unexpected acknowledgement from a service: ${details}: ${problem}`);

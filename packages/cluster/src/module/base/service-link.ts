@@ -27,10 +27,8 @@ import { isReaderId } from '../../state/session-owner.ts';
 
 const FRAGMENT_LIMIT = 25;
 /**
- * Large payloads are split into chunks of this length, which fit into a message even with the minimum term length.
- *
- * On a standby, the queries of clients also leave about this much of the stream free. That free space lets the standby
- * always tell its services to join the log of the next leader.
+ * The chunk length for large payloads. A chunk fits into one message even at the minimum term length. A standby also
+ * keeps this much of the stream free of queries, so that it can always send JoinLog to its services.
  */
 const CHUNK_LENGTH = 4096;
 
@@ -62,13 +60,10 @@ export interface CostListener {
   onValidated(clusterSessionId: number, queryId: number, isAccepted: boolean): void;
 }
 
-/**
- * The handlers for service messages that concern clients. Only an active member serves clients, and has these handlers.
- * Without them, such messages are dropped.
- */
+/** The handlers for service messages about clients. Such messages are dropped until the member is active. */
 interface ClientHandlers {
   readonly costListener: CostListener;
-  /** A service closes the session of a reader at this standby. */
+  /** Called when a service closes a read-only session on this standby. */
   readonly onCloseReader: (clusterSessionId: number) => void;
 }
 
@@ -77,17 +72,11 @@ export type ServiceRouter = SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly
 export class ServiceLink {
   /** Whether all services report what their work costs. Java services do not. */
   reportsCosts = false;
-  /**
-   * The capabilities of the service. If there are several services, both stay false, because a client's message does
-   * not indicate which service it is for.
-   */
+  /** The service's capabilities. With several services both stay false, because messages don't name their service. */
   capabilities = { validates: false, hasTypedCalls: false };
   /** The recent cost of each kind of typed call, in ns. */
   readonly callCosts = new Map<number, number>();
-  /**
-   * For each service id, the log position of the oldest deletion whose file stays on the disk until the module sends
-   * `ReleaseFiles`.
-   */
+  /** Per service id, the log position of the oldest deleted file that is kept on disk until `ReleaseFiles`. */
   readonly deletedFilePositions = new Map<number, number>();
   /** The pending requests to rewrite files. */
   readonly rewriteRequests: RewriteRequestFields[] = [];
@@ -128,7 +117,7 @@ export class ServiceLink {
     return new ServiceLink(publication, subscription, config.serviceCount);
   }
 
-  /** Builds the argument for `poll`. The link itself handles the messages in which the services describe themselves. */
+  /** Builds the router for `poll`. The link itself handles the services' capability and status messages. */
   createRouter(
     { onServiceMessage, ...handlers }: ServiceRequestHandlers & ToolRequestHandlers,
     clients?: ClientHandlers,
@@ -184,18 +173,12 @@ export class ServiceLink {
     return this.#publication.maxMessageLength;
   }
 
-  /**
-   * Whether all services have `onQuery`. All must have it, because the module can't tell for which service a query is
-   * meant.
-   */
+  /** Whether all services have `onQuery`. That is required, because a query does not name its service. */
   get acceptsQueries(): boolean {
     return this.#serviceCount > 0 && this.#queryServiceIds.size === this.#serviceCount;
   }
 
-  /**
-   * Sends a query, unless posted messages are still waiting.
-   * @returns false if the services are back pressured.
-   */
+  /** Sends a query. @returns false if the services are back pressured, or posted messages are still queued. */
   sendQuery(query: SessionQueryFields): boolean {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
   }
@@ -244,7 +227,7 @@ export class ServiceLink {
     return this.#unsent.length === 0;
   }
 
-  /** Makes the requests of the services wake the job that polls. */
+  /** Wakes the job whenever a service sends a request. */
   wakes(job: Job): void {
     this.#subscription.wakeSource.registerJob(job);
   }
@@ -263,7 +246,7 @@ export class ServiceLink {
     this.#unsent.push(() => this.send(name, fields));
   }
 
-  /** @returns false if the services are back pressured. */
+  /** Sends a message immediately. @returns false if the services are back pressured. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return this.#writer.send(this.#publication, name, fields);
   }

@@ -69,25 +69,18 @@ export function clusterInfo(dependencies: HostDependencies, correlationId: numbe
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
 
-/**
- * The limits for a peer are computed for at least this many sessions, because even a cluster with few sessions has to
- * reject or replace many clients.
- */
+/** The minimum session count for per-peer limits. Even a small cluster must reject or replace many clients. */
 const MIN_PLANNED_SESSIONS = 100;
 
 /**
- * How many images one peer may have, and how many connect requests it may send concurrently. The allowance is two for
- * each session, because a departed client still counts for some seconds after its successor has connected.
+ * The per-peer limit on images and on concurrent connect requests. It is two per session, because a disconnected client
+ * still counts for some seconds after it has reconnected.
  */
 export function peerLimits({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
   return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
 }
 
-/**
- * The quota of sessions for one peer. By default it is a share of the cluster's session limit. For this calculation the
- * limit is capped at 100, because each session takes some of the leader's time. Only `peerMaxSessions` can raise the
- * quota further.
- */
+/** The per-peer session quota: `peerMaxSessions` if set, otherwise a share of min(cluster session limit, 100). */
 export function sessionQuotaBounds({
   peerMaxSessions,
   maxConcurrentSessions,

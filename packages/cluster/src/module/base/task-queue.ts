@@ -27,7 +27,7 @@ export class TaskQueue {
     }
   }
 
-  /** @throws AgentTerminationError of a task. Other errors only fail the task. */
+  /** Advances the current task. An error fails only that task. @throws AgentTerminationError from a task. */
   poll(): void {
     const job = this.#jobs[0];
     if (job === undefined) {

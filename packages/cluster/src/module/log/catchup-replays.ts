@@ -48,7 +48,7 @@ export class CatchupReplays {
     const onFailure = (error: unknown): void => {
       if (this.#requests.get(memberId) === request) {
         this.#requests.delete(memberId);
-        // A follower that stops just after its request leaves a replay that never connects, which is not an error.
+        // Don't report the error if the follower stopped, because its replay then never connects.
         if (this.#inbox.lastContact(memberId)?.hasStopped !== true) {
           onError(toError(error));
         }

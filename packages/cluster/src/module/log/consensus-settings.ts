@@ -7,13 +7,11 @@ import type { LogFormat } from './log-channels.ts';
 
 const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;
 /**
- * The lower limit of the timeout for copying the log. A follower copies a missed term from the leader's archive, and
- * connecting to that archive takes several round trips. If a short heartbeat timeout limited this time, a follower on a
- * slow network would never rejoin.
+ * The minimum timeout for log replication. Connecting to the leader's archive takes several round trips, so with a
+ * short heartbeat timeout a follower on a slow network would never rejoin.
  */
 const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
 
-/** Selects the settings that the consensus rules need. */
 export function consensusSettings(
   { config, membership }: Pick<ModuleDependencies, 'config' | 'membership'>,
   log: { readonly format: LogFormat },
@@ -33,7 +31,7 @@ export function consensusSettings(
     terminationTimeoutMs: config.terminationTimeoutNs / NS_PER_MS,
     logCopyTimeoutMs: Math.max(config.leaderHeartbeatTimeoutNs / NS_PER_MS, MIN_LOG_COPY_TIMEOUT_MS),
     serviceJoinTimeoutMs: config.serviceJoinTimeoutNs / NS_PER_MS,
-    // This is a getter, because a replication can give an empty log another format.
+    // A getter, because replication can change the format of an empty log.
     get liveLogWindow() {
       return Math.min(log.format.termBufferLength / 4, MAX_LIVE_LOG_WINDOW);
     },

@@ -9,7 +9,7 @@ import type { LogDependencies } from './log-dependencies.ts';
 /** The limit for a log whose end is unknown. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
-/** @throws AeronError if a service acknowledges another position. */
+/** Makes the services join a log. @throws AeronError if a service acknowledges a different position. */
 export function* joinServices(
   { config, extension, serviceLink, serviceAcks }: LogDependencies,
   log: ServiceLog,
@@ -36,7 +36,6 @@ export function* joinServices(
   }
 }
 
-/** Waits for the next acknowledgement of all services. */
 export function* awaitServices(serviceAcks: ServiceAcks): Task<CommonAck> {
   let ack: CommonAck | undefined;
   serviceAcks.isAwaited = true;

@@ -35,10 +35,7 @@ export function* openLogPublication(
   }
 }
 
-/**
- * Updates the destinations of the log publication to the current members. It does nothing unless this member leads. A
- * follower can change its address during a term, and the quorum may depend on that follower.
- */
+/** On a leader, updates the log publication's destinations, because a follower's address can change during a term. */
 export function updateLogDestinations({ config, membership, streams }: LogDependencies): void {
   const { logEndpoints: old, publication } = streams;
   if (publication === undefined || publication.isClosed || !hasDestinations(config)) {
@@ -53,10 +50,7 @@ export function updateLogDestinations({ config, membership, streams }: LogDepend
   }
 }
 
-/**
- * Lets the archive record the leader's log, and then lets the services read it. The archive joins first, because the
- * services must not read anything that is not recorded.
- */
+/** Starts recording the leader's log, and only then lets the services join, so that they read nothing unrecorded. */
 export function* joinLogAsLeader(
   dependencies: LogDependencies,
   { position, isStartup }: JoinLogAsLeader,

@@ -13,15 +13,12 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const RETRY_DELAY_NS = 20_000_000;
-/**
- * How long the opening of a socket is retried. The socket of the previous log uses the same UDP port, and the driver
- * may still be closing it.
- */
+/** How long to retry opening a socket, while the driver may still be closing the previous log's socket on that port. */
 const RETRY_LIMIT_NS = 1_000_000_000;
 
 /**
- * The default `rcv-backlog` of a follower: how much unread log it accepts. A service reads an entry only when the entry
- * is committed. More log must be able to arrive in the meantime, or each commit could cover only one receiver window.
+ * A follower's default `rcv-backlog`: how much unread log it accepts. Services read only committed entries, so without
+ * a backlog each commit could cover only one receiver window.
  */
 const LOG_BACKLOG = '4m';
 
@@ -61,7 +58,7 @@ export function publicationChannel(
   const uri = ChannelUri.parse(config.logChannel);
   uri.put('alias', 'log');
   uri.put('tags', tags.join());
-  uri.remove('session-id'); // A backup distinguishes terms by the id that the driver chooses.
+  uri.remove('session-id'); // The driver must choose a random id, by which backups tell terms apart.
   if (uri.isUdp) {
     uri.put('ssc', String(membership.voters.quorum === 1));
     if (hasDestinations(config)) {
@@ -125,7 +122,7 @@ export function catchupDestination({ logChannel, member }: ConsensusModuleConfig
   return ChannelUri.createDestinationUri(logChannel, member.catchupEndpoint);
 }
 
-/** The channel to which the leader replays the log. To the follower it looks like the log itself. */
+/** The channel for a catch-up replay. It uses the log's session id, so the follower can merge it with the live log. */
 export function catchupReplayChannel(
   { followerCatchupChannel }: ConsensusModuleConfig,
   target: { readonly memberId: number; readonly catchupEndpoint: string; readonly logSessionId: number },
@@ -143,10 +140,7 @@ export function catchupReplayChannel(
 export class LogDestinations {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   #subscription: Subscription | undefined;
-  /**
-   * The channels of the destinations. The set includes destinations that the driver is still adding, because a term can
-   * end in the meantime and they must then be removed too.
-   */
+  /** The destination channels, including those still being added, which must also be removed if the term ends. */
   readonly #channels = new Set<string>();
   readonly #closedAtNs = new Map<string, number>();
 
@@ -154,11 +148,7 @@ export class LogDestinations {
     this.#clock = clock;
   }
 
-  /**
-   * Adds a destination, and completes when the driver has opened its socket.
-   *
-   * @throws RegistrationError if the driver still can't open the socket after one second.
-   */
+  /** Adds a destination, and waits for its socket. @throws RegistrationError if it can't be opened within a second. */
   *open(subscription: Subscription, channel: string): Task<void> {
     this.#subscription = subscription;
     const limitNs = this.#clock.nanoTime() + RETRY_LIMIT_NS;
@@ -190,8 +180,7 @@ export class LogDestinations {
   }
 
   /**
-   * Removes all destinations. Call it before the subscription is closed. Otherwise the archive and the services would
-   * keep the sockets open until they notice the close.
+   * Removes all destinations. Call it before closing the subscription, or archive and services keep the sockets open.
    */
   closeAll(): void {
     for (const channel of this.#channels) {

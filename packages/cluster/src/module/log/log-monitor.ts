@@ -10,17 +10,13 @@ import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../con
 import type { LogDependencies } from './log-dependencies.ts';
 
 /**
- * The minimum time between two checks for a gap. A sleeping driver updates the receiver position only with its next
- * status message, so a quicker check could mistake an outdated position for a gap.
+ * The minimum interval between gap checks. An idle driver updates the receiver position late, which looks like a gap.
  */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
 const LOG_ENDED = 'log disconnected from leader';
 
 export class LogMonitor {
-  /**
-   * The time at which the archive last resumed recording after a stall. `poll` sets it when the recorded position moves
-   * past the position that `pollLaggingPosition` last returned.
-   */
+  /** When the archive last resumed recording after a stall that `pollLaggingPosition` reported. */
   lagEndNs: number | undefined;
   readonly #dependencies: LogDependencies;
   readonly #counterWatch: CounterWatch;
@@ -92,7 +88,7 @@ export class LogMonitor {
     };
   }
 
-  /** @returns the recorded position, if it has not moved since the last call although there is more to record. */
+  /** Detects a stalled recording. @returns its position if it has not moved since the last call despite new data. */
   pollLaggingPosition(): number | undefined {
     const { reader, recording, streams } = this.#dependencies;
     const { image } = reader;
@@ -107,10 +103,7 @@ export class LogMonitor {
     return this.#isLagging ? position : undefined;
   }
 
-  /**
-   * Makes `poll` report the positions again. That is needed because the consensus rules ignore the reports that arrive
-   * during a log operation.
-   */
+  /** Makes `poll` report the positions again, because the rules ignore reports during a log operation. */
   forceReport(): void {
     this.#recordedPosition = -1;
   }
@@ -160,7 +153,7 @@ export class LogMonitor {
     const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
       ({ typeId }) => counterValueOf(aeron.countersReader, typeId, image.correlationId),
     );
-    // If the follower is too far behind for a resend, it has a gap that the counters don't show. Its driver drops
+    // A follower that is too far behind for a retransmit has a gap that the counters don't show: its driver drops
     // packets that are too far ahead, so `highestPosition` does not rise.
     const hasGap = isUnrecoverable || position < highestPosition;
     const isPersistent = hasGap && position === this.#gapPosition;
@@ -169,10 +162,7 @@ export class LogMonitor {
     return isPersistent;
   }
 
-  /**
-   * Whether the archive and the services have read everything that they can. A catch-up would fail while any of these
-   * readers is blocked.
-   */
+  /** Whether the archive and the services have read all available data. A catch-up would fail while one is blocked. */
   #areReadersWaiting(image: Image, { commitPosition }: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
     const counters = aeron.countersReader;
@@ -186,8 +176,8 @@ export class LogMonitor {
 }
 
 /**
- * Whether the live log is so far ahead that the leader can no longer resend the data at `position`. It is false during
- * a catch-up, because the replay is a separate stream that waits for the follower.
+ * Whether `position` has left the leader's retransmit window. False during a catch-up, whose replay waits for the
+ * follower.
  */
 function isBeyondRetransmit(view: ConsensusView, position: number, termLength: number): boolean {
   // The resend window ends at what the leader's driver has sent, which can be half a term behind the leader's log.
@@ -203,8 +193,8 @@ export function publishCommitPosition(dependencies: LogDependencies, view: Conse
   const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
-      // The position is stored before the services see it. After a restart, the member then knows that every entry
-      // which a service responded to is committed.
+      // Store the position before the services see it, so that any entry they responded to is known committed after a
+      // restart.
       memberFiles.recordCommit(view.commitPosition);
     }
     counters.commitPosition.set(view.commitPosition);

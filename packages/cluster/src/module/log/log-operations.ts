@@ -37,9 +37,9 @@ import type { LogDependencies } from './log-dependencies.ts';
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 /** A replay that has data left sends a heartbeat every 100 ms, so it produces an image within this time. */
 const REPLAY_IMAGE_WAIT_NS = 350_000_000;
-/** A replay that has sent everything produces no image. Java's driver keeps it for two ticks of a 1 s timer. */
+/** How long a finished replay lingers in Java's driver (two ticks of a 1 s timer). It produces no image meanwhile. */
 const REPLAY_LINGER_NS = 2_300_000_000;
-/** Only a replay that the follower received this recently is likely to have sent everything and to linger. */
+/** Wait for a lingering replay only if the follower was receiving a replay within this time. */
 const REPLAY_RECENT_NS = 10_000_000_000;
 const DISCARD_FRAGMENT_LIMIT = 10_000;
 
@@ -128,7 +128,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
 }
 
 /**
- * A member can record only a stream with the format of its log. The formats can differ in the first leadership term,
+ * Checks that the leader's log has this member's term length and MTU. They can differ in the first leadership term,
  * because a member creates its log from its own settings if no other member reports one.
  */
 function checkFormat(image: Image, { format, position }: LogDependencies['recording']): void {
@@ -157,10 +157,9 @@ function stopListening({ streams }: LogDependencies): void {
 }
 
 /**
- * As `listen`, but completes only when no earlier replay sends to the destination. All replays of a term have the log's
- * session id, and the leader's driver keeps a stopped replay for some seconds. A Java leader would try to start the
- * next replay in the meantime, and log errors. The follower discards what arrives, because the driver first sends the
- * rest.
+ * Like `listen`, but first waits until no earlier replay sends to the destination, and discards its data. All replays
+ * of a term use the log's session id, and a stopped replay lingers for some seconds. A Java leader would log errors if
+ * it started the next replay during that time.
  */
 function* listenAfterEarlierReplay(
   dependencies: LogDependencies,
@@ -205,10 +204,7 @@ function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: 
   }
 }
 
-/**
- * Returns the endpoint. If its port is 0, the result has the port that the driver chose, and is undefined until that
- * port is known.
- */
+/** Returns the endpoint with port 0 replaced by the bound port, or undefined until that is known. */
 function boundEndpoint(endpoint: string, { resolvedEndpoint }: Subscription): string | undefined {
   if (!endpoint.endsWith(':0')) {
     return endpoint;

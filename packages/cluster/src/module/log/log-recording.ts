@@ -13,7 +13,7 @@ import { formatOf, type LogFormat } from './log-channels.ts';
 export class LogRecording {
   readonly recordingId: number;
   readonly #archive: ArchiveSession;
-  /** The active extension of the recording. Undefined while nothing is being recorded. */
+  /** The active recording session that extends the log's recording, if any. */
   #extension: Recording | undefined;
   #position: number;
   #format: LogFormat;
@@ -71,9 +71,8 @@ export class LogRecording {
   }
 
   /**
-   * Makes the next `refresh` read the format again if the log is at position 0. Call it before a replication, because
-   * the archive gives an empty recording the format of the source, even if the copy then fails. An empty log at a later
-   * position already has the cluster's format, which came with its snapshots.
+   * Makes the next `refresh` reread the format if the log is at position 0. Call it before a replication, which gives
+   * an empty recording the source's format, even if it then fails.
    */
   expectReplication(): void {
     this.#mayHaveNewFormat ||= this.#position === 0;

@@ -55,8 +55,7 @@ export class ModuleLogReader {
     const run = newSessionBatchReader();
     let isWhole = false;
     let skipsPayload = false;
-    // One assembler serves all images, so that it keeps a partial entry from one image to the next. The next image
-    // begins at the commit position, which may lie between two fragments.
+    // Use one assembler for all images, because the next image starts at the commit position, possibly mid-message.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
       isWhole = true;
       const cause = skipsPayload ? undefined : newerMessageError(CLUSTER_SCHEMA, buffer, offset, length);
@@ -86,7 +85,7 @@ export class ModuleLogReader {
       if (toExtension !== undefined) {
         toExtension(buffer, offset, length, header);
       } else if (skipsPayload) {
-        // Further messages with the same session header would change nothing in the module.
+        // Skip the following messages with the same session header, because they would change nothing in the module.
         run.consume(header, run.scan(header, length));
       }
       return action;
@@ -119,7 +118,6 @@ export interface LogEntryTargets extends EventOrigin {
   readonly clusterClock: ClusterTime;
   readonly config: ConsensusModuleConfig;
   readonly view: ConsensusView;
-  /** The time of the monotonic clock. */
   readonly nowMs: () => number;
   readonly memberFiles: Pick<MemberFiles, 'summary'>;
   readonly submit: (input: Input) => void;

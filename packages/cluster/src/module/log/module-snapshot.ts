@@ -38,7 +38,7 @@ interface ServiceMessages {
   readonly messages: PendingServiceMessage[];
 }
 
-/** Copies the state as it is now, so the log may continue while the entries are written. */
+/** Copies the module's state into snapshot entries, so that the log can continue while they are written. */
 export function moduleEntries(state: ReplicatedState, leadershipTermId: number, logPosition: number): SnapshotEntry[] {
   const { nextSessionId, sessions } = state.sessions.snapshot(logPosition);
   const serviceMessages = state.serviceMessages.map((messages) => messages.snapshot());
@@ -119,13 +119,9 @@ export function* loadModuleSnapshot(
   return { body, versions: label };
 }
 
-// The code below distinguishes a slow snapshot from a stuck one. It monitors the positions of the streams that record
-// the snapshot and read it back.
+// The code below tells a slow snapshot from a stuck one, by the positions of its recording and replay streams.
 
-/**
- * The default snapshot stream id of the service containers. If the user sets `snapshotStreamId`, the module and the
- * services all use that value instead.
- */
+/** The services' default snapshot stream id. An explicit `snapshotStreamId` applies to module and services alike. */
 const SERVICE_SNAPSHOT_STREAM_ID = 106;
 const CHECK_INTERVAL_NS = 250_000_000;
 
@@ -143,10 +139,7 @@ export class SnapshotProgress {
     this.#dependencies = dependencies;
   }
 
-  /**
-   * Whether a snapshot or replay stream has started or advanced since the last check. Between two checks, which are
-   * `CHECK_INTERVAL_NS` apart, it returns false.
-   */
+  /** Whether a snapshot or replay stream advanced since the last check. Checks at most once per `CHECK_INTERVAL_NS`. */
   hasAdvanced(nowNs: number): boolean {
     if (nowNs < this.#checkAtNs) {
       return false;

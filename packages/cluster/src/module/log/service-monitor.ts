@@ -9,10 +9,7 @@ import type { Readiness } from '../../status/readiness.ts';
 
 const CHECKS_PER_TIMEOUT = 20;
 const HANG_CHECK_INTERVAL_NS = 1e9;
-/**
- * A service is reported as hanging after this many seconds. The report must come before the media driver removes the
- * client of a blocked service, which happens after 10 s.
- */
+/** A service is reported as hanging after this many seconds, before the driver removes its client after 10 s. */
 const HANG_SECONDS = 5;
 
 interface ServiceClient {
@@ -71,10 +68,7 @@ export class ServiceMonitor {
   }
 }
 
-/**
- * Reads the two counters that describe the entry which a service is handling. A Java service has no such counters, so
- * both values are 0 for it.
- */
+/** Reads the position and step count of the entry that a service is handling. Both are 0 for a Java service. */
 function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
   const readOwn = (id: number) =>
     counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
@@ -145,10 +139,7 @@ export class ServiceProgress {
   #checkAtNs = 0;
   #position = -1;
   #stepCount = 0;
-  /**
-   * The number of consecutive checks without progress. Counting checks instead of time means that a pause of the whole
-   * process counts as only one check.
-   */
+  /** The consecutive checks without progress. Checks are counted instead of time, to tolerate a process pause. */
   #stalledChecks = 0;
 
   /**
@@ -162,11 +153,7 @@ export class ServiceProgress {
     this.#onWarning = onWarning;
   }
 
-  /**
-   * Warns when a service has made no progress for half of the timeout.
-   *
-   * @throws AgentTerminationError when it has made none for the whole timeout.
-   */
+  /** Warns after half the timeout without progress. @throws AgentTerminationError after the whole timeout. */
   check(nowNs: number, log: LogStream, commitPosition: number): void {
     if (this.#timeoutNs === 0 || nowNs < this.#checkAtNs || this.#position >= commitPosition) {
       return;

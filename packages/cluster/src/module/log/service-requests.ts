@@ -94,16 +94,12 @@ function respondToMembersQuery(
 export interface MemberProgress {
   readonly leadershipTermId: number;
   readonly logPosition: number;
-  /** The time of the monotonic clock. */
   readonly timeNs: number;
 }
 
 const UNKNOWN: MemberProgress = { leadershipTermId: -1, logPosition: -1, timeNs: 0 };
 
-/**
- * The log positions that the other members have reported. Only tools use them. The consensus rules track the positions
- * separately.
- */
+/** The log positions that the other members reported, for tools. The consensus rules track them separately. */
 export class MemberPositions {
   readonly #byMember = new Map<number, MemberProgress>();
 
@@ -130,7 +126,6 @@ export class LeaderAppender {
     this.#dependencies = dependencies;
   }
 
-  /** @returns the number of entries appended. */
   poll(): number {
     const { clusterClock, state } = this.#dependencies;
     let count = state.timers.poll(clusterClock.time(), this.#appendTimer);
