@@ -536,7 +536,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #reportDisconnected({ lastContactNs }: ArchiveSession): void {
     // An application-supplied Aeron client is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
-      this.#lostAtNs = lastContactNs; // An unresponsive archive is detected seconds after its last message.
+      this.#lostAtNs = lastContactNs; // detection lags by seconds
       const text = 'lost the connection to the archive. The client reconnects and retries its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(

@@ -70,17 +70,14 @@ export class AsyncConnect {
     return this.#handshake?.step ?? 'ADD_STREAMS';
   }
 
-  /**
-   * @internal The time by which `poll` must be called even if nothing wakes the thread. A step that waits for a
-   * connection or a response needs no regular polls, because both wake the thread.
-   */
+  /** @internal The deadline for the next `poll`. Waiting steps need no polling, because events wake the thread. */
   get nextPollNs(): number {
     const nextNs = this.#session?.nextPollNs ?? Number.POSITIVE_INFINITY;
     return this.step.startsWith('AWAIT_') ? Math.min(nextNs, this.#deadlineNs) : RETRY_SOON;
   }
 
   /**
-   * One step.
+   * Performs the next step.
    *
    * @returns the session once it is open; undefined until then.
    * @throws ArchiveError if the archive rejects it; RegistrationError if the media driver does; AeronError TIMEOUT if
@@ -135,7 +132,7 @@ export class AsyncConnect {
     }
   }
 
-  /** Creates the session and sends a first request, because the archive regards a session as active only after that. */
+  /** Creates the session and sends a first request, which the archive needs to activate the session. */
   #openSession({ proxy, archiveVersion }: Handshake, subscription: Subscription): void {
     this.#session = new ArchiveSession(this.#aeron, this.#config, { proxy, subscription });
     this.#session.archiveVersion = archiveVersion;
@@ -165,7 +162,7 @@ export class AsyncConnect {
       withFields`controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId}`,
       withFields`controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`,
     ]);
-    // An archive that can't reach the client times out first, so the advice applies to a rejection too.
+    // The NAT advice also applies to a rejection, because an archive that cannot reach the client times out first.
     const hasResponseEndpoint = ChannelUri.parse(channels.response).containsKey('endpoint');
     const natAdvice = step === 'AWAIT_CONNECT_RESPONSE' && hasResponseEndpoint ? NAT_ADVICE : '';
     const rejection = this.#streams.publication?.rejection;
@@ -187,8 +184,7 @@ export class AsyncConnect {
   }
 }
 
-// The steps of connecting to an archive. Each step has a message for its timeout error, which says what is wrong and
-// what to check.
+// The steps of connecting to an archive, each with the message for its timeout error.
 
 /**
  * The steps to a control session, with the numbers that Java Aeron gives them.
@@ -313,13 +309,7 @@ class Handshake {
     });
   }
 
-  /**
-   * Does the next step of the handshake.
-   *
-   * @param nextCorrelationId gives an id for a request.
-   * @returns whether the session is open. If it is, the proxy holds the session's id.
-   * @throws ArchiveError if the archive rejects the session.
-   */
+  /** Advances the handshake. @returns whether the session is open. @throws ArchiveError if it is rejected. */
   poll(nextCorrelationId: () => number): boolean {
     switch (this.step) {
       case 'AWAIT_PUBLICATION_CONNECTED':

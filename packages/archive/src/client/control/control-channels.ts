@@ -22,20 +22,14 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
   const request = ChannelUri.parse(settings.controlRequestChannel);
   const response = ChannelUri.parse(settings.controlResponseChannel ?? chooseResponseChannel(request));
   if (!response.hasControlModeResponse) {
-    // Remove any session id from the channels. Each client needs its own session id, and the application may have
-    // passed a channel that still has the id of another client.
+    // Removes any session id that the application copied from another client, because each client needs its own.
     request.remove('session-id');
     response.remove('session-id');
   }
   return { request: complete(request, settings), response: complete(response, settings) };
 }
 
-/**
- * Checks that the application does not use an IPC control stream for its own messages. Over IPC, the control streams
- * are ordinary streams, so the archive would read such messages as requests.
- *
- * @throws AeronError INVALID_ARGUMENT if the channel and stream id are those of a control stream.
- */
+/** Rejects an application stream that is an IPC control stream, whose messages the archive would read as requests. */
 export function checkNotControlStream(
   { channels, settings }: { readonly channels: ControlChannels; readonly settings: ArchiveClientSettings },
   channel: string,
@@ -51,10 +45,7 @@ export function checkNotControlStream(
   }
 }
 
-/**
- * Returns the archive's endpoint if the archive is on another machine and the settings have no response channel.
- * Otherwise returns undefined.
- */
+/** Returns the archive's endpoint if it is remote and no response channel is set; otherwise undefined. */
 export function endpointWithoutResponseChannel(settings: ArchiveClientSettings): string | undefined {
   const endpoint = ChannelUri.parse(settings.controlRequestChannel).get('endpoint');
   return settings.controlResponseChannel === undefined && !isLoopbackEndpoint(endpoint ?? '') ? endpoint : undefined;

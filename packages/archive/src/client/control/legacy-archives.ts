@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requests that older archives ignore or misread. The client settles these itself. */
+/** Emulates or rejects the requests that older archives ignore or misread. */
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { composeVersion, formatVersion } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
@@ -17,10 +17,7 @@ interface LegacySession {
   ): unknown;
 }
 
-/**
- * The protocol version that introduced each request. Java Aeron uses protocol 1.11 since its release 1.44, and protocol
- * 1.12 since its release 1.49.
- */
+/** The protocol version that introduced each request. Java Aeron 1.44 has protocol 1.11, and 1.49 has 1.12. */
 const MIN_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
   ArchiveIdRequest: composeVersion(1, 11, 0),
   MaxRecordedPositionRequest: composeVersion(1, 11, 0),
@@ -31,10 +28,8 @@ const MIN_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
 const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
 
 /**
- * The index of the last of the four steps that emulate `MaxRecordedPositionRequest`. An active recording has a
- * recording position, and a stopped recording has a stop position, so the steps query these two alternately. Each is
- * queried twice, because the recording can be extended or stop between two requests. If no step finds a position, the
- * result is -1, as in newer archives.
+ * The last of four steps that emulate `MaxRecordedPositionRequest` by alternately querying the recording position and
+ * the stop position. Each is queried twice, because the recording may stop or be extended in between.
  */
 const LAST_POSITION_STEP = 3;
 
@@ -44,10 +39,7 @@ export function requiredVersion(name: ArchiveRequestName, fields: object): numbe
   return stopsAtEnd ? FIRST_VERSION_WITH_REPLAY_AND_STOP : (MIN_VERSIONS[name] ?? 0);
 }
 
-/**
- * Settles a request that the archive is too old to understand. The request is emulated if possible. Otherwise it fails
- * with an error that names the archive's version and the required version.
- */
+/** Emulates a request that the archive is too old for, or else fails it with the required version. */
 export function emulateForLegacyArchive(
   session: LegacySession,
   request: ArchiveRequest<unknown>,

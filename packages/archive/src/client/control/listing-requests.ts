@@ -43,10 +43,7 @@ const MAX_DESCRIPTORS: {
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };
 
-/**
- * The maximum number of descriptors in the response to a request. Undefined means that the request is not a listing, so
- * it can be sent while a listing is in progress.
- */
+/** The maximum number of descriptors in a request's response; undefined if the request is not a listing. */
 export function maxDescriptorCount<Name extends ArchiveRequestName>(
   name: Name,
   fields: ArchiveRequestFields<Name>,

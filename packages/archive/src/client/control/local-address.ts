@@ -38,10 +38,7 @@ export async function findLocalAddress(
   return own?.family === 'IPv6' ? `[${own.address}]` : own?.address;
 }
 
-/**
- * Returns the interface that is in the target's network. If there is none, and exactly one interface leads out of this
- * machine, returns that interface.
- */
+/** Returns the interface in the target's subnet, or else the only non-loopback interface. */
 function chooseInterface(
   interfaces: readonly NetworkInterface[],
   target: Pick<NetworkInterface, 'family' | 'address'>,

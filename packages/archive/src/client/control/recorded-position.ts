@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Asks an archive for the position of a recording. While the archive reports no position, the request is retried with
- * exponential backoff.
- */
+/** Queries the position of a recording, with exponential backoff while the archive reports none. */
 
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { Backoff } from '@aeron/core/internal';
@@ -23,12 +20,7 @@ export class RecordedPosition {
     this.#recordingId = recordingId;
   }
 
-  /**
-   * Sends the next request when it is due, or checks whether the pending request has a response.
-   *
-   * @returns whether `position` is new.
-   * @throws the error of the request.
-   */
+  /** Sends a request when due, or checks its response. @returns whether `position` was updated. */
   poll(nowNs: number): boolean {
     if (this.#request === undefined) {
       if (nowNs >= this.#nextRequestNs) {

@@ -64,7 +64,7 @@ export interface ReplicationParams {
   readonly srcResponseChannel?: string | undefined;
 }
 
-/** -1 is Java Aeron's value for "not set". */
+/** Validates a position, or -1 for "not set" as in Java Aeron. */
 export const OPTIONAL_POSITION = Expect.integer(NULL_VALUE, MAX_POSITION);
 const FILE_IO_LENGTH = Expect.size(NULL_VALUE, INT32_MAX);
 
@@ -114,9 +114,7 @@ export function replayFields(
   };
 }
 
-/**
- * Rewrites the channel's `linger` as a number of nanoseconds, because the Java archive does not understand units there.
- */
+/** Converts the channel's `linger` to nanoseconds, because the Java archive accepts no units there. */
 function withNumericLinger(replayChannel: string): string {
   const uri = ChannelUri.parse(replayChannel);
   const lingerNs = parseDurationNs(uri.get('linger') ?? '');

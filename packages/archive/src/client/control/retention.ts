@@ -52,11 +52,7 @@ const OPTIONS: OptionKinds<RetentionOptions> = {
   dryRun: Expect.boolean,
 };
 
-/**
- * Converts the options to the fields of the request.
- *
- * @throws AeronError INVALID_ARGUMENT.
- */
+/** Converts the options to request fields. @throws AeronError INVALID_ARGUMENT. */
 export function retentionFields(
   options: RetentionOptions,
 ): Omit<ArchiveRequestFields<'RetentionRequest'>, 'correlationId'> {

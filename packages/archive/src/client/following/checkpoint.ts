@@ -50,11 +50,11 @@ const CHECKPOINT = storedCodec<Checkpoint>({
 });
 
 function checkpointFileName(name: string): string {
-  // The escapes are lowercased first, so that only the name's own capital letters grow.
+  // Lowercases the percent escapes first, so that only the name's own capital letters are escaped.
   return escapeCapitals(encodeURIComponent(name).replace(/%../g, (code) => code.toLowerCase()));
 }
 
-/** The two files of a consumer's name: its checkpoint, which is replaced as a whole, and its lock. */
+/** A consumer's checkpoint file, which is replaced atomically, and its lock file. */
 export class CheckpointFile {
   readonly path: string;
   readonly #name: string;
@@ -97,7 +97,7 @@ export class CheckpointFile {
     return file;
   }
 
-  /** @returns the content, which the caller checks; undefined for a new consumer. */
+  /** Reads the checkpoint without validating it. @returns undefined for a new consumer. */
   load(): unknown {
     if (this.#files.kind(this.path) === 'none') {
       return undefined;
@@ -139,11 +139,7 @@ export class CheckpointFile {
   }
 }
 
-/**
- * Limits the number of concurrent saves. A save blocks the thread while it writes and renames its file. Without a
- * limit, many saves can make an event loop iteration as long as the save interval. Then every consumer saves in every
- * iteration, and hardly reads.
- */
+/** Limits concurrent saves. Each blocks the thread briefly, so with many consumers they could starve reading. */
 export class SaveQueue {
   readonly #waiting: (() => void)[] = [];
   #runningCount = 0;

@@ -37,7 +37,7 @@ import {
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
-/** The fields that identify a recording. Copies of a recording have the same values, and other recordings don't. */
+/** The fields that identify a recording, including its copies in other archives. */
 const IDENTITY = ['streamId', 'initialTermId', 'startTimestamp'] as const;
 
 /** The options of `ArchiveClient.consume`. */
@@ -200,10 +200,7 @@ export class Consumer implements AsyncIterable<Message> {
     return checkpointAt({ recordingId, streamId, initialTermId, startTimestamp }, position, fingerprint);
   }
 
-  /**
-   * Computes the fingerprint of the messages before `end`. It reads from the start of their term, because that is the
-   * nearest position at which a frame is known to begin.
-   */
+  /** Computes the fingerprint at `end`, reading from the start of its term: the nearest known frame boundary. */
   async #fingerprintAt(descriptor: RecordingDescriptor, end: number): Promise<Fingerprint> {
     const { recordingId, startPosition, termBufferLength } = descriptor;
     const { replayChannel, replayStreamId, signal } = this.#options;
@@ -259,9 +256,8 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * Saves the checkpoint. Each save waits for the previous save and for a slot in the queue, and only then reads the
-   * position. So even a slow disk always gets the newest position, and one waiting save is enough. The first save skips
-   * the queue, because a consumer that starts at `now` would miss messages after a crash without a checkpoint.
+   * Saves the checkpoint. The position is read only when the save runs, so one queued save is enough. The first save
+   * skips the queue, because without it a consumer that starts at `now` would miss messages after a crash.
    */
   async #save(processed: () => Checkpoint): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;

@@ -11,16 +11,9 @@ import { AtomicBuffer, type Task } from '@aeron/core/internal';
 import { crc32c } from '../../checksum/checksum.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 
-/**
- * A recording is divided into blocks of this length, and the messages that end in one block form a span. Every term
- * length is a multiple of this length, and a purge removes only whole terms. So a purge never removes just a part of a
- * span.
- */
+/** Messages that end in the same block form a span. Terms are multiples of a block, so a purge never splits a span. */
 const BLOCK_LENGTH = 16 * 1024;
-/**
- * Messages of at least this length are hashed by native code, which is faster for them. Stored checkpoints depend on
- * this value.
- */
+/** Messages of at least this length are hashed natively. Stored checkpoints depend on this value. */
 const LONG_MESSAGE_LENGTH = 1024;
 const FRAGMENT_LIMIT = 1000;
 
@@ -57,15 +50,11 @@ export class RunningFingerprint {
     return this.#older === undefined ? newest : [this.#older, ...newest];
   }
 
-  /**
-   * @param readPosition the end of the previous message, or the position at which reading started.
-   * @param end the position after this message.
-   */
+  /** Adds a message that ends at `end`. `readPosition` is the previous message's end, or where reading started. */
   add(image: Image, readPosition: number, end: number, messageHash: number): void {
     if (end > this.#blockEnd) {
       this.#older = this.spans.at(-1);
-      // The new span starts where the previous message ended, but not before the term of this message. Padding may lie
-      // between the two messages, and no message crosses the start of a term.
+      // The span starts at the previous message's end, or at the start of this message's term if that is later.
       this.#start = Math.max(this.#end || readPosition, end - 1 - ((end - 1) % image.termBufferLength));
       this.#hash = 0;
       this.#blockEnd = Math.ceil(end / BLOCK_LENGTH) * BLOCK_LENGTH;
@@ -140,10 +129,7 @@ export function* hashReplay(
   return hash;
 }
 
-/**
- * Whether an archive rejected a replay because it begins in the middle of a frame. This checks the error message,
- * because older Java archives have no error code for the case.
- */
+/** Whether a replay was rejected for starting inside a frame. Older Java archives have no error code for that. */
 export function isWithinFrame(error: unknown): boolean {
   return error instanceof ArchiveError && error.message.includes('does not point to a valid frame');
 }
@@ -161,10 +147,7 @@ function hashOfWords(source: Pick<Message, 'getInt32' | 'getUint8'>, offset: num
   return hash;
 }
 
-/**
- * Mixes a word into a hash. For a given word this is a bijection, so two different hashes stay different as long as
- * they get the same words.
- */
+/** Mixes a word into a hash. It is bijective per word, so different hashes stay different for equal input. */
 export function mix(hash: number, word: number): number {
   const product = Math.imul((hash ^ word) + 1, 0x9e3779b1);
   return product ^ (product >>> 15);

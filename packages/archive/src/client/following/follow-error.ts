@@ -51,26 +51,19 @@ export class FollowError extends AeronError {
   }
 }
 
-/** @param advice tells the user how to recover. */
 export function recordingRewritten(details: MessageText, advice: string): FollowError {
   const problem = 'the archive no longer contains the most recently read messages, so data would be skipped';
   const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
   return new FollowError('RECORDING_REWRITTEN', withFields`${problem}: ${details}. ${causes}. ${advice}`);
 }
 
-/** @param advice tells the user how to recover. */
 export function recordingNotFound(recordingId: number, advice?: string): FollowError {
   const more =
     advice === undefined ? '' : `. Retention or a purge may have deleted it, including unread messages. ${advice}`;
   return new FollowError('RECORDING_NOT_FOUND', `unknown recording id: ${recordingId}${more}`);
 }
 
-/**
- * Decides whether an error ends the reading permanently.
- *
- * @param advice tells the user how to continue if data is missing.
- * @returns the error as a FollowError; undefined if another attempt may help.
- */
+/** Converts a non-retryable error to a FollowError with `advice`. @returns undefined if it is retryable. */
 export function fatalFailure(error: unknown, advice?: string): FollowError | undefined {
   if (error instanceof FollowError) {
     return error;

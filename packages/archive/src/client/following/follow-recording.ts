@@ -35,7 +35,7 @@ const RETRY_DELAY_MS = 100;
 const STOPPED_INTERVAL_MS = 1000;
 /** After this many failed replays from the same position, the recording counts as corrupt. */
 const MAX_EMPTY_REPLAYS = 3;
-/** The error handler gets at most one retry per interval, because a rejection can repeat ten times a second. */
+/** Minimum interval between retry warnings to the error handler, because retries can occur ten times a second. */
 const REPORT_INTERVAL_NS = 10_000_000_000;
 
 /** Receives the events of a RecordingFollower. */
@@ -76,9 +76,9 @@ export class RecordingFollower {
   #failingSinceNs: number | undefined;
   #emptyReplayCount = 0;
   #nextReportNs = Number.NEGATIVE_INFINITY;
-  /** The position that the last replay reached. An incomplete message may lie between `#stream.position` and this. */
+  /** The position that the last replay reached. It exceeds `#stream.position` if the last message is incomplete. */
   #replayedPosition = FROM_LIVE;
-  /** The session and the recording's descriptor as they were when the recording last matched the fingerprint. */
+  /** The session and descriptor at the last successful fingerprint check. */
   #checked: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
 
   /** @param stream receives the images, and keeps the read position. */
@@ -122,7 +122,9 @@ export class RecordingFollower {
     return this.#client.config.platform.clock.nanoTime();
   }
 
-  /** Ends the retries if they keep failing although the archive is connected, and is not merely busy. */
+  /**
+   * Returns a fatal error if retries have failed for `reconnectTimeoutNs` with a connected archive that is not busy.
+   */
   #persistentFailure(session: ArchiveSession, cause: Error): FollowError | undefined {
     const isTransient = session !== this.#client.session || cause instanceof ArchiveError;
     this.#failingSinceNs = isTransient ? undefined : (this.#failingSinceNs ?? this.#nowNs);
@@ -201,10 +203,10 @@ export class RecordingFollower {
   }
 
   /**
-   * Opens a replay, and reads it up to the end of the last whole message that the stream has delivered.
+   * Opens a replay, and verifies the fingerprint up to the last delivered message.
    *
-   * @returns undefined if the replay is of no use, so that the follower must start over.
-   * @throws FollowError if the replayed messages differ from the messages that were delivered.
+   * @returns undefined if the follower must start over.
+   * @throws FollowError if the replayed messages differ from the delivered ones.
    */
   *#openCheckedReplay(
     session: ArchiveSession,
@@ -250,10 +252,7 @@ export class RecordingFollower {
     return replay;
   }
 
-  /**
-   * Whether the archive rejected a replay that was planned for an earlier state of the recording. For example, a replay
-   * may start at the end of an active recording, but not once that has stopped.
-   */
+  /** Whether a replay was rejected only because the recording changed after it was described, e.g. by stopping. */
   *#isRejectionStale(session: ArchiveSession, known: RecordingDescriptor, error: unknown): Task<boolean, FollowState> {
     if (!(error instanceof ArchiveError) || fatalFailure(error) === undefined) {
       return false;
@@ -264,7 +263,7 @@ export class RecordingFollower {
     );
   }
 
-  /** If the recording was extended just before its replay started, the live stream has another session id by now. */
+  /** Whether the session id is unchanged. It changes if the recording was extended just before the replay. */
   *#hasSamePublisher(session: ArchiveSession, { sessionId }: RecordingDescriptor): Task<boolean, FollowState> {
     return (
       this.#options.live === undefined || (yield* this.#recording.describe(session, 'REPLAY')).sessionId === sessionId
@@ -322,20 +321,12 @@ export class RecordingFollower {
     }
   }
 
-  /**
-   * Whether a replay has ended. A new control session ends the replay too, because after a restart of the archive the
-   * old image stays open until it times out.
-   */
+  /** Whether a replay has ended. A new session also ends it, because the old image lingers after an archive restart. */
   #hasReplayEnded({ image }: Replay, session: ArchiveSession): boolean {
     return image.isClosed || image.isEndOfStream || (this.#client.session ?? session) !== session;
   }
 
-  /**
-   * Counts the replays that fail without delivering a message. A single failure does not end the reading, because a
-   * replay may fail just because the application was slow.
-   *
-   * @throws `failure` if replays keep failing before their first message.
-   */
+  /** Throws `failure` if replays repeatedly fail without progress. One failure may just mean a slow application. */
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {
       this.#emptyReplayCount = 0;
@@ -347,7 +338,7 @@ export class RecordingFollower {
     }
   }
 
-  /** Whether at most a quarter of a term is unread. When that seems so, it asks the archive again to be sure. */
+  /** Whether at most a quarter of a term is unread, confirmed with a fresh position from the archive. */
   #isNearEnd(recorded: RecordedPosition, { termBufferLength }: RecordingDescriptor): boolean {
     const isNear = (): boolean => this.#stream.position >= recorded.position - termBufferLength / 4;
     return isNear() && recorded.poll(this.#nowNs) && isNear();
@@ -360,7 +351,7 @@ export class RecordingFollower {
     }
   }
 
-  /** Used when there is nothing to replay. Reads the live stream, unless the recording changes before that arrives. */
+  /** Waits for the live stream when there is nothing to replay, and reads it unless the recording changes first. */
   *#awaitLive(session: ArchiveSession, descriptor: RecordingDescriptor, channel: LiveChannel): Task<void, FollowState> {
     const live = new LiveStream(session, channel, descriptor);
     let livePosition: number;

@@ -29,7 +29,7 @@ const QUERY_STATE = 'AWAIT_LIST_RECORDING_RESPONSE';
 type QueryTask<Result> = Task<Result, typeof QUERY_STATE>;
 
 const QUERY_INTERVAL_MS = 200;
-/** A publisher that is connected to the archive extends its recording within this time. A longer wait is reported. */
+/** The time in which a connected publisher normally extends its recording. A longer wait is reported. */
 const EXTENSION_NS = 2_000_000_000;
 const REREAD_ADVICE = 'To continue, read the recording from its start, or from a time before that happened.';
 
@@ -65,7 +65,7 @@ interface Extent {
 export class FollowedRecording {
   /** Whether the reader's last messages may have come from the live stream. */
   hasReadLive = false;
-  /** The archive is known to have had the recording up to here. */
+  /** The highest position that the archive is known to have recorded. */
   recordedPosition = 0;
   readonly #options: FollowOptions;
   readonly #stream: SplicedStream;
@@ -102,7 +102,7 @@ export class FollowedRecording {
     return descriptor;
   }
 
-  /** Waits until the recording has the reader's position. @throws FollowError if it never does. */
+  /** Waits until the recording contains the reader's position. @throws FollowError if it never does. */
   *awaitReadPosition(session: ArchiveSession): QueryTask<RecordingDescriptor> {
     const stream = this.#stream;
     let extent = yield* this.#measure(session);
@@ -136,7 +136,7 @@ export class FollowedRecording {
     }
   }
 
-  /** Ends when the recording has stopped, or was extended or truncated. */
+  /** Waits until the recording has stopped, or was extended or truncated. */
   *awaitChange(session: ArchiveSession, known: RecordingDescriptor): QueryTask<void> {
     for (let last = known; last.sessionId === known.sessionId && last.stopPosition === known.stopPosition; ) {
       yield* pause(session.config.platform.clock, QUERY_STATE, QUERY_INTERVAL_MS);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The subscription to the live stream of a recording. It names the recorded session, because a subscription takes part
- * in the flow control of each publication that it matches, whether it reads that publication or not.
+ * Subscribes to a recording's live stream by session id, so that it does not affect other publications' flow control.
  */
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
@@ -17,7 +16,7 @@ export interface LiveChannel {
   readonly streamId: number;
 }
 
-/** Another publication counts only after this time. It may be closing, or the recorded one may be about to return. */
+/** How long only other publications must be present before that counts as a takeover of the live channel. */
 const TAKEOVER_NS = 2_000_000_000;
 
 export class LiveStream {
@@ -28,7 +27,7 @@ export class LiveStream {
   readonly #channel: string;
   readonly #descriptor: RecordingDescriptor;
   readonly #recordedSession: PendingResource<Subscription>;
-  /** See `findOtherImage`. */
+  /** A subscription to all sessions of the live channel, used by `findOtherImage`. */
   #allSessions: PendingResource<Subscription> | undefined;
   #otherSinceNs: number | undefined;
   /** When the image went missing. Infinite once that has been reported. */
@@ -71,8 +70,7 @@ export class LiveStream {
       image.sessionId === this.#descriptor.sessionId && this.#hasRecordedPositions(image);
     const hasOnlyOthers = images.length > 0 && !images.some(isRecorded);
     this.#otherSinceNs = hasOnlyOthers ? (this.#otherSinceNs ?? nowNs) : undefined;
-    // Another publication with the recording's initial term id may be a recovering publication that is about to extend
-    // the recording. So the reader waits longer before it treats it as a replacement.
+    // Waits longer for a publication with the recording's initial term id, which may be about to extend the recording.
     const maxWaitNs = images.some((image) => this.#hasRecordedPositions(image))
       ? this.#reconnectTimeoutNs
       : TAKEOVER_NS;
@@ -110,7 +108,7 @@ export class LiveStream {
     return pending.poll(this.#clock.nanoTime())?.images.filter(({ isEndOfStream }) => !isEndOfStream) ?? [];
   }
 
-  /** The initial term id is random, and is kept when a publication continues a recording. */
+  /** Whether the image can be the recorded stream. Its random initial term id is kept when a recording is extended. */
   #hasRecordedPositions({ initialTermId, termBufferLength }: Image): boolean {
     return initialTermId === this.#descriptor.initialTermId && termBufferLength === this.#descriptor.termBufferLength;
   }

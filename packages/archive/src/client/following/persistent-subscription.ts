@@ -185,7 +185,7 @@ export class PersistentSubscription {
     }
     const stateBefore = this.#state;
     this.#work();
-    // A call either changes the state or delivers, so the state afterwards tells where its messages came from.
+    // Delivers only if the state did not change, so that the state tells the caller where the messages came from.
     return this.#state === stateBefore && !this.#isClosed ? this.#stream.poll(handler, fragmentLimit) : 0;
   }
 
@@ -215,7 +215,7 @@ export class PersistentSubscription {
     } finally {
       this.#isPolling = false;
       if (this.#isClosed) {
-        this.#release(); // The listener has closed the subscription during this call, so release its resources now.
+        this.#release(); // the listener closed the subscription during this call
       }
     }
   }
@@ -301,8 +301,7 @@ export class PersistentSubscription {
   }
 }
 
-// A counter that shows the state of a PersistentSubscription. The subscription starts to work before the media driver
-// has added the counter, so the value is kept here until then.
+// A PersistentSubscription's counter. It caches its value until the media driver has added the counter.
 
 const NO_KEY = new Uint8Array(0);
 
@@ -345,8 +344,6 @@ class PersistentCounter {
     this.#pending.cancel();
   }
 }
-
-// The options of a PersistentSubscription, and their checks.
 
 /** The options of a persistent subscription. */
 export interface PersistentSubscriptionOptions {

@@ -11,11 +11,7 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
-/**
- * The initial backoff after which an idle loop polls its source again. The backoff then grows. The loop has to poll,
- * because the source's timers and promises don't wake it. This rarely delays messages, since the source seldom waits
- * for a timer or promise while messages arrive.
- */
+/** The initial backoff of an idle loop. It must poll, because the source's timers and promises don't wake it. */
 const INITIAL_BACKOFF_NS = 1_000_000;
 const MAX_BACKOFF_NS = 20_000_000;
 
@@ -26,10 +22,7 @@ export interface MessageSource {
   readonly fragmentsRead: number;
   /** Whether the messages come from the live stream, which needs no archive. */
   readonly isLive: boolean;
-  /**
-   * Does the source's work other than reading messages, without waiting.
-   * @returns false when there will be no further message.
-   */
+  /** Does the source's non-blocking background work. @returns false if there will be no more messages. */
   work(): boolean;
   /** Called once, however the iteration ends. */
   close(): void | Promise<void>;
@@ -97,8 +90,7 @@ function nextIteration(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Pro
   });
 }
 
-// Reads one whole message at a time. If an image is lost in the middle of a message, that message is read again from
-// its beginning in the next image.
+// Reads whole messages. If an image is lost within a message, the next image delivers that message again.
 
 export class MessageStream extends SplicedStream {
   /** The number of fragments that the last `read` consumed. */
@@ -106,11 +98,7 @@ export class MessageStream extends SplicedStream {
   #image: Image | undefined;
   #reader: MessageReader | undefined;
 
-  /**
-   * Reads the next message. Unless the message is a copy, it is valid only until the next call.
-   *
-   * @returns undefined if there is no message yet.
-   */
+  /** Reads the next message, if any. Unless it is a copy, it is valid only until the next call. */
   read(mode: ReadMode): Message | undefined {
     const image = this.nextImage();
     if (image === undefined) {

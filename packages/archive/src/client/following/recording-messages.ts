@@ -10,10 +10,7 @@ import type { LiveChannel } from './live-stream.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
 import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
 
-/**
- * The default stream id of replays. It is the next round number after the ids of the control, response and event
- * streams.
- */
+/** The default stream id of replays. */
 export const DEFAULT_REPLAY_STREAM_ID = 40;
 /** The number of fragments to read before yielding to the event loop. */
 export const FRAGMENT_LIMIT = 64;
@@ -96,7 +93,7 @@ export async function* recordingMessages(
 ): AsyncGenerator<Message, undefined> {
   const { copy = false, signal } = options;
   const address = replayAddress(client, options);
-  // Only a replay can end at a given position.
+  // Ignores the live stream if there is an end position, because only a replay can stop there.
   const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
   const stream = new MessageStream(await startPosition(client, recordingId, { ...options, live }));
   const end = await resolveEndPosition(client, recordingId, options);

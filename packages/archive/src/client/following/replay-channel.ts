@@ -3,10 +3,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
 import type { ControlChannels } from '../control/control-channels.ts';
 
-/**
- * Derives the replay channel from the response channel, on which the archive can already reach this client. Each replay
- * gets its own UDP port.
- */
+/** Derives the replay channel from the response channel, with a separate UDP port for each replay. */
 export function chooseReplayChannel({ response }: ControlChannels): string {
   const uri = ChannelUri.parse(response);
   if (uri.isIpc) {

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * One stream that comes from two images, a replay and the live stream. Each read continues where the last one ended, in
- * either image.
- */
+/** Splices a replay image and a live image into one stream. Each read continues where the last one ended. */
 import type { Image } from '@aeron/client';
 import {
   ControlledAction,
@@ -56,10 +53,7 @@ export class SplicedStream {
   }
 }
 
-/**
- * Passes whole messages to a handler. A message may begin in the replay's image and end in the live image, or the other
- * way round.
- */
+/** Passes whole messages to a handler. A message's fragments may span the replay image and the live image. */
 export class PolledStream extends SplicedStream {
   #handler: ControlledFragmentHandler = () => ControlledAction.ABORT;
   /** The position at which the first read started. Later reads can begin in the middle of a message. */

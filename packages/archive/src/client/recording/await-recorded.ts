@@ -14,7 +14,7 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 
 /** An archive responds to `AwaitPositionRequest` within about a second, even if the position has not been reached. */
 const MAX_LONG_POLL_MS = 1200;
-/** The initial backoff before the next query after an insufficient response. It doubles up to `MAX_BACKOFF_MS`. */
+/** The initial backoff after a response that is below the awaited position. */
 const INITIAL_BACKOFF_MS = 1;
 const MAX_BACKOFF_MS = 50;
 
@@ -34,7 +34,7 @@ interface Waiter extends PendingCall {
 /** Whether the archive of a session knows `AwaitPositionRequest`. */
 const support = new WeakMap<ArchiveSession, boolean>();
 
-/** The strongest level that an archive acknowledges. It is `durable` until a wait shows that to be unsupported. */
+/** The highest durability level that an archive supports. Assumed to be `durable` until a probe shows otherwise. */
 export function strongestStage(session: ArchiveSession | undefined): DurabilityLevel {
   return session !== undefined && support.get(session) === false ? 'recorded' : 'durable';
 }
@@ -49,27 +49,21 @@ export function positionTimeoutError(
   return new AeronError('TIMEOUT', withFields`not ${stage} in time: ${details}`);
 }
 
-/**
- * Tracks the callers that wait for positions of one recording to reach the same `DurabilityLevel`. All these waits
- * belong to one control session.
- */
+/** The waits of one control session for positions of one recording, at one `DurabilityLevel`. */
 export class QueriedRecording {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;
   readonly #stage: DurabilityLevel;
   readonly #onIdle: () => void;
   readonly #waiters: PendingCalls<Waiter>;
-  /** The positions of the pending requests, oldest first. Each position is lower than the one before it. */
+  /** The positions of the pending requests, oldest first and descending. */
   readonly #queried: number[] = [];
   /** Cancels the requests when no caller waits any more, so that they don't keep the process alive. */
   readonly #idle = new AbortController();
   #session: ArchiveSession | undefined;
   readonly #backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
 
-  /**
-   * @param session the control session to which the waits belong. If it is undefined, they belong to the next session.
-   * @param onIdle called when the last wait has ended. The object must not be used for further waits after that.
-   */
+  /** Without `session`, the waits belong to the next one. After `onIdle`, this object must not be reused. */
   constructor(
     client: ArchiveAccess,
     session: ArchiveSession | undefined,
@@ -116,20 +110,14 @@ export class QueriedRecording {
     }
   }
 
-  /**
-   * Requests a position, unless a request for the same or a lower position is pending. That request completes first
-   * anyway, and its response triggers the next request.
-   */
+  /** Requests a position, unless one at or below it is pending. That response triggers the next request. */
   #requestPosition(position: number): void {
     if (position < (this.#queried.at(-1) ?? Number.POSITIVE_INFINITY)) {
       void this.#sendRequest(position);
     }
   }
 
-  /**
-   * Sends one request, and settles waits with its response. Only waits that started before the request are settled,
-   * because the response may describe the recording as it was before the later waits started.
-   */
+  /** Sends one request, and settles the waits that started before it. For later waits the response may be stale. */
   async #sendRequest(position: number): Promise<void> {
     const waiters = this.#waiters.all();
     const outcome = await this.#whileRequested(position, this.#query(position));
@@ -168,8 +156,7 @@ export class QueriedRecording {
 
   #problemOf(waiter: Waiter, outcome: PromiseSettledResult<PositionAck>): unknown {
     const details = (): MessageText => withFields`recordingId=${this.#recordingId} position=${waiter.position}`;
-    // A wait fails when its session is lost. The archive may have restarted, lost the message, and recorded another
-    // message at the same position.
+    // Fails if the session is lost, because a restarted archive may have other data at the same position.
     if (this.#isSessionLost) {
       const advice =
         "call extendRecording, then resend each message beyond the new publication's position. The autoRecover option does both";
@@ -220,10 +207,7 @@ export class QueriedRecording {
     };
   }
 
-  /**
-   * Checks whether the archive supports `AwaitPositionRequest`. Our archive responds immediately to a request for
-   * position 0. Other archives ignore it, and respond to the `ArchiveIdRequest` that follows.
-   */
+  /** Probes for `AwaitPositionRequest`. Archives that ignore it respond to the following `ArchiveIdRequest` first. */
   async #probe(): Promise<boolean> {
     const client = this.#client;
     const completed = new AbortController();
@@ -249,12 +233,7 @@ function toWirePosition(position: number): number {
   return position < Number.MAX_SAFE_INTEGER ? Math.max(Math.ceil(position), 0) : Number.MAX_SAFE_INTEGER;
 }
 
-/**
- * Retries a query with exponential backoff, until the archive gives the expected response.
- *
- * @param query gets the time that is left. It returns undefined if the response is not the expected one yet.
- * @param timeoutError creates the error for a timeout. Without `timeoutMs` there is no timeout.
- */
+/** Retries `query` with exponential backoff until it returns a value, or until `timeoutMs` if that is set. */
 export async function queryUntil<T>(
   { config }: ArchiveAccess,
   query: (remainingMs: number) => Promise<T | undefined>,

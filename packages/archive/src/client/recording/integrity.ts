@@ -23,10 +23,7 @@ export function* protectRecordings(session: ArchiveSession): Task<number | undef
   return yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
 }
 
-/**
- * Lists the corruption that the archive has found so far: at start-up, during replays, during verifications, or in its
- * background scrub. The newest recordings come first.
- */
+/** Lists the corruption that the archive has found so far, newest recordings first. */
 export function* listCorruption(session: ArchiveSession): Task<readonly RecordingCorruption[]> {
   return (yield* canVerify(session))
     ? (yield* completed(session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
@@ -65,10 +62,8 @@ export function* canVerify(session: ArchiveSession): Task<boolean> {
 }
 
 /**
- * Sends a request that the archive may not know, followed by an `ArchiveIdRequest`. An archive ignores unknown
- * requests, so if only the second request gets a response, the archive does not know the first.
- *
- * @returns the number in the response; undefined if the archive does not know the request.
+ * Sends an extension request, followed by an `ArchiveIdRequest` to detect whether the archive ignored it.
+ * @returns the response's `relevantId`; undefined if the request is unsupported.
  */
 function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<number | undefined> {
   if (session.archiveId === -1n) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A recovering publication's claims. A claim reserves its frame in the log, but the application writes the retained
- * copy, which the commit copies to the log. So a claim outlives its log, which an interruption closes and unmaps.
+ * The claims of a recovering publication. The application writes into the retained copy, and the commit copies that
+ * into the log buffer. So a claim stays valid after an interruption has unmapped the log buffer.
  *
- * A media driver replaces an open claim by padding if the publisher seems dead. The archive may record it, so a
- * position after a claim that has not reached its log proves nothing. See `unsentPosition`.
+ * The driver pads an open claim if the publisher seems dead, and the archive may record that padding. So a recorded
+ * position beyond such a claim does not acknowledge its message. See `unsentPosition`.
  */
 import { BufferClaim, type ExclusivePublication } from '@aeron/client/internal';
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TYPE_OFFSET, PADDING_FRAME_TYPE } from '@aeron/codecs/internal';
@@ -14,10 +14,10 @@ import { commitFrame, type UnackedMessages } from './unacked-messages.ts';
 const NONE = Number.POSITIVE_INFINITY;
 
 export class OpenClaims {
-  /** The start of the first message that was committed when its log was gone. */
+  /** The start of the first late claim: one that was committed after its log buffer was closed or padded. */
   latePosition = NONE;
   readonly #messages: UnackedMessages;
-  /** As many as were ever open at the same time. They are reused, so that a claim allocates nothing. */
+  /** A pool of slots, so that a claim allocates nothing. */
   readonly #slots: ClaimSlot[] = [];
 
   constructor(messages: UnackedMessages) {
@@ -28,7 +28,7 @@ export class OpenClaims {
     return this.#slots.some(({ isOpen }) => isOpen);
   }
 
-  /** The start of the first claim that is open or late. A recording that goes beyond it has padding in its place. */
+  /** The start of the first open or late claim. A recording that extends beyond it has padding there. */
   get unsentPosition(): number {
     const open = this.#slots.filter(({ isOpen }) => isOpen);
     return open.reduce((lowest, { startPosition }) => Math.min(lowest, startPosition), this.latePosition);
@@ -50,7 +50,7 @@ export class OpenClaims {
     return result;
   }
 
-  /** Call it when the recording is known to end before `latePosition`, so that the late messages are sent again. */
+  /** Clears `latePosition`, so that late messages are resent. The recording must end before that position. */
   discardLate(): void {
     this.latePosition = NONE;
   }

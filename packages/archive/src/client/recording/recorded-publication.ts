@@ -76,8 +76,7 @@ export async function addRecordedPublication(
   options: AddOptions & { readonly recordingId?: number },
 ): Promise<AddedPublication> {
   checkNotControlStream(client.config, channel, streamId);
-  // Wait for a session before adding the publication. If there is no session, the media driver may be gone, and adding
-  // a publication needs the driver.
+  // Waits for a session first, because without one the media driver may be down too.
   const session = await client.awaitSession(options);
   checkReachable(session, channel);
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);
@@ -100,10 +99,7 @@ export async function addRecordedPublication(
   }
 }
 
-/**
- * Rejects an IPC channel if the archive uses another media driver. Archives before protocol 1.12 are not checked,
- * because they don't show which media driver they use.
- */
+/** Rejects IPC if the archive uses another driver. That cannot be checked for archives before protocol 1.12. */
 function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
     const problem = withFields`the archive uses another media driver, so it cannot receive over IPC: channel=${channel}`;
@@ -114,9 +110,8 @@ function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channe
 }
 
 /**
- * Sets `ssc=true` on a UDP channel, so that the publication accepts messages even if the archive is its only reader. If
- * the archive is one of several receivers, it sets the pace. By default the fastest receiver would, and could leave the
- * archive so far behind that the recording ends.
+ * Sets `ssc=true` on a UDP channel, so that the archive's spy counts as a connection. With several receivers, it also
+ * ties flow control to the archive, which could otherwise fall behind until the recording ends.
  */
 function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: string): string {
   const uri = ChannelUri.parse(channel);
@@ -149,10 +144,7 @@ export async function findRecordingOf(
   return newestId;
 }
 
-/**
- * Adds a publication that continues a stopped recording.
- * @returns the recorded publication, once the archive has extended the recording.
- */
+/** Adds a publication that continues a stopped recording. Resolves once the recording is extended. */
 export async function addExtendingPublication(
   client: ArchiveAccess,
   descriptor: RecordingDescriptor,
@@ -170,9 +162,8 @@ export async function addExtendingPublication(
 }
 
 /**
- * Waits until a recording has stopped. If a remote publisher has crashed, the archive stops the recording only after
- * the image liveness timeout. By default that timeout equals the message timeout, so this function waits longer than
- * the message timeout.
+ * Waits until a recording has stopped. The default timeout exceeds the message timeout, because the recording of a
+ * crashed remote publisher stops only after the image liveness timeout.
  */
 export async function awaitStopped(
   client: ArchiveAccess,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a client's recorded publications from continuing without their recordings.
+ * Closes a client's recorded publications when their recordings end.
  *
  * It also remembers which publication this client last added to each recording. A position identifies a message only
  * together with its publication: after a crash, another publication may resume the recording at an earlier position,
@@ -60,7 +60,7 @@ export const AUTO_RECOVER_OPTIONS: OptionKinds<ArchiveWaitOptions & AutoRecoverO
 const POSITION_WAIT_OPTIONS = { ...WAIT_OPTIONS, publication: Expect.object('a publication', 'sessionId') };
 const POSITION = Expect.integer(0, MAX_POSITION);
 
-/** @throws AeronError INVALID_ARGUMENT. A negative result of `offer` is not a position, and would count as recorded. */
+/** Validates a wait. Rejects negative results of `offer`, which would otherwise count as recorded. */
 export function checkPositionWait(recordingId: number, position: number, options: PositionWaitOptions): void {
   checkArgument('recordingId', recordingId, Expect.safeInteger);
   checkArgument('position', position, POSITION);
@@ -79,7 +79,7 @@ interface Entry {
 /** The highest position of a publication without `autoRecover` that the archive acknowledged as durable. */
 interface DurableEntry {
   readonly position: number;
-  /** The number of truncations that the archive had counted then. */
+  /** The archive's truncation count at the time of that acknowledgement. */
   readonly truncationCount: number | undefined;
   readonly recordingId: number;
   readonly sessionId: number;
@@ -139,7 +139,7 @@ export class RecordedPublications {
     return [...this.#recovering.values()].filter(({ hasEnded }) => !hasEnded);
   }
 
-  /** Closes the publications, because nothing would notice the end of their recordings any more. */
+  /** Closes the publications, because the closing client can no longer monitor their recordings. */
   close(): void {
     for (const { publication } of this.#last.values()) {
       publication.close();
@@ -216,10 +216,7 @@ export class RecordedPublications {
     return ackedPosition;
   }
 
-  /**
-   * Rechecks the acknowledgement of a durable position. Neither an outage nor a later publication revokes it. The
-   * archive is asked only whether it has truncated or lost the data.
-   */
+  /** Rechecks an acknowledged durable position. Only a truncation or data loss revokes it, not an outage. */
   async #recheckDurable(durable: DurableEntry, position: number, options: PositionWaitOptions): Promise<number> {
     options.signal?.throwIfAborted();
     if (this.#client.session === undefined) {

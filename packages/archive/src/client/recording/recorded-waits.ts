@@ -20,10 +20,7 @@ export class RecordedWaits {
   readonly #pollSoon: () => void;
   /** Keyed by recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CounterRecording>();
-  /**
-   * The recordings whose positions are queried from the archive, keyed by durability level and recording id. All
-   * entries belong to `#session`.
-   */
+  /** The recordings of `#session` whose positions are queried, keyed by durability level and recording id. */
   #queried = new Map<string, QueriedRecording>();
   #session: ArchiveSession | undefined;
 
@@ -48,8 +45,7 @@ export class RecordedWaits {
       this.#session = this.#client.session;
     }
     const recording = stage === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
-    // Ask the archive if there is no counter. Also ask it for a position that is negative or NaN, because NaN can't be
-    // sorted into the list of waiters.
+    // Queries the archive if there is no counter, or if the position is negative or NaN, which cannot be sorted.
     if (recording === undefined || !(position >= 0)) {
       return this.#sendRequest(stage, recordingId, position, options);
     }
@@ -121,8 +117,7 @@ export class RecordedWaits {
   }
 }
 
-// The waiters for one active recording of an archive that uses the same media driver. They share one read of its
-// counter, and the recorder wakes them.
+// Waits on the position counter of an active recording, if the archive uses the same media driver.
 
 interface Waiter extends PendingCall {
   readonly position: number;
@@ -195,18 +190,14 @@ class CounterRecording {
     });
   }
 
-  /**
-   * @returns how many waits have ended, or undefined if the counter or the session is gone. After undefined, the caller
-   * must call `close`.
-   */
+  /** Resolves the waits that are due, and returns their count. On undefined the counter is gone: call `close`. */
   poll(): number | undefined {
     const { aeron } = this.#session;
     if (aeron.isClosed || this.#client.session !== this.#session) {
       return undefined;
     }
     const recorded = aeron.countersReader.getCounterValue(this.#counterId);
-    // Check that the counter still belongs to this recording. It may have been freed and reused while its value was
-    // read.
+    // Checks after the read that the counter was not freed and reused in the meantime.
     if (!RecordingPos.isActive(aeron.countersReader, this.#counterId, this.#recordingId)) {
       return undefined;
     }
@@ -222,7 +213,7 @@ class CounterRecording {
     return count;
   }
 
-  /** Pending waits continue by querying the archive. */
+  /** Stops watching the counter. Pending waits fall back to querying the archive. */
   close(): void {
     const nowNs = this.#client.config.platform.clock.nanoTime();
     this.#watch.close();

@@ -60,8 +60,7 @@ export const RecordingPos = Object.freeze({
   isActive(counters: CountersReader, counterId: number, recordingId: number): boolean {
     checkCounter(counters, counterId);
     checkArgument('recordingId', recordingId, Expect.safeInteger);
-    // This function is called in duty cycles, so it reads only the recording id at the start of the key. If the counter
-    // is freed meanwhile, its key reads as recording 0. So the counter's state is checked again after the id is read.
+    // Reads only the key's recording id, for speed. Rechecks the state, because a freed key reads as recording 0.
     const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
     if (!isRecordingCounter(counters, counterId) || counters.metaDataBuffer.getInt64(offset) !== recordingId) {
       return false;

@@ -54,13 +54,13 @@ import {
 import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM } from './recovery-rules.ts';
 import { framedLengthOf, UnackedMessages } from './unacked-messages.ts';
 
-/** Each ack costs the archive a sync, so one is requested after this time, or after this fraction of the limit. */
+/** Acks cost a sync, so they are requested only at this interval, or after this fraction of `maxUnackedBytes`. */
 const ACK_INTERVAL_MS = 500;
 const ACK_FRACTION = 1 / 4;
 const RETRY_DELAY_MS = 200;
 const NEVER = Number.POSITIVE_INFINITY;
 
-/** Waits for a position of the recording, and fails if another publication than the given one has continued it. */
+/** Waits for a recorded position. Fails if a different publication has extended the recording. */
 export type PositionWait = (
   stage: DurabilityLevel,
   position: number,
@@ -104,9 +104,9 @@ export class RecoveringPublication {
   /** An offer that passes this position calls `#scheduleAckRequest`. It is NEVER while a request is pending. */
   #ackTriggerPosition: number;
   #ackTimer: unknown;
-  /** When an interrupted publication gives up. */
+  /** The deadline for recovering from an interruption. */
   #deadlineNs = NEVER;
-  /** The control session, or its absence, for which `#deadlineNs` was set. */
+  /** The control session for which `#deadlineNs` was set; undefined if there was none. */
   #deadlineSession: ArchiveSession | undefined;
   #isClosed = false;
 
@@ -171,8 +171,7 @@ export class RecoveringPublication {
   offer(message: MessageBytes | MessageParts): number;
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
-    // The usual forms skip the general check of the arguments, which costs as much as a small message. The publication
-    // checks their ranges.
+    // Fast path for common argument forms, without the generic check. The publication still checks the range.
     if (this.#offerError() === 0) {
       if (typeof length === 'number' && message instanceof AtomicBuffer) {
         return this.#offerRange(message, offset as number, length);
@@ -364,7 +363,8 @@ export class RecoveringPublication {
       if (message instanceof Uint8Array) {
         this.#retainNext(message, 0, message.length);
       } else {
-        // A batch checks a vector's fields, not its class. Messages that it published must not be rejected here.
+        // Tests for a vector's fields and not its class, as `offerBatch` does, so that no published message is
+        // rejected.
         const { buffer, offset, length } = hasVectorFields(message) ? message : toVector(message);
         this.#retainNext(buffer, offset, length);
       }
@@ -372,13 +372,13 @@ export class RecoveringPublication {
     return this.#catchUp(count);
   }
 
-  /** The messages of a batch follow each other without padding, because the end of a term ends the batch. */
+  /** Retains the next message of a batch. A batch has no padding, because it ends at the end of a term. */
   #retainNext(source: AtomicBuffer | Uint8Array, offset: number, length: number): void {
     this.#position += framedLengthOf(length, this.maxPayloadLength);
     this.#messages.add(source, offset, length, this.#position);
   }
 
-  /** Completes an offer or a claim, whose result is a position. @returns the result for the application. */
+  /** Updates the position after an offer or a claim. @returns the result for the application. */
   #advance(result: number): number {
     if (result < 0) {
       return this.#catchUp(result);
@@ -390,7 +390,7 @@ export class RecoveringPublication {
     return result;
   }
 
-  /** Completes a call that may have padded the rest of a term. @returns the result for the application. */
+  /** Updates the position from the publication, which may have added padding. @returns the application's result. */
   #catchUp(result: number): number {
     if (result > 0 || result === ADMIN_ACTION) {
       this.#position = this.#publication.position;
@@ -402,7 +402,7 @@ export class RecoveringPublication {
     return result === CLOSED ? NOT_CONNECTED : result;
   }
 
-  /** A stream that passes this position requests an acknowledgement without waiting for the interval. */
+  /** The position beyond which an ack is requested immediately, without waiting for the interval. */
   get #duePosition(): number {
     return this.#confirmed.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
   }
@@ -434,8 +434,7 @@ export class RecoveringPublication {
     this.#cancelTimer();
     this.#ackTriggerPosition = NEVER;
     try {
-      // The archive syncs once it has written the requested position, and acknowledges all that it has written by then.
-      // If a fast stream requested its end position, the disk would be idle until the archive had caught up.
+      // Requests no more than `#duePosition`, so that the archive can sync before it has caught up with a fast stream.
       const position = Math.min(this.#position, this.#duePosition);
       await this.#waitOn(publication, stage, position, { signal: this.#end.signal });
       if (!publication.isClosed) {
@@ -496,17 +495,14 @@ export class RecoveringPublication {
   }
 
   #giveUp(publication: ExclusivePublication, cause: Error): void {
-    // After an ordinary close, the media driver would replace an open claim by padding, and continue sending.
+    // Revokes the stream, because after a normal close the driver would pad an open claim and keep sending.
     if (this.#claims.hasOpen) {
       publication.revokeOnClose();
     }
     publication.fail(cause);
   }
 
-  /**
-   * Returns the time until the interrupted publication gives up. The timeout restarts when the archive is lost and when
-   * it is back, so that the steps after an outage don't count as a part of it.
-   */
+  /** Returns the time left for recovery. The timeout restarts on each disconnect and reconnect. */
   #remainingMs(): number {
     const { config, session } = this.#client;
     if (this.#deadlineNs === NEVER || session !== this.#deadlineSession) {
@@ -524,7 +520,7 @@ export class RecoveringPublication {
         await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
         return await this.#extend();
       } catch (error) {
-        // A request that the deadline aborted says nothing about the cause.
+        // Keeps the previous error if the request only hit the recovery deadline.
         problem = isAeronError(error, 'TIMEOUT') && this.#remainingMs() === 0 ? problem : toError(error);
         this.#publication.fail(problem);
       }
@@ -568,18 +564,14 @@ export class RecoveringPublication {
     this.#offers.moveTo(client.aeron.waitSchedule.anyEventSource);
   }
 
-  /**
-   * Stops the recording if the archive still waits for the closed publication. A stalled archive missed the end of that
-   * stream, and would wait for its image liveness timeout.
-   */
+  /** Stops the old recording if it is still active, because a stalled archive may have missed the end of stream. */
   async #stopOwnRecording(): Promise<void> {
     const limits = { signal: this.#end.signal, timeoutMs: this.#remainingMs() };
     const { sessionId, stopPosition = 0 } = (await this.#client.listRecording(this.recordingId, limits)) ?? {};
     const recorded = this.#recorded;
     if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
       await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
-        // The archive may reject this request. That does no harm, because the recording also ends when its image times
-        // out.
+        // A rejection is harmless, because the recording also ends when its image times out.
         if (!(error instanceof ArchiveError)) {
           throw error;
         }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a recovering publication counts as acknowledged, and which recording it may continue. */
+/** The rules for acknowledged positions, and for which recording a recovering publication may continue. */
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import type { DurabilityLevel } from './await-recorded.ts';
 
@@ -18,7 +18,7 @@ interface AckResult {
 export class AckedPositions {
   /** The messages up to here have reached the strongest durability level. */
   position: number;
-  /** The highest positions that the archive acknowledged permanently. A wait for them needs no archive. */
+  /** The highest permanently acknowledged position per level. Waits up to it need no request. */
   settled: Record<DurabilityLevel, number> = { recorded: -1, durable: -1 };
 
   constructor(startPosition: number) {
@@ -26,10 +26,8 @@ export class AckedPositions {
   }
 
   /**
-   * A power failure can undo what is only recorded. So that level counts only if the archive supports no stronger one,
-   * and has not been lost since.
-   *
-   * @returns whether the messages up to the position need no longer be retained.
+   * Records an ack, and returns whether its messages can be released. An ack of `recorded` counts only from an
+   * uninterrupted archive without `durable` support, because a power failure can undo it.
    */
   onAck({ stage, position, strongestStage, isInterrupted }: AckResult): boolean {
     const isCurrent = !isInterrupted && stage === strongestStage;
@@ -41,23 +39,23 @@ export class AckedPositions {
     return isCurrent;
   }
 
-  /** Data that the archive truncated or lost is the only exception to the rule that an acknowledgement is final. */
+  /** Lowers the acknowledged positions after the archive truncated or lost data. */
   onLostAfter(position: number): void {
     const { recorded, durable } = this.settled;
     this.settled = { recorded: Math.min(recorded, position), durable: Math.min(durable, position) };
   }
 }
 
-/** What an interrupted publication knows of its stream. */
+/** The state of an interrupted publication's stream. */
 export interface InterruptedStream {
   readonly initialTermId: number;
-  /** The sessions of the publication. After a power failure, the catalog can name an earlier one. */
+  /** All session ids that the publication has used. After a power failure, the catalog may have an earlier one. */
   readonly sessionIds: ReadonlySet<number>;
-  /** The end of the recording before the publication. Data of that session beyond it comes from a restore. */
+  /** The recording's session and stop position before this publication extended it. */
   readonly previous: { readonly sessionId: number | undefined; readonly stopPosition: number };
   /** The start of the retained messages. */
   readonly retainedPosition: number;
-  /** The start of the first claim that was committed when its log was gone. */
+  /** The start of the first claim that was committed after its log buffer was closed. */
   readonly latePosition: number;
   /** The end of all accepted messages. */
   readonly position: number;

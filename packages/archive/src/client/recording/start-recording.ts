@@ -132,10 +132,7 @@ function requestRecording(
     : client.request('ExtendRecordingRequest2', { recordingId, ...fields }, options);
 }
 
-/**
- * Chooses the source location for a publication of this client. With LOCAL, the archive reads the publication from its
- * own media driver. With REMOTE, it receives the publication at the channel's endpoint.
- */
+/** Chooses LOCAL if the archive can read the publication from its own media driver, and otherwise REMOTE. */
 function chooseSourceLocation(session: ArchiveSession, channel: string): SourceLocationName {
   return session.sharesDriver || !ChannelUri.parse(channel).isUdp ? 'LOCAL' : 'REMOTE';
 }
@@ -172,7 +169,7 @@ export interface RecordOptions extends ArchiveWaitOptions {
   readonly autoStop?: boolean | undefined;
 }
 
-/** The fields that all requests to record have. */
+/** Builds the fields that start and extend requests share. */
 export function recordFields(
   channel: string,
   streamId: number,
@@ -185,7 +182,7 @@ export function recordFields(
 export const SOURCE_LOCATION = Expect.oneOf('LOCAL', 'REMOTE');
 export const RECORD_OPTIONS: OptionKinds<RecordOptions> = { ...WAIT_OPTIONS, autoStop: Expect.boolean };
 
-/** For a call that does other work before the request, whose layout would otherwise check these arguments. */
+/** Validates the stream arguments early, for calls that do other work before their request. */
 export function checkStream(channel: string, streamId: number): void {
   checkArgument('channel', channel, Expect.ascii);
   checkArgument('streamId', streamId, Expect.int32);
