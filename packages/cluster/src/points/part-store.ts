@@ -213,7 +213,7 @@ export class PartStore {
     let length = 0;
     for (const directory of this.#directoriesOnDisk()) {
       for (const fileName of this.#files.list(this.#pathOf(directory))) {
-        const name = `${directory}/${fileName.replace(/\.(new|damaged)$/, '')}`;
+        const name = `${directory}/${fileName.replace(/\.(new|corrupt)$/, '')}`;
         const path = this.#pathOf(`${directory}/${fileName}`);
         const isKept = this.#pending.has(name) || (!fileName.endsWith('.new') && isNeeded(name));
         if (PART_NAME.test(name) && !isKept && this.#files.kind(path) === 'file') {
