@@ -42,7 +42,7 @@ export function installTestBuild(root: string, level: number): string {
   replace('cluster', /(?<=oldestLevel: \d+, )newestLevel: \d+/, () => `newestLevel: ${level}`);
   replace(
     'typed',
-    /"aeron-reason": dying\.reason,/,
+    /"aeron-reason": pending\.reason,/,
     (found) => `${found} ...(this.#topics.scalars.featureLevel >= ${level} && { "${NEW_HEADER}": "new" }),`,
   );
   replace('typed', /^\/\/ src\/(machine|topics|state|service|client)\/.*?(?=^\/\/ |^export )/gms, reworded);

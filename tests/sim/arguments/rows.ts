@@ -135,7 +135,7 @@ async function openFixture(simulated: SimulatedCluster<ProbedService>) {
     ...each('channel replayChannel srcControlChannel liveChannel uri', IPC),
     ...each('label suffix reason name alias channelFragment key defaultValue text', 'text'),
     ...each('handler consumer delegate errorHandler program read open write act transform check', doNothing),
-    ...each('print confirm askForMore script onRtt onWindow', doNothing),
+    ...each('print confirm promptToContinue script onRtt onWindow', doNothing),
     ...each('isForced isDryRun measureRtt tcpMode isTagged objectMode resume extend', true),
     ...each('message first second buffer source metadata values', buffer),
     ...each('endpoint resolvedEndpoint address', 'node0:7777'),

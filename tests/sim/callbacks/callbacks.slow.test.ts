@@ -35,14 +35,14 @@ const rejecting = (async () => {
 const CALLBACKS = {
   'a promise is refused, as the tests below show': `
     Agent AppVersionValidator BlockHandler ChannelUri.transformAlias Checksum ClaimWriter Cluster.asQuery
-    ClusterClient.query ClusterClient.request ClusterClock ClusterConnectOptions.keyOf ClusteredService
+    ClusterClient.query ClusterClient.request ClusterClock ClusterConnectOptions.correlationIdOf ClusteredService
     ClusteredService.minReaderVersion ConsensusModuleExtension.minReaderVersion
     CongestionControlSupplier ConsensusModuleExtension ControlledFragmentHandler CounterFilter CredentialsSupplier
     DriverDirectory.readCounters DriverSuppliers.receiveEndpointLoss DriverSuppliers.sendEndpointLoss EgressListener
     FlowControlSupplier FragmentHandler NameResolverSupplier RawBlockHandler ReservedValueSupplier`,
   'isApproved refuses all but true': 'AuthorisationService TerminationValidator',
   'a promise is awaited': `
-    AeronRunCallback ArchiveToolContext.askForMore ArchiveToolContext.confirm Authenticator ConsumeOptions.loadCheckpoint
+    AeronRunCallback ArchiveToolContext.promptToContinue ArchiveToolContext.confirm Authenticator ConsumeOptions.loadCheckpoint
     RequestHandler WritablePublication openOnce`,
   'it is told of something, and its result is not read': `
     Aeron.addCloseHandler Aeron.printCounters Aeron.removeCloseHandler ArchiveRequestOptions.onDone
@@ -346,6 +346,6 @@ describe('a service', () => {
       await expect(asker.request('go', rejecting)).rejects.toThrow(`match ${REJECTION}`);
       await expect(asker.query('go', rejecting)).rejects.toThrow(`match ${REJECTION}`);
       await expect(asker.request('go', 1, { timeoutMs: 100 })).rejects.toThrow();
-      expect(errors).toContainEqual(expect.stringContaining(`keyOf ${REJECTION}`));
+      expect(errors).toContainEqual(expect.stringContaining(`correlationIdOf ${REJECTION}`));
     }));
 });

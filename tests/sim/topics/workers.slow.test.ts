@@ -461,9 +461,9 @@ describe('a stage', () => {
       await client.topic('second');
       await drained(stage, input);
       const outputs = await Promise.all([first, second].map((topic) => texts(topic.read({ end: 'now' }))));
-      expect([outputs, seen.slice(4)]).toEqual([[['one', 'both'], ['both']], ['both refused']]);
+      expect([outputs, seen.slice(4)]).toEqual([[['one', 'both'], ['both']], ['both rejected']]);
       expect(reports).toContainEqual(
-        expect.stringMatching(/offset=0 .*reason=refused: .*topic not found: topic=second/),
+        expect.stringMatching(/offset=0 .*reason=rejected: .*topic not found: topic=second/),
       );
     }, ONE));
 });

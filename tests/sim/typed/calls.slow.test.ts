@@ -263,7 +263,7 @@ it('a client reports what it has got from a cluster that runs another kind of se
       signal: undefined,
       batchLength: 1000,
     });
-    await expect(opening).rejects.toThrow(/typed service: length=3 firstBytes=ca00fe. Check that peers/);
+    await expect(opening).rejects.toThrow(/typed service: length=3 firstBytes=ca00fe. Check that the option members/);
   });
 });
 

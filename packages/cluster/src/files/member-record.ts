@@ -180,7 +180,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     ...(change === 'continued' && importLog(recordingLog)),
     ...(change === 'seeded' && importSeed(known, recordingLog)),
   };
-  if (change === 'damaged' && recordingLog.length > known.recordingLog.length) {
+  if (change === 'corrupt' && recordingLog.length > known.recordingLog.length) {
     return lose(
       record,
       `${RECORDING_LOG_NAME} is corrupt, and may have had entries that are missing from the member record`,
@@ -188,7 +188,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   }
   // A crash tears at most one file. If one copy is corrupt, and another file also contradicts the intact copy, then
   // more than a crash happened. The intact copy may then be outdated.
-  const agrees = change !== 'damaged' && vote?.candidateTermId === record.vote.candidateTermId;
+  const agrees = change !== 'corrupt' && vote?.candidateTermId === record.vote.candidateTermId;
   return agrees || intact.length > 1
     ? record
     : lose(record, 'only one copy of the member record is intact, and it may be stale');
@@ -202,14 +202,14 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
 export function classifyChange(
   content: Uint8Array,
   { latestTermId, recordingLog }: MemberRecord,
-): 'none' | 'edited' | 'continued' | 'seeded' | 'damaged' {
+): 'none' | 'edited' | 'continued' | 'seeded' | 'corrupt' {
   if (Buffer.compare(content, recordingLog) === 0) {
     return 'none';
   }
   const [known, found] = [validEntries(recordingLog) ?? [], validEntries(content)];
   // A power failure can leave zeros instead of the first entry, and they would read as term 0.
   if (found === undefined || (content.length > 0 && content.every((byte) => byte === 0))) {
-    return 'damaged';
+    return 'corrupt';
   }
   if (isSeeded(known, found)) {
     return 'seeded';
@@ -218,7 +218,7 @@ export function classifyChange(
   if ((content.length > recordingLog.length || lastTermId(found) > latestTermId) && keepsTerms(known, found)) {
     return 'continued';
   }
-  return isEdited(known, found) ? 'edited' : 'damaged';
+  return isEdited(known, found) ? 'edited' : 'corrupt';
 }
 
 /** Decodes recording.log. @returns undefined if an entry is corrupt or the terms are inconsistent. */

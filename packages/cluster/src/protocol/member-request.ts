@@ -30,7 +30,7 @@ export interface MemberRequest {
 }
 
 /** In the order of their codes on the wire. */
-export const RESPONSE_CODES = ['DONE', 'RETRY', 'REFUSED', 'STARTED'] as const;
+export const RESPONSE_CODES = ['DONE', 'RETRY', 'REJECTED', 'STARTED'] as const;
 
 export interface MemberResult {
   /** STARTED is like RETRY, except that the change may now complete without another request. */

@@ -15,7 +15,7 @@ interface AuditRow {
   readonly isOfAdmin?: true;
 }
 
-const GRANT = { code: 'PERMISSIONS_CHANGED', fields: ['caller', 'rights', 'topics'], isOfAdmin: true } as const;
+const GRANT = { code: 'PERMISSIONS_CHANGED', fields: ['caller', 'permissions', 'topics'], isOfAdmin: true } as const;
 const ACCESS: AuditRow = {
   code: 'PERMISSIONS_CHANGED',
   text: 'topic access changed',

@@ -76,7 +76,7 @@ type ValidationDecision =
    * The request gets the response `outcome`, and needs no log entry. `outcome` is undefined for a late copy of a
    * command and for an announcement, which get no response.
    */
-  | { readonly kind: 'answered'; readonly outcome: Outcome | undefined }
+  | { readonly kind: 'responded'; readonly outcome: Outcome | undefined }
   | { readonly kind: 'query'; readonly request: Request };
 
 /** @returns undefined for a query that waits. */
@@ -159,7 +159,10 @@ export class Validation {
     for (const { id, request, decision } of this.#decideAll(session, message)) {
       if (decision.kind === 'query') {
         responses.push({ id, outcome: this.#respondToQuery(session, decision.request) });
-      } else if (decision.kind === 'answered' || (decision.kind === 'tolerated' && !this.#tolerates(session, length))) {
+      } else if (
+        decision.kind === 'responded' ||
+        (decision.kind === 'tolerated' && !this.#tolerates(session, length))
+      ) {
         responses.push({ id, outcome: decision.outcome });
       } else {
         const outcome = isDiskFull ? this.#rejectionAtFullDisk(session, request, decision, reserveBytes) : undefined;
@@ -200,7 +203,7 @@ export class Validation {
 
   #decide(session: ClientSession, request: Request | undefined): ValidationDecision {
     if (request === undefined) {
-      return { kind: 'answered', outcome: INVALID_MESSAGE };
+      return { kind: 'responded', outcome: INVALID_MESSAGE };
     }
     if (request.type === COMMAND) {
       return this.#decideCommand(session, request);
@@ -215,10 +218,10 @@ export class Validation {
       request.type === ANNOUNCE &&
       (outcome.code !== null || request.secret !== this.#dependencies.state.scalars.memberSecret)
     ) {
-      return { kind: 'answered', outcome: undefined };
+      return { kind: 'responded', outcome: undefined };
     }
     if (outcome.code !== null) {
-      return { kind: 'answered', outcome };
+      return { kind: 'responded', outcome };
     }
     return row.permission === 'none' && !isMember(session)
       ? { kind: 'tolerated', outcome: RATE_LIMITED }
@@ -232,7 +235,7 @@ export class Validation {
     const { executor, state } = this.#dependencies;
     const client = state.clients.find(clientId, identity, secret);
     if (client === undefined || id < client.oldestPendingId) {
-      return { kind: 'answered', outcome: client === undefined ? clientExpired(clientId) : undefined };
+      return { kind: 'responded', outcome: client === undefined ? clientExpired(clientId) : undefined };
     }
     const stored = state.clients.responseOf(client, id);
     const hasKey = idempotencyKey !== null && state.keys.get({ owner: identity }, idempotencyKey) !== undefined;
@@ -250,9 +253,9 @@ export class Validation {
     // Only a small stored response is resent, so that a list of small duplicate commands can't make the leader send
     // many large responses. If the stored response is large, the caller gets the outcome "unknown" instead.
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
-      return { kind: 'answered', outcome: unpacked(stored) };
+      return { kind: 'responded', outcome: unpacked(stored) };
     }
-    return { kind: hasKey ? 'tolerated' : 'answered', outcome: notLogged(outcome) };
+    return { kind: hasKey ? 'tolerated' : 'responded', outcome: notLogged(outcome) };
   }
 
   /**

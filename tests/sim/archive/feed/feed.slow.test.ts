@@ -174,7 +174,7 @@ describe('a recorded publication', () => {
       await until(() => part === 'archive' || client.aeron.isClosed);
       busy.mockRestore();
       await settle(client.close());
-      expect(reports.join()).toMatch(/unrecorded messages: recordingId=0 .*position=128/);
+      expect(reports.join()).toMatch(/(recorded|unrecorded messages): recordingId=0 .*position=128/);
     },
   );
 

@@ -118,7 +118,7 @@ it('a run finds the corruption in the parts that it would share, and repairs the
     expect(await vault.run(RESTORE)).toContain('manifest is corrupt');
     await vault.expectRestore({ pointId: 2 }, lengths);
     vault.files.write(`${BACKUP}/points/00000005.point`, encodeFormatHeaders({ ...FORMATS.restorePoint, version: 2 }));
-    expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
+    expect(await vault.run('backup')).toMatch(/newer release: .* version=2/);
   }));
 
 it('a run continues from a newer snapshot if the member deletes what it is copying', () =>

@@ -190,7 +190,7 @@ export class MemberChanges {
     }
     const unsupportedReason = this.#unsupportedReason() ?? this.#keyProblem(request);
     if (unsupportedReason !== undefined || plan.type === 'invalid') {
-      return { code: 'REFUSED', text: unsupportedReason ?? plan.text };
+      return { code: 'REJECTED', text: unsupportedReason ?? plan.text };
     }
     // Each change pauses the clients for a moment, so the leader leaves some time between two changes.
     if (view.settledMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
@@ -217,12 +217,12 @@ export class MemberChanges {
         pending.unackedCount--;
       }
       const info = { text, memberId: targetId, ...(states.length > 0 && { states }) };
-      this.#onResponse(Number(correlationId), { ...info, code: RESPONSE_CODES[code] ?? 'REFUSED' });
+      this.#onResponse(Number(correlationId), { ...info, code: RESPONSE_CODES[code] ?? 'REJECTED' });
     } else {
       const request = decodeMemberRequest(message);
       const text = `a replica key cannot change the membership: sender=${identity}. Run the command on a voter`;
       const isRejected = identity.startsWith('replica:') && request.action !== 'list' && request.action !== 'find';
-      const response: MemberResult = isRejected ? { code: 'REFUSED', text } : this.decide(request);
+      const response: MemberResult = isRejected ? { code: 'REJECTED', text } : this.decide(request);
       this.#peers.links.send(memberId, this.#response(correlationId, response));
     }
   }
@@ -238,7 +238,7 @@ export class MemberChanges {
     const joining = memberFromEndpoints({ id: 0, endpoints });
     const known = findByEndpoint(this.#dependencies.membership.configuration.members, joining);
     const onEnd = (response: MemberResult): void => {
-      if (response.code === 'REFUSED') {
+      if (response.code === 'REJECTED') {
         links.sendToUnknownPeer(joining.consensusEndpoint, this.#response(NULL_VALUE, response), identity);
       }
     };
@@ -246,7 +246,7 @@ export class MemberChanges {
       this.#difference(message) ?? (known === undefined ? this.#denialReason(identity, joining, isStandby) : undefined);
     const targets = Array.from(this.#pending.values(), ({ request }) => request.target);
     if (text !== undefined) {
-      onEnd({ code: 'REFUSED', text });
+      onEnd({ code: 'REJECTED', text });
     } else if (known !== undefined) {
       configurations.sendTo(known.id, message.joinId);
     } else if (!targets.includes(endpoints) && targets.length < MAX_MEMBER_COUNT) {
@@ -380,14 +380,14 @@ export class MemberChanges {
       const plan = planChange(ending.configuration, request, NO_LEADER);
       return plan.type === 'done' && request.action !== 'find'
         ? { code: 'DONE', text: ending.reason }
-        : { code: 'REFUSED', text: ending.reason };
+        : { code: 'REJECTED', text: ending.reason };
     }
     if (view.role === 'LEADER' || view.leaderMemberId === NULL_VALUE) {
       return this.decide(request);
     }
     if (this.#peers.inbox.hasJavaPeer) {
       // The leader may be a Java member, which would not respond.
-      return { code: 'REFUSED', text: this.#unsupportedReason() ?? '' };
+      return { code: 'REJECTED', text: this.#unsupportedReason() ?? '' };
     }
     const fields = memberRequestFields(request, correlationId, membership.memberId);
     this.#peers.links.send(view.leaderMemberId, { ...fields, type: 'MemberRequest' });
@@ -420,7 +420,7 @@ export class MemberChanges {
     const nowNs = platform.clock.nanoTime();
     const { firstNs, lastContactMs } = this.#recordAttempt(key, nowNs);
     if (plan.type === 'unsafe') {
-      return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REFUSED' : 'RETRY', text: plan.text };
+      return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REJECTED' : 'RETRY', text: plan.text };
     }
     // A follower that was stopped just before the request still counts as in sync. So only the followers that made
     // contact after the request are counted here.

@@ -479,7 +479,7 @@ export class ClientRequests {
     const response = denialReason === undefined ? changes.decide(request) : undefined;
     const report: MemberReport | undefined =
       response?.code === 'DONE' ? { members: changes.members, memberId: response.memberId } : undefined;
-    const code = response?.code === 'REFUSED' ? 'ERROR' : 'OK';
+    const code = response?.code === 'REJECTED' ? 'ERROR' : 'OK';
     this.#open.sendAdminResponse({
       clusterSessionId,
       correlationId,
