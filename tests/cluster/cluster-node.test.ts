@@ -32,7 +32,7 @@ it('keeps committing while its service blocks, and keeps serving after errors of
   await client.offerAsync('throw=out of stock');
   await ask(client, 'reject=too late', 'survived');
   const stderr = expect.stringMatching(
-    /service 0 failed in onSessionMessage: out of stock.*trial-service\.mjs:\d+.*in a promise: too late.*event loop: too late/s,
+    /service 0 failed in onSessionMessage: out of stock.*trial-service\.mjs:\d+.*in a promise: too late.*event loop callback: too late/s,
   );
   expect(await nodes.stop(0)).toMatchObject({ code: 0, stderr });
 });

@@ -74,7 +74,7 @@ itUnless(NOT_ROOT)('rejects a tsconfig that another user has put into a public d
   await using nodes = await planWith("throw new Error('the service was loaded');");
   chmodSync(nodes.rootDirectory, 0o1777);
   chownSync(join(nodes.rootDirectory, 'tsconfig.json'), 65_534, 65_534);
-  expect((await nodes.spawn(0).ended).stderr).toMatch(/tsconfig\.json of another user.*path=.*tsconfig\.json/);
+  expect((await nodes.spawn(0).ended).stderr).toMatch(/tsconfig\.json owned by another user.*path=.*tsconfig\.json/);
 });
 
 it.each([true, false])('uses no tsconfig above an imported file: hasOwnTsconfig=%s', async (hasOwnTsconfig) => {
