@@ -9,8 +9,7 @@ import type { CycleTime, Job } from '@aeron/core/internal';
 /** The interval at which the consensus rules get a tick. */
 export const RULES_TICK_NS = 1_000_000;
 /**
- * How long the member keeps polling after an driver event. Such an event is one step of a handshake, and each following
- * step would be slow if the thread slept for long in between.
+ * How long the member busy-polls after a driver event, so that the next steps of a handshake aren't delayed by sleep.
  */
 const BUSY_POLL_NS = 100_000_000;
 /** The member's stages in the schedule. The client's conductor and the signals of images run in an earlier stage. */
@@ -20,9 +19,7 @@ const ADVANCE_STAGE = 2;
 export class MemberSchedule {
   /** The job that advances the member after the input jobs have run. */
   readonly advanceJob: Job;
-  /**
-   * Whether the member can stop polling. It can if any new work would wake a job, apart from heartbeats and timeouts.
-   */
+  /** Whether the member may stop polling, because any new work other than heartbeats and timeouts wakes a job. */
   canIdle = false;
   readonly #now: CycleTime;
   readonly #slowJob: Job;
@@ -31,10 +28,7 @@ export class MemberSchedule {
   #nextTickNs = 0;
   #busyPollUntilNs = 0;
 
-  /**
-   * @param slowJob the job for the work that is needed only every few milliseconds. The other jobs are added to the
-   * same schedule.
-   */
+  /** @param slowJob the job for periodic work. The other jobs are added to its schedule. */
   constructor(slowJob: Job, advance: () => number) {
     const { schedule } = slowJob;
     this.#now = schedule.now;
@@ -71,10 +65,7 @@ export class MemberSchedule {
     this.#tickJob = job;
   }
 
-  /**
-   * Runs all input jobs in this pass or the next. @param isBusyPolling whether the member keeps polling for
-   * `BUSY_POLL_NS`.
-   */
+  /** Wakes all input jobs. @param isBusyPolling whether to keep polling for `BUSY_POLL_NS`. */
   wake(isBusyPolling = false): void {
     for (const job of this.#inputJobs) {
       job.wake();
@@ -85,16 +76,11 @@ export class MemberSchedule {
     }
   }
 
-  /**
-   * Decides whether the next pass polls all jobs. Call it whenever the member advances.
-   *
-   * @param isSettled true if no part of the member needs to be polled.
-   */
+  /** Decides whether the next pass polls all jobs. @param isSettled whether no part of the member needs polling. */
   planNextPass(isSettled: boolean): void {
     const couldIdle = this.canIdle;
     this.canIdle = isSettled && this.#now.ns >= this.#busyPollUntilNs;
-    // A member that has just become steady polls once more. The change may have enabled an input whose job had already
-    // run in this pass.
+    // Poll once more after becoming idle, because the change may have enabled an input whose job has already run.
     if (!this.canIdle || !couldIdle) {
       for (const job of this.#inputJobs) {
         job.poll();

@@ -20,10 +20,7 @@ export class BlockedLogDetector {
     this.#timeoutNs = timeoutNs;
   }
 
-  /**
-   * @param log undefined unless the member is the leader.
-   * @returns the reason, if the log was back pressured and did not advance for the whole timeout.
-   */
+  /** Returns the reason if the log was back pressured for the whole timeout. @param log undefined unless leading. */
   poll(log: LogCapacity | undefined, nowNs: number): string | undefined {
     const position = log !== undefined && (log.availableWindow <= 0 || log.isMemoryStarved) ? log.position : undefined;
     if (position !== this.#position) {

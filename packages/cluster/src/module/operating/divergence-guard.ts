@@ -18,19 +18,13 @@ import type { MemberLinks } from '../peers/member-links.ts';
 import { requestInstall } from '../recovery/repair-member.ts';
 
 const SUBJECT = 'divergence';
-/** How long a snapshot waits for the vote on its digests. The running members may be too few to decide that vote. */
+/** How long a snapshot waits for the members to agree on its digests. Too few may be running to decide. */
 const VOTE_TIMEOUT_NS = 30e9;
-/** The shorter wait for the vote, used if some members don't vote or if the cluster shuts down. */
+/** The shorter timeout, used if some members report no digest or if the cluster shuts down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
-/**
- * The minimum time between two snapshots that a divergence causes. Otherwise a member that keeps diverging would keep
- * the other members busy with snapshots.
- */
+/** The minimum interval between snapshots caused by divergence, in case a member keeps diverging. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
-/**
- * The minimum time between two sends of new digests, so that failures in quick succession leave capacity for heartbeats
- * on the channel.
- */
+/** The minimum interval between sends of new digests, so that a burst of failures can't crowd out heartbeats. */
 const SEND_INTERVAL_NS = 5e6;
 const MAX_PAUSE_S = 30;
 
@@ -39,16 +33,13 @@ interface GuardedMember {
   readonly digests: DigestExchange;
   readonly links: MemberLinks;
   hasJavaPeer(): boolean;
-  /** @returns false if the member is busy. */
+  /** Requests a snapshot. @returns false if the member is busy. */
   trySnapshot(): boolean;
   transferLeadership(): void;
   releaseResponses(serviceId: number, logPosition: number): void;
 }
 
-/**
- * Delays a member that has diverged, as the first step of its startup. The backoff grows each time the member diverges
- * again. A member that now has the majority's version has received the fix, and starts immediately.
- */
+/** Delays the startup of a diverged member, with exponential backoff, unless it now has the majority's version. */
 export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<void> {
   const { config, logger, memberFiles, platform, readiness } = dependencies;
   const { count = 0, otherVersion } = memberFiles.record.divergence ?? {};
@@ -61,7 +52,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
     return;
   }
   const { code, message, fields } = divergenceError(finding, config.appVersion, otherVersion ?? config.appVersion);
-  // With equal versions the advice is omitted, because this start may be the one that rolls back the deployment.
+  // Omit the rollback advice if the versions were equal, because this start may already be that rollback.
   readiness.report(SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
   const pauseMs = Math.min(2 ** count - 2, MAX_PAUSE_S) * 1000;
   if (pauseMs > 0) {
@@ -75,8 +66,7 @@ export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
   /**
-   * Prevents repeated reports of one mismatch. For each pair of a service and another member, the map holds the start
-   * position of the hashes whose mismatch was reported. The start position changes only with a snapshot.
+   * For each service and peer, the digest start position of the last reported mismatch. It prevents duplicate reports.
    */
   readonly #reported = new Map<string, number>();
   /** The log position up to which responses were released, by service id. */
@@ -93,7 +83,7 @@ export class DivergenceGuard {
     member.digests.isRebuilding = dependencies.memberFiles.record.divergence !== undefined;
   }
 
-  /** @throws AgentTerminationError if this member has diverged. */
+  /** Compares another member's digest. @throws AgentTerminationError if this member has diverged. */
   onMessage(message: DigestMessage): void {
     const { digests, links } = this.#member;
     const comparison = digests.onMessage(message, links);
@@ -110,18 +100,15 @@ export class DivergenceGuard {
     this.#releaseResponses(comparison);
     for (const other of others) {
       const against = findOpposingMajority(other, all, digests.quorum);
-      // The snapshot is only for a member that will copy it. Unnecessary snapshots would make retention delete the log,
-      // which the earlier version needs for a rollback.
+      // Request a snapshot only if the diverged member will copy it. Extra snapshots would let retention delete the log
+      // that a rollback needs.
       this.#wantsSnapshot ||=
         against !== undefined && other.isRebuilding && otherVersionIn(against.majority, other) === undefined;
       this.#report(own, other, against?.difference ?? findMismatch(own, other));
     }
   }
 
-  /**
-   * Sends new digests to the other members. Call it in each duty cycle, because responses to clients may be waiting for
-   * the vote on a new digest.
-   */
+  /** Sends new digests to the other members. Call it in each duty cycle, because held responses depend on them. */
   sendDigests(nowNs: number): void {
     const { digests } = this.#member;
     if (digests.hasUnsentDigest && nowNs >= this.#nextSendNs) {
@@ -146,17 +133,15 @@ export class DivergenceGuard {
     if (
       divergedPosition !== undefined &&
       digests.logPosition >= divergedPosition &&
-      // During the election, the rebuilt state counts as good only if the comparisons of digests confirm it. After the
-      // election, it is enough that the comparisons are decided, because the other members may have discarded the
-      // digests that a long replay produces.
+      // During an election, the rebuilt state must be confirmed by a majority. Afterwards any decided comparison is
+      // enough, because the other members may have discarded the digests that a long replay produces.
       current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
       this.#dependencies.memberFiles.changeWithOneSync({ divergence: undefined });
       digests.isRebuilding = false;
       this.#dependencies.readiness.clear(SUBJECT);
     }
-    // The members disagree, and no majority decides which is correct. This leader diverged last time, so it transfers
-    // its leadership.
+    // If the members disagree without a majority, a leader that diverged last time transfers its leadership.
     if (
       digests.isRebuilding &&
       view.isAppending &&
@@ -185,9 +170,8 @@ export class DivergenceGuard {
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
       !isMismatched && !digests.isRebuilding && (isLast() || hasInconclusive || this.#member.hasJavaPeer());
-    // The timeout does not apply if the vote only waits for slow members, because a running quorum will reach this
-    // position eventually. If this member discarded its snapshots whenever it was ahead of the others, its disk would
-    // fill up.
+    // Don't time out while only waiting for slow members, which will reach this position eventually. Otherwise a member
+    // that is always ahead would discard all its snapshots, and its disk would fill up.
     const awaitsSlowMember = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
       !isMismatched && !hasInconclusive && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
     let open = digests.at(logPosition);
@@ -205,8 +189,8 @@ export class DivergenceGuard {
   }
 
   /**
-   * Lets the leader's service send the responses that waited for this vote. In a cluster with Java members, the
-   * responses are released immediately, because the vote may never reach a majority.
+   * Releases the responses that the leader's service held for this comparison. With Java members, which send no
+   * digests, they are released immediately.
    */
   #releaseResponses({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
@@ -244,9 +228,8 @@ export class DivergenceGuard {
         this.#dependencies.logger.log('DATA_DISCARDED', text);
       }
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
-      // A member that diverges again discards its log and copies the state of the others. It does so only if none of
-      // the members in the majority is rebuilding too. A majority of the members must never discard their logs
-      // together. Only votes among members of one version count for this.
+      // A member that diverges again discards its log and copies the others' state, but only if all have the same
+      // version and no member of the majority is rebuilding. A majority must never discard its logs at the same time.
       const isCorrupt = digests.isRebuilding && otherVersion === undefined && previous?.otherVersion === undefined;
       if (isCorrupt && !majority.some(({ isRebuilding }) => isRebuilding)) {
         return requestInstall(this.#dependencies, { kind: 'CORRUPT', reason: finding.text });
@@ -258,7 +241,7 @@ export class DivergenceGuard {
   }
 }
 
-/** @returns an application version in the majority that differs from that of the diverged member, if there is one. */
+/** Returns an application version in the majority that differs from the diverged member's, if any. */
 function otherVersionIn(majority: readonly MemberDigest[], outvoted: MemberDigest): number | undefined {
   return majority.find(({ appVersion }) => appVersion !== outvoted.appVersion)?.appVersion;
 }

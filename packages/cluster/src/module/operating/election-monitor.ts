@@ -7,14 +7,14 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
 /**
- * A wait or an unreachable member is reported only after this time. A normal election is shorter. Followers talk only
- * to their leader, but they respond to the recovery probes that a member without a leader sends about every 2 s.
+ * The delay before a wait or an unreachable member is reported. It exceeds a normal election, and the 2 s interval of
+ * the recovery probes, which are the only messages that followers exchange with a leaderless member.
  */
 const REPORT_DELAY_MS = 5000;
-/** A new cause replaces the reported one only after this time, so that the short steps of a retry are not reported. */
+/** A new cause replaces the reported one only after this time, so that brief retry steps are not reported. */
 const SETTLE_MS = 1500;
 const POLL_INTERVAL_MS = 100;
-/** A longer time between two polls is a pause of this member, which must not count against the others. */
+/** A longer gap between polls means that this member paused, so the excess is not counted against the others. */
 const MAX_STEP_MS = 500;
 
 export class ElectionMonitor {
@@ -25,9 +25,7 @@ export class ElectionMonitor {
   readonly #inbox: MemberInbox;
   readonly #peers = new Map<number, { readonly contact: Contact | undefined; readonly lastContactMs: number }>();
   #polledNs: number | undefined;
-  /**
-   * The time since the member was last leader or follower, excluding its own pauses. The other times use this clock.
-   */
+  /** The time since the member last led or followed, excluding its own pauses. All `Ms` fields use this clock. */
   #waitedMs = 0;
   #leader = { messageCount: 0, lastContactMs: 0 };
   #rejection: { readonly reason: MessageText; readonly lastContactMs: number } | undefined;
@@ -41,7 +39,7 @@ export class ElectionMonitor {
     this.#inbox = inbox;
   }
 
-  /** @returns undefined while the member leads or follows, and during the first seconds of an election. */
+  /** Returns what the election waits for. Undefined outside elections, and during their first seconds. */
   poll(nowNs: number): ElectionWait | undefined {
     const { electionState, leaderMemberId: leaderId, voters } = this.#view;
     if (electionState === 'CLOSED') {

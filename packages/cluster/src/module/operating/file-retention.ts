@@ -12,20 +12,14 @@ import type { StorageReserve } from './storage-reserve.ts';
 const CHECK_INTERVAL_NS = 250e6;
 /** While deleted files await removal, the leader takes a snapshot if there has been none for this long. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
-/**
- * When disk space is low, the leader normally takes the snapshots immediately. It waits this long in two cases: after a
- * snapshot fails, and when only a minority of the members is low on space.
- */
+/** The snapshot delay on low disk space after a failed snapshot, or when only a minority of the members is low. */
 const LOW_DISK_RETRY_NS = 5e9;
 
 export class FileRetention {
   readonly #dependencies: LogDependencies;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
-  /**
-   * The current wait for a snapshot. `snapshotPosition` is the position of the newest snapshot. `sinceNs` is when this
-   * member first saw deleted files that need a later snapshot, or when it last requested such a snapshot.
-   */
+  /** The wait for a snapshot after `snapshotPosition`. `sinceNs` is when it began, or when one was last requested. */
   #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean } | undefined;
 
   /** @param trySnapshot returns false if the member is not the leader, or is busy. */
@@ -39,8 +33,8 @@ export class FileRetention {
    */
   poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
-    // No service file is released while a change of the recording log is still being synced. Until then, a power
-    // failure could bring back a purged snapshot that needs the service file.
+    // Release no file while recording.log is being synced: a power failure could restore a purged snapshot that needs
+    // it.
     if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
       return;
     }

@@ -14,7 +14,7 @@ const PUBLISH_INTERVAL_NS = 250 * NS_PER_MS;
 interface FollowerCounters {
   readonly lag: PendingResource<Counter>;
   readonly contactAge: PendingResource<Counter>;
-  /** The time and position at which this leader started to monitor the follower. They apply until the first contact. */
+  /** When and at which position the leader started to monitor the follower. Used until the first contact. */
   readonly sinceMs: number;
   readonly sincePosition: number;
 }
@@ -31,7 +31,7 @@ export class LeaderMetrics {
   readonly #followers = new Map<number, FollowerCounters>();
   #publishAtNs = 0;
   #endPosition = 0;
-  /** The end of the entry whose commit is being timed; 0 if there is none. */
+  /** The end position of the entry whose commit latency is being measured, or 0. */
   #timedPosition = 0;
   #timedSinceNs = 0;
 
@@ -40,7 +40,7 @@ export class LeaderMetrics {
     this.#sources = sources;
   }
 
-  /** Times one entry at a time, so the cost does not grow with the load. Call it whenever the member has advanced. */
+  /** Samples the commit latency of one entry at a time. Call it whenever the member advances. */
   timeCommit(nowNs: number, commitPosition: number): void {
     const { counters, publisher } = this.#dependencies;
     if (this.#timedPosition > 0 && commitPosition >= this.#timedPosition) {
@@ -54,7 +54,7 @@ export class LeaderMetrics {
     this.#endPosition = publisher.endPosition;
   }
 
-  /** Discards the timed entry, which the next leader may discard. */
+  /** Cancels the latency measurement, because the next leader may truncate the entry. */
   onElection(): void {
     this.#timedPosition = 0;
     this.#endPosition = this.#dependencies.publisher.endPosition;

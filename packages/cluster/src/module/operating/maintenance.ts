@@ -29,10 +29,7 @@ import { RecoveryMonitor } from '../recovery/recovery-monitor.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 
-/**
- * When another member copies the services' files, the copying counts as still running for this long after its last
- * read.
- */
+/** A copy of the service files by another member counts as running for this long after its last read. */
 const COPY_PAUSE_MS = 5000;
 /** The maximum time for which retention waits for copies. Otherwise a series of copies could block it indefinitely. */
 const MAX_COPY_HOLD_NS = 600e9;
@@ -51,9 +48,9 @@ export class Maintenance {
   readonly #diskTasks = new TaskQueue();
   #transferFailure: MessageText | undefined;
   #retainedNs = Number.NEGATIVE_INFINITY;
-  /** The time at which retention started to wait for a copy. */
+  /** When retention started to wait for another member's copy of the service files. */
   #heldSinceNs: number | undefined;
-  /** The value of the snapshot counter at the last retention run that finished without waiting for another member. */
+  /** The snapshot count at the last retention run that kept no extra log for another member. */
   #purgedSnapshotCount = -1;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
@@ -81,14 +78,14 @@ export class Maintenance {
   }
 
   /**
-   * Makes one immediate attempt to change the members. It does not retry, because the safety checks of a change are
-   * valid only at this moment. The caller checks the current membership to find out whether the change happened.
+   * Makes one attempt to change the membership, without retries, because its safety checks are valid only now. The
+   * caller finds the result in the current membership.
    */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
   }
 
-  /** @param outcome gets the id of the new leader. */
+  /** Transfers leadership. @param outcome receives the id of the new leader. */
   transferLeadership(transfereeId: number, outcome: Outcome<number>): void {
     this.#transfers.add(this.#transferLeadership(transfereeId), outcome);
   }
@@ -163,7 +160,7 @@ export class Maintenance {
     const { config, memberFiles, platform } = this.#dependencies;
     while (!isDone()) {
       const syncNs = Math.round(memberFiles.syncTimer.syncMs) * NS_PER_MS;
-      // A disk that is slower than the heartbeat timeout has stalled, and is not waited for.
+      // Allow extra time for syncs, unless one takes longer than the heartbeat timeout, which means a stalled disk.
       const diskNs = syncNs < config.leaderHeartbeatTimeoutNs ? TRANSFER_SYNC_COUNT * syncNs : 0;
       if (platform.clock.nanoTime() - startNs > config.leadershipTransferTimeoutNs + diskNs) {
         const details = withFields`step=${step} timeout=${formatDurationNs(config.leadershipTransferTimeoutNs)}`;
@@ -224,10 +221,7 @@ export class Maintenance {
     }
   }
 
-  /**
-   * Calls `run` unless the files of a snapshot are being copied from this member. The copier needs those files until it
-   * has finished, and then needs the log after that snapshot.
-   */
+  /** Calls `run` unless a member is copying a snapshot's files, and so still needs them and the log after them. */
   *#unlessBeingCopied(nowNs: number, run: () => void): Task<void> {
     const { archive, config } = this.#dependencies;
     const { relevantId: pauseMs } = yield* settled('ASK_FOR_COPIES', shareFiles(archive, config));
@@ -279,10 +273,7 @@ export class OperatorRequests {
     return new Promise((resolve, reject) => this.#started(reject)?.purge(options, { resolve, reject }));
   }
 
-  /**
-   * Returns the handlers for the requests of tools. They use no promises, because the module's thread may block its
-   * event loop.
-   */
+  /** Returns the handlers for tool requests. They avoid promises, because the module may block the event loop. */
   toolHandlers(link: ServiceLink, logger: ComponentLogger): ToolRequestHandlers {
     return {
       TransferLeadershipRequest: ({ correlationId, transfereeMemberId }) => {

@@ -44,10 +44,7 @@ import type { Maintenance } from './maintenance.ts';
 import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
-/**
- * How long a member retries a tool's request. It is shorter than the tool's own timeout, so that the tool still
- * receives the reason for the failure.
- */
+/** How long a member retries a tool's request. It ends before the tool times out, so the tool gets the reason. */
 const TOOL_TIMEOUT_NS = 25e9;
 /** If the leader has not responded to a `list` request after this time, the member responds from its own view. */
 const LIST_TIMEOUT_NS = 1e9;
@@ -57,10 +54,7 @@ const OUTCOME_TIMEOUT_NS = 3e9;
 const JOIN_TIMEOUT_NS = 2e9;
 /** A follower may lag briefly. So a change is rejected only if it stays unsafe for this time. */
 const UNSAFE_LIMIT_NS = 3e9;
-/**
- * The interval at which a follower reports its build to the leader. It resends the message because a message can be
- * lost.
- */
+/** The interval at which a follower resends its build information to the leader. */
 const BUILD_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
 const UNKNOWN_BUILD = { build: '', newestLevel: 0, appVersion: 0 };
@@ -73,13 +67,10 @@ interface PendingChange {
   readonly request: MemberRequest;
   readonly deadlineNs: number;
   readonly onEnd: (response: MemberResult) => void;
-  /** The correlation id of the tool's request. Undefined if the request comes from a new member that wants to join. */
+  /** The correlation id of the tool's request. Undefined for a new member's join request. */
   readonly toolId: number | undefined;
   lastText: string;
-  /**
-   * The number of times that the request was sent to a leader without a response. Each of these messages can still
-   * start the change.
-   */
+  /** The number of requests sent to a leader without a response. Each can still start the change. */
   unackedCount: number;
   isStarted: boolean;
   /** Set when this member has stopped retrying. */
@@ -90,7 +81,7 @@ interface Attempt {
   /** When the leader first received the request, and when it last did. */
   readonly firstNs: number;
   readonly lastNs: number;
-  /** The leader's last contact with a follower before the request first arrived. */
+  /** The time of the leader's latest contact with any in-sync follower before the request first arrived. */
   readonly lastContactMs: number;
 }
 
@@ -192,7 +183,7 @@ export class MemberChanges {
     if (unsupportedReason !== undefined || plan.type === 'invalid') {
       return { code: 'REJECTED', text: unsupportedReason ?? plan.text };
     }
-    // Each change pauses the clients for a moment, so the leader leaves some time between two changes.
+    // Space out changes, because each one briefly pauses the clients.
     if (view.settledMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
       return { code: 'RETRY', text: 'the leader is busy with another change' };
     }
@@ -254,9 +245,7 @@ export class MemberChanges {
     }
   }
 
-  /**
-   * Starts to retry a request. After a timeout or a withdrawal, `onEnd` gets the code RETRY unless the change was made.
-   */
+  /** Starts retrying a request. On timeout or withdrawal, `onEnd` gets RETRY unless the change was made. */
   #run(request: MemberRequest, onEnd: PendingChange['onEnd'], timeoutNs: number, toolId?: number): PendingChange {
     const { aeron, platform } = this.#dependencies;
     const deadlineNs = platform.clock.nanoTime() + timeoutNs;
@@ -292,10 +281,7 @@ export class MemberChanges {
     pending.stop ??= { cause, untilNs: this.#dependencies.platform.clock.nanoTime() + waitNs };
   }
 
-  /**
-   * Returns the outcome of a request that this member has stopped retrying. Undefined while the member still waits for
-   * the outcome.
-   */
+  /** Returns the outcome of a request that is no longer retried, or undefined while it is still unknown. */
   #outcome(pending: PendingChange, stop: NonNullable<PendingChange['stop']>, nowNs: number): MemberResult | undefined {
     const { membership, view } = this.#dependencies;
     const { request, isStarted, lastText, unackedCount } = pending;
@@ -345,9 +331,8 @@ export class MemberChanges {
       const isLeader = id === leaderMemberId;
       const lastContactAgeMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastContactMs(id)));
       const isReachable = inSyncFollowerIds.includes(id) || lastContactAgeMs <= maxContactAgeMs;
-      // A member's `lastContactAgeMs` is reported only if the value is up to date. A new leader's last contact with a
-      // member may date from an old election, although the previous leader had contact much later. A follower receives
-      // messages only from its leader, so it reports no value for members that it has no contact with.
+      // Report `lastContactAgeMs` only if it is meaningful. A new leader's last contact with a member may date from an
+      // old election, and a follower normally has contact only with its leader.
       const isCurrent = isReachable || (role === 'LEADER' && lastContactAgeMs <= view.settledMs + maxContactAgeMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInSync = isLeader || inSyncFollowerIds.includes(id);
@@ -422,8 +407,7 @@ export class MemberChanges {
     if (plan.type === 'unsafe') {
       return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REJECTED' : 'RETRY', text: plan.text };
     }
-    // A follower that was stopped just before the request still counts as in sync. So only the followers that made
-    // contact after the request are counted here.
+    // Count only followers with contact since the request, because one that just stopped still appears in sync.
     const inSyncIds = view.inSyncFollowerIds.filter((id) => view.lastContactMs(id) > lastContactMs);
     if (planChange(membership.configuration, request, { leaderId: membership.memberId, inSyncIds }).type === 'unsafe') {
       return { code: 'RETRY', text: 'the leader is waiting for contact with the other members' };
@@ -457,8 +441,7 @@ export class MemberChanges {
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return 'a cluster with Java members cannot change its membership. Replace the Java members, and then restart the others';
     }
-    // A change gives every member the leader's member list. A member would stop if it found itself at a different
-    // address in that list.
+    // A change distributes the leader's member list, and a member listed there at another address would stop.
     if (config.membersCheck === 'ids') {
       return 'a cluster whose member lists may differ cannot change its membership: give all members the same list, and unset aeron.cluster.members.check';
     }
@@ -484,12 +467,11 @@ export class MemberChanges {
   }
 
   /**
-   * Returns the reason why a new member may not add itself; undefined if it may. A member gets all data and a vote, so
-   * a mistaken `join` setting must not be enough to become a member.
+   * Returns why a new member may not add itself, or undefined if it may. A member gets all data and a vote, so a
+   * mistaken `join` setting must not be enough.
    *
-   * In a cluster without security keys, any authenticator rules the request out, because the new member can't present
-   * credentials. In a cluster with security keys, the new member needs a member's key, because an ingress may still be
-   * open to senders without a key.
+   * Without security keys, any authenticator denies the request, because the new member can't present credentials. With
+   * keys, it needs a member's key, because the ingress may also be open to anonymous senders.
    */
   #denialReason(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;

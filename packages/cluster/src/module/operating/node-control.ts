@@ -17,7 +17,6 @@ const NEUTRAL = 1;
 const REPLICATE_STANDBY_SNAPSHOT = 2;
 const VALIDATE_RECORDING_LOG = 3;
 
-/** All values of the counter. */
 export const NODE_TOGGLE = { INACTIVE: 0, NEUTRAL, REPLICATE_STANDBY_SNAPSHOT, VALIDATE_RECORDING_LOG };
 
 export class NodeControl {
@@ -56,7 +55,7 @@ export class NodeControl {
     }
   }
 
-  /** The toggle is reset only at the end, because the tool then reports that the action is done. */
+  /** Validates the snapshots, and only then resets the toggle, which the tool takes as completion. */
   *#validate(): Task<void> {
     try {
       yield* validateSnapshots(this.#dependencies, this.#archive);

@@ -10,11 +10,11 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
 const POLL_INTERVAL_MS = 100;
-/** A longer time between two polls is a pause of this member, which must not count against the others. */
+/** A longer gap between polls means that this member paused, so the excess is not counted against the others. */
 const MAX_STEP_MS = 500;
 const MIN_CONTACT_TIMEOUT_MS = 3000;
 const MISSED_HEARTBEAT_COUNT = 10;
-/** One stop and one start. Without a limit, a member that fails after each start would never be reported. */
+/** The maximum consecutive grace periods (one stop, one start), so that a crash-looping member is reported. */
 const MAX_GRACE_COUNT = 2;
 
 class PeerLiveness {
@@ -26,7 +26,7 @@ class PeerLiveness {
   state: 'REACHABLE' | 'STOPPED' | 'UNREACHABLE' = 'REACHABLE';
   unreachableSinceMs = 0;
   startMs = 0;
-  /** The member's stops and starts under this leader, since it was last in sync or had run for `EXPECTED_WAIT_MS`. */
+  /** The grace periods granted since the member was last in sync, or had run for `EXPECTED_WAIT_MS`. */
   graceCount = 0;
 }
 
@@ -82,7 +82,7 @@ export class PeerMonitor {
       const details = withFields`peerId=${id} durationMs=${Math.round(this.#nowMs - peer.unreachableSinceMs)}`;
       this.#dependencies.logger.log('MEMBER_REACHABLE', withFields`member ${id} is reachable again: ${details}`);
     }
-    // A member that has just started sends nothing while it loads its snapshot.
+    // A new image means a restart. Grant a grace period, because the member sends nothing while it loads its snapshot.
     if (imageId !== peer.contact?.imageId) {
       peer.startMs = this.#nowMs;
       this.#startGrace(peer);

@@ -20,9 +20,7 @@ import { type MemberRole, votersOf } from '../../consensus/configuration.ts';
 import type { MemberRequest } from '../../protocol/member-request.ts';
 
 export const MAX_MEMBER_COUNT = 32;
-/**
- * The limit for the endpoints of all members together. A configuration must fit one message at the minimum term length.
- */
+/** The maximum total length of all endpoints. A configuration must fit one message at the minimum term length. */
 const MAX_ENDPOINTS_LENGTH = 7000;
 /** The maximum length, in characters, of the member list in an error message. */
 const MAX_LIST_LENGTH = 1000;
@@ -192,16 +190,12 @@ function checkSafety(
     : { type: 'transfer', text: `member ${leaderId} is transferring leadership first` };
 }
 
-/**
- * Returns what is wrong with a new address, or undefined. Other members and clients will send to each endpoint, so it
- * must name one socket that all of them can reach.
- */
+/** Checks that each endpoint of a new address is unused and reachable. @returns the problem, or undefined. */
 function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
   const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
   const taken = others.flatMap(boundEndpoints).map(socketOf);
   const mayBeLoopback = taken.length === 0 || taken.some(isLoopbackEndpoint);
-  // Only the catch-up endpoint may have port 0, because only for that endpoint does a member tell the others which port
-  // it got.
+  // Only the catch-up endpoint may have port 0, because only its bound port is announced to the others.
   const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
   const portless = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
     each.endsWith(':0'),

@@ -15,8 +15,8 @@ import type { RecoveryProbe } from '../recovery/recovery-probe.ts';
 /** The options of `ConsensusModule.purge`. */
 export interface PurgeOptions {
   /**
-   * Number of snapshot sets to keep, 1 or more. While fewer exist, no log is deleted.
-   * Default: the setting `retentionSnapshotCount`.
+   * Number of snapshot sets to keep, at least 1. No log is deleted while fewer exist. Default:
+   * `retentionSnapshotCount`.
    */
   readonly snapshotCount?: number | undefined;
   /** Only reports what would be deleted. */
@@ -43,7 +43,7 @@ interface PurgeRequest {
   readonly hasJavaPeer: boolean;
 }
 
-/** The maximum number of items in a list in the result message, because the response to a tool must fit one message. */
+/** The maximum number of positions listed in the result, which must fit one message. */
 const LISTED_MAX = 20;
 
 export function* purge(
@@ -72,8 +72,7 @@ export function* purge(
   const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
-  // While the log begins at 0, the seed snapshots at position 0 are kept. They are the only indication that the cluster
-  // began with a state that its log does not contain.
+  // Keep the seed snapshots while the log begins at 0, because only they show that the initial state was not empty.
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {
@@ -111,10 +110,7 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): MessageText[
   ];
 }
 
-/**
- * Returns the log positions of the usable snapshot sets. A set is usable only if the archive really has it, and the
- * services of this member are past its position.
- */
+/** Returns the positions of the valid snapshot sets that are in the archive and at or before the commit position. */
 function* usablePositions(
   dependencies: LogDependencies,
   snapshots: readonly RecordingLogEntry[],
@@ -133,10 +129,7 @@ function* usablePositions(
   return [...new Set(sets.map(({ logPosition }) => logPosition))];
 }
 
-/**
- * Invalidates the entries first, and then deletes their recordings. After a crash in between, no valid entry is missing
- * its recording, and the next purge deletes the rest.
- */
+/** Invalidates the entries before it deletes their recordings, so that a crash leaves no valid entry dangling. */
 function* deleteSnapshots(dependencies: LogDependencies, old: readonly RecordingLogEntry[]): Task<void> {
   const { archive, memberFiles, recordingLog } = dependencies;
   if (old.length === 0) {

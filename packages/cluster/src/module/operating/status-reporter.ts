@@ -16,16 +16,13 @@ import { BlockedLogDetector } from './blocked-log.ts';
 import { ElectionMonitor } from './election-monitor.ts';
 import { PeerMonitor } from './peer-monitor.ts';
 
-/**
- * Two fractions of the session limit. The leader warns when the sessions reach `WARN_FRACTION`. It can warn again only
- * after they have fallen below `CLEAR_FRACTION`.
- */
+/** The leader warns at `WARN_FRACTION` of the session limit, and again only after falling below `CLEAR_FRACTION`. */
 const WARN_FRACTION = 0.9;
 const CLEAR_FRACTION = 0.8;
-/** Individual clients time out all the time. This many within one period point to the network, or to overload. */
+/** This many client timeouts within one period cause a warning, because they suggest a network problem or overload. */
 const TIMEOUT_WARN_COUNT = 20;
 const TIMEOUT_PERIOD_NS = 10e9;
-/** Errors count as one series until none occurs for `FAILURE_GAP_NS`. A series is reported after `FAILING_NS`. */
+/** Errors less than `FAILURE_GAP_NS` apart form a series, which is reported once it has lasted `FAILING_NS`. */
 const FAILURE_GAP_NS = 15e9;
 const FAILING_NS = 1e9;
 
@@ -41,13 +38,13 @@ export class StatusReporter {
   #electionMs: () => number;
   #suspensionMs: (() => number) | undefined;
   #snapshotStartNs = 0;
-  /** The position at which the archive is stuck although it has more to record, and since when it has been stuck. */
+  /** The position at which the archive's recording has stalled, and since when. */
   #laggingPosition: number | undefined;
   #laggingSinceNs = 0;
   #reportedAtNs: number | undefined;
   #catchupPosition: number | undefined;
   #endSessionWarning: ((message: string) => void) | undefined;
-  /** The count of client timeouts before the current period. A period starts with the first timeout after that. */
+  /** The client timeout count at the start of the current period, which begins with the next timeout. */
   #timeoutCount: number;
   #timeoutsSinceNs: number | undefined;
   #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
@@ -72,10 +69,7 @@ export class StatusReporter {
     this.#reportCatchup();
   }
 
-  /**
-   * Detects and reports pauses of this thread and of the archive. Call it at each tick. The ticks of an idle member can
-   * be far apart, so a long gap between them is not always a pause.
-   */
+  /** Detects and reports pauses of this thread and of the archive. Call it at each tick. */
   reportPauses(nowNs: number, watch: LogMonitor): void {
     const { config, pauses, syncLevel } = this.#dependencies;
     // Detects a thread that woke up late. That delay is outside any duty cycle, so the cycle time does not show it.
@@ -106,7 +100,7 @@ export class StatusReporter {
   onFailure(error: Error, nowNs: number): void {
     const { message = error.message, firstNs = nowNs } = this.#failures ?? {};
     this.#failures = { message, firstNs, lastNs: nowNs };
-    // The error may prevent the regular call from running.
+    // Report here too, because the error may keep the periodic call from running.
     this.reportProblem(nowNs);
   }
 
@@ -122,7 +116,7 @@ export class StatusReporter {
     const failures = this.#failures;
     const log = electionState === 'CLOSED' ? this.#dependencies.publisher.publication : undefined;
     const blockage = this.#blockedLog.poll(log, nowNs);
-    // A member that fails to handle messages has no contact with any member, and must not blame the others for that.
+    // Report internal errors first, because they also make the other members look unreachable.
     if (
       failures !== undefined &&
       failures.lastNs - failures.firstNs >= FAILING_NS &&
@@ -140,7 +134,7 @@ export class StatusReporter {
     }
   }
 
-  /** Whether members that have shut down gracefully, or have not started yet, explain the problem. */
+  /** Whether the problem is explained by members that shut down gracefully or have not started yet. */
   #isUsual(code: ProblemCode): boolean {
     const hasNoQuorum = this.#isExplainedByStops() && this.#inbox.isQuorumUnreachable(this.#view.voters);
     if (code === 'NO_LEADER' || code === 'WAITING_FOR_MEMBERS') {
@@ -244,7 +238,7 @@ export class StatusReporter {
 
   #logModuleState({ to }: ModuleStateChanged): void {
     const { logger } = this.#dependencies;
-    // During an election, the member replays suspensions that ended long ago.
+    // Don't log suspensions during an election, which replays old ones.
     if (to === 'SUSPENDED' && this.#suspensionMs === undefined && this.#view.electionState === 'CLOSED') {
       this.#suspensionMs = logger.startTimer();
       logger.log('SUSPENDED', 'the cluster is suspended and accepts no messages');

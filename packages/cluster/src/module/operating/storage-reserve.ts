@@ -22,31 +22,19 @@ import { usableDiskBytes } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100e6;
-/**
- * The check interval while free space is near the disk reserve. It is short, because data that is written between two
- * checks uses up the reserve.
- */
+/** The shorter check interval near the disk reserve, because writes between two checks consume the reserve. */
 const NEAR_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this multiple of the disk reserve. */
 const WARNING_FACTOR = 2;
-/**
- * While the other members have free space, a leader keeps appending until only this fraction of its disk reserve is
- * free. That gives it time for a leadership transfer.
- */
+/** If the others have space, a leader appends until this fraction of its reserve is left, to allow for a transfer. */
 const LEADER_FRACTION = 3 / 4;
-/**
- * How long a member's report of a low disk stays valid. A member that has no space for the log resends its report
- * before this time expires.
- */
+/** How long a member's low-disk report stays valid. The member resends it before it expires. */
 const REPORT_TTL_NS = 5e9;
-/**
- * While the disks are low, the leader takes a snapshot whenever the log has grown by this fraction of the disk reserve.
- * The snapshot allows that log to be purged.
- */
+/** While disks are low, the leader takes a snapshot each time the log grows by this fraction of the disk reserve. */
 const SNAPSHOT_FRACTION = 1 / 64;
 /**
- * While the disks are low, the leader also takes a snapshot after this time, which doubles with each such snapshot. A
- * follower that missed a snapshot can free no space until further snapshots are taken.
+ * While disks are low, the leader also takes a snapshot after this time, which then doubles. A follower that missed a
+ * snapshot needs a later one to free space.
  */
 const FIRST_SNAPSHOT_WAIT_NS = 10e9;
 const SUBJECT = 'disks';
@@ -54,7 +42,7 @@ const SUBJECT = 'disks';
 interface ReserveDependencies {
   readonly view: ConsensusView;
   readonly admission: { isDiskFull: boolean; validatesCalls(): boolean };
-  /** @returns false if the member is not the leader, or is busy. */
+  /** Requests a snapshot. @returns false if the member is not the leader, or is busy. */
   readonly trySnapshot: () => boolean;
 }
 
@@ -102,27 +90,18 @@ export class StorageReserve {
     this.#checkAtNs = nowNs + (this.isNear ? NEAR_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS);
   }
 
-  /**
-   * Call it when a follower reports that it is low on disk space. If the leader did not know that yet, it must call
-   * `decide` again immediately, without waiting for the next check.
-   */
+  /** Handles a follower's low-disk report. If it is new, `decide` must run before the next append. */
   onLowFollower(memberId: number): void {
     this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
   }
 
-  /**
-   * Records whether the sender of a recovery probe is low on disk space. Only voters count: a standby may have the key
-   * of a replica, and such a key must not be able to make all members take snapshots.
-   */
+  /** Records a probe sender's low-disk flag. Only voters count, so that a replica key can't trigger snapshots. */
   onLogStateQuery({ memberId, isStorageLow }: LogStateQuery, nowNs: number): void {
     const isLow = isStorageLow && this.#parts.view.voters.ids.includes(memberId);
     this.#reportedNsById.set(memberId, isLow ? nowNs : Number.NEGATIVE_INFINITY);
   }
 
-  /**
-   * Resets the disk level at an election. The services assume at the start of each term that the disks have free space,
-   * so a new leader need not know which level was last logged.
-   */
+  /** Resets the disk level at an election. The services likewise assume DISK_OK at the start of each term. */
   onElection(): void {
     this.#loggedLevel = DISK_OK;
     this.isUndecided = true;
@@ -132,9 +111,7 @@ export class StorageReserve {
     this.#show(DISK_OK, []);
   }
 
-  /**
-   * Decides the disk level of the cluster, and logs it if it has changed. Call it only on a leader that is appending.
-   */
+  /** Decides the cluster's disk level, and appends it to the log if it changed. Call it only while appending. */
   decide(nowNs: number): void {
     const { config, readiness, membership } = this.#dependencies;
     const { admission, view } = this.#parts;

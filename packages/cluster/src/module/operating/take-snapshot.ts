@@ -26,7 +26,7 @@ import { repairServiceMessages } from '../log/service-requests.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
-/** The services spend this many times as much time on the log as on snapshots, however large their state is. */
+/** The minimum ratio of replay time to snapshot time, which bounds the cost of snapshots of a large state. */
 const REPLAY_TIME_PER_SNAPSHOT_TIME = 3;
 
 export interface SetDependencies {
@@ -150,12 +150,9 @@ export class SnapshotSchedule {
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   #storingSinceNs: number | undefined;
-  /**
-   * After a snapshot, a slow disk gets a cool-down as long as storing that snapshot took, before the replay time can
-   * trigger another.
-   */
+  /** The replay time triggers no snapshot until then. The cool-down is as long as the last snapshot took to store. */
   #cooldownUntilNs = Number.NEGATIVE_INFINITY;
-  /** The position and time of the last attempt, so that a failed snapshot is retried only after another full period. */
+  /** The position and time of the last attempt, so that a failed snapshot is retried only after a full period. */
   #lastAttempt = { logPosition: 0, timestamp: 0 };
 
   /** @param trySnapshot returns false if the member is busy. */

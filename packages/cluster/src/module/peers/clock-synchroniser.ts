@@ -16,7 +16,7 @@ import type { LogPublisher } from '../base/log-publisher.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Origin } from './member-inbox.ts';
 
-/** Cluster time is slowed only until it is ahead by half of `MAX_SKEW_MS`, so this limit is above that. */
+/** The offset below which cluster time counts as correct again. Slewing stops at half of `MAX_SKEW_MS`. */
 const CLOCK_RECOVERED_MS = 0.75 * MAX_SKEW_MS;
 /** The services are notified when the offset from the wall clocks changes by this much. */
 const AHEAD_PRECISION_MS = 500;
@@ -51,8 +51,7 @@ export class ClockSynchroniser {
       this.#clocks.onReading(memberId, wallMs, elapsedNs(platform.clock) / NS_PER_MS);
     }
     if (message.type === 'NewLeadershipTerm') {
-      // A follower stores the new term, with a timestamp, before it reads any entry of that term. So it needs the time
-      // now.
+      // Adopt the leader's time now, because a follower timestamps the new term before it reads any of its entries.
       clusterClock.advanceTo(message.timestamp);
     }
   }
@@ -97,8 +96,8 @@ export class ClockSynchroniser {
   }
 
   /**
-   * Tells the services how far cluster time is ahead of the wall clocks, so that they can honour times that a user read
-   * from a correct clock. Call it only on a leader that is appending, and whose service has typed calls.
+   * Appends how far cluster time is ahead of the wall clocks, so that services can correct user-supplied times. Call it
+   * only on an appending leader whose service has typed calls.
    */
   logTimeAhead(publisher: LogPublisher): void {
     const { clusterClock } = this.#dependencies;
@@ -123,13 +122,11 @@ export class ClockSynchroniser {
     }
   }
 
-  /**
-   * Stores when cluster time starts and stops being ahead. A backup must detect that period, even after it has ended.
-   */
+  /** Persists when cluster time starts and stops being ahead, so that a backup can detect that period later. */
   #storeTimeAhead(aheadMs: number): void {
     const { memberFiles } = this.#dependencies;
     if (memberFiles.isStoring) {
-      return; // A change now would block for the syncs of the earlier one too. A later poll stores it.
+      return; // a change now would block on the pending one, so retry later
     }
     const { timeAhead } = memberFiles.record;
     const wasAhead = timeAhead !== undefined && timeAhead.endPosition === undefined;
@@ -174,7 +171,7 @@ export class StallFreeClock {
     this.#maxStepNs = maxStepNs;
   }
 
-  /** @param nowNs the time of the monotonic clock. */
+  /** Returns the stall-free time for a reading of the monotonic clock. */
   read(nowNs: number): number {
     this.#stalledNs += Math.max(0, nowNs - this.#lastNs - this.#maxStepNs);
     this.#lastNs = nowNs;

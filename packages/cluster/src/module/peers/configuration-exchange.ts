@@ -25,10 +25,7 @@ import type { MemberLinks } from './member-links.ts';
 import { configurationHashes } from './peer-gate.ts';
 
 const RETRY_INTERVAL_NS = 250_000_000;
-/**
- * The minimum time between two responses to one member. The limit is needed because messages that show a different
- * configuration come in bursts.
- */
+/** The minimum interval between responses to one member, because configuration mismatches arrive in bursts. */
 const MIN_INTERVAL_NS = 20_000_000;
 /** A member that must stop waits this long, so that it can respond to the tool that requested the change. */
 const STOP_DELAY_NS = 200_000_000;
@@ -36,10 +33,7 @@ const STOP_DELAY_NS = 200_000_000;
 const NOTICE_DELAY_NS = 5e9;
 const MOVED_SUBJECT = 'moved';
 
-/**
- * The part of a member that decides on the configuration. While the member starts, that is its start-up code. Later it
- * is the consensus rules.
- */
+/** The owner of the configuration: the startup code while the member starts, and then the consensus rules. */
 export interface ConfigurationOwner {
   /** Stores a configuration that replaces the current one. */
   adopt(configuration: MemberConfiguration): void;
@@ -56,10 +50,7 @@ interface PendingStop {
   readonly atNs: number;
 }
 
-/**
- * The state of the exchange. A member uses one exchange while it starts and another once it is active, and both share
- * this state.
- */
+/** The state shared by the exchange used during startup and the one used once the member is active. */
 export class ExchangeState {
   /** Set when the cluster has removed this member, or has moved it to another address. */
   pendingStop: PendingStop | undefined;
@@ -68,7 +59,7 @@ export class ExchangeState {
   /** When the configuration was last sent to each member. */
   readonly sentAtNs = new Map<number, number>();
   retryAtNs: number;
-  /** Whether the member has been in a term since it started. */
+  /** Whether the member has led or followed since it started. */
   hasServed = false;
   /** The time at which a moved member warns that it reaches no other member. Infinity once it has contact with one. */
   noticeAtNs: number;
@@ -80,7 +71,7 @@ export class ExchangeState {
 }
 
 export class ConfigurationExchange {
-  /** Stops announcing changes of the configuration, so that another exchange can continue with the same state. */
+  /** Stops announcing configuration changes, so that another exchange can take over the state. */
   readonly close: () => void;
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
@@ -100,7 +91,6 @@ export class ConfigurationExchange {
     });
   }
 
-  /** See `ExchangeState.pendingStop`. */
   get pendingStop(): PendingStop | undefined {
     return this.#state.pendingStop;
   }
@@ -134,7 +124,7 @@ export class ConfigurationExchange {
     }
   }
 
-  /** @param joinId the id of the join request that this message responds to, if any. */
+  /** Sends the configuration to a member. @param joinId the id of the join request to respond to, if any. */
   sendTo(memberId: number, joinId = NULL_VALUE): void {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     const isMember = this.#dependencies.membership.members.some(({ id }) => id === memberId);
@@ -156,8 +146,8 @@ export class ConfigurationExchange {
     ) {
       return;
     }
-    // A replica may receive the configuration, but not change it. A replica can claim any address as its own, so a
-    // response to an unknown address is sent in a way that only the replica's key can read.
+    // A replica may receive the configuration, but not change it. It can claim any address, so a response to an unknown
+    // address is encrypted for the replica's key.
     if (identity.startsWith('replica:')) {
       if (
         !message.isResponse &&
@@ -209,8 +199,7 @@ export class ConfigurationExchange {
   }
 
   /**
-   * Sends this member's configuration as a response. It goes to the address that the sender names, because a removed or
-   * moved member must get it too.
+   * Responds with this member's configuration, at the sender's own address, so removed and moved members get it too.
    */
   #respond(sender: ClusterMember, owner?: Origin['identity']): void {
     const { configuration } = this.#dependencies.membership;
@@ -249,11 +238,7 @@ export class ConfigurationExchange {
     return recordingLog.terms.findLast((term) => term.termBaseLogPosition < position)?.leadershipTermId ?? NULL_VALUE;
   }
 
-  /**
-   * Schedules this member's stop.
-   *
-   * @param configuration the new configuration, which omits this member or lists it at another address.
-   */
+  /** Schedules this member's stop, because `configuration` omits it or lists it at another address. */
   #end(configuration: MemberConfiguration): void {
     const { members } = configuration;
     const { config, memberFiles, platform, membership } = this.#dependencies;

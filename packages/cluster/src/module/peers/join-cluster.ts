@@ -111,7 +111,7 @@ export async function joinCluster(
   }
 }
 
-/** @returns a function that reads the consensus channel, and that throws if the cluster rejected the request. */
+/** Returns a function that polls the consensus channel, and throws if the cluster rejected the request. */
 function responseReader(
   { config, platform, policy }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
@@ -129,9 +129,8 @@ function responseReader(
       const fields = message.toObject();
       const configuration = decodeConfiguration(fields);
       const sender = senderOf(fields);
-      // A configuration that responds to this join request is accepted from any sender. During an election, a member
-      // does not respond, but sends its configuration unsolicited. Such a configuration is accepted only if the setting
-      // `join` names the sender.
+      // Accept a response to this join request from any sender. Accept an unsolicited configuration, which members send
+      // during an election, only from a sender listed in `join`.
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
         if (platform.clock.nanoTime() >= foreignNoticeAtNs) {
           foreignNoticeAtNs = Number.POSITIVE_INFINITY;
@@ -142,8 +141,7 @@ function responseReader(
         return;
       }
       const own = findByEndpoint(configuration.members, config.member);
-      // The id is final only when the configuration is committed; until then another member may get it. The id of a
-      // voter is final already, because it dates from an earlier change.
+      // The assigned id is final only once the configuration is committed. A voter's id dates from an earlier change.
       if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {
         // A member that is set up as a standby rejects the role of learner, because a learner becomes a voter
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Routes every message that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. The owner is the part
- * of the member that handles the message. See docs/internals/consensus.md#messages-between-members.
+ * Routes each message on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner (the part of the member that handles
+ * it). See docs/internals/consensus.md#messages-between-members.
  */
 
 import type { Aeron, Header, Image, Subscription } from '@aeron/client';
@@ -97,17 +97,12 @@ export interface Origin {
   readonly hasIncarnation: boolean;
 }
 
-/**
- * The handlers, by owner. The owner of a message is the part of the member that handles it. A message is dropped if its
- * owner has no handler.
- */
+/** The message handlers, by the part of the member that owns the message. Messages without a handler are dropped. */
 type Owners = {
   readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
 };
 
-/**
- * Receives the messages of one poll. A member uses one set of handlers while it starts, and another once it is active.
- */
+/** The handlers for one poll. A member uses one set during startup, and another once it is active. */
 export interface InboxHandlers {
   readonly owners: Owners;
   /** Called in place of the message's handler in `owners` if the sender has another configuration. */
@@ -127,10 +122,7 @@ type Deliver = <Owner extends keyof OwnedMessages>(
   senderId?: number,
 ) => void;
 
-/**
- * Has one row for each type of message. A row names the message's sender, and its owner, which is the part of the
- * member that handles it. The compiler checks that the decoded fields suit the owner.
- */
+/** The routing table: for each message type, its owner and the field that names its sender. */
 function routes(deliver: Deliver): Required<Pick<SbeHandlers<ClusterMessages, Header, void>, MessageName>> {
   return {
     CanvassPosition: (m, header) => deliver(header, 'rules', decode('CanvassPosition', m), m.followerMemberId),
@@ -173,27 +165,20 @@ function decode<Name extends MessageName, Fields extends object>(
   return message;
 }
 
-/**
- * Decodes the message, and converts its timestamp to a number. The decoder may return a time in ns as a bigint, but the
- * module keeps each time as a number, as `SlewedClock` does.
- */
+/** Decodes the message, and converts its timestamp, which may be a bigint, to a number. */
 function decodeNewLeadershipTerm(flyweight: NewLeadershipTermFlyweight): NewLeadershipTerm {
   const message = decode('NewLeadershipTerm', flyweight);
   return { ...message, timestamp: Number(message.timestamp) };
 }
 
-/** Converts the times of the snapshots, for the same reason as `decodeNewLeadershipTerm`. */
+/** Decodes and validates the report, and converts its snapshots' timestamps to numbers. */
 function decodeLogStateReport(flyweight: LogStateReportFlyweight): LogStateReport {
   const report = decode('LogStateReport', flyweight);
   checkLogFormat(report);
   return { ...report, snapshots: report.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })) };
 }
 
-/**
- * An empty member creates its log with the reported format, and would terminate if its driver rejected that format.
- *
- * @throws AeronError INVALID_MESSAGE.
- */
+/** Throws INVALID_MESSAGE for an invalid log format, which would terminate an empty member that adopted it. */
 function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: LogStateReportFields): void {
   if (termBufferLength === 0 && snapshots.length === 0) {
     return; // the sender is still starting, and offers no data
@@ -210,7 +195,7 @@ function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: Lo
 
 /** The last contact with another member. */
 export interface Contact {
-  /** It changes with each start of that member. */
+  /** The correlation id of the member's image, which changes each time that member restarts. */
   readonly imageId: number;
   /** Whether the message announced a graceful shutdown. */
   readonly hasStopped: boolean;
@@ -230,7 +215,7 @@ export class MemberInbox {
   readonly #contacts = new Map<number, Contact>();
   /** The argument of the current `poll`. */
   #handlers!: InboxHandlers;
-  /** This field and the next come from the trailer of the current message. */
+  /** The sender's wall clock time and incarnation flag, from the trailer of the current message. */
   #wallMs: number | undefined;
   #hasIncarnation = false;
 
@@ -242,10 +227,7 @@ export class MemberInbox {
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
-    /**
-     * The images that were reported for a message in a newer format. Each image is reported only once, because a newer
-     * member may resend such a message with each heartbeat.
-     */
+    /** The images already reported for a message in a newer format, which may recur with each heartbeat. */
     const newerSenders = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       const isAdmitted = this.#gate.admitsSender(buffer, offset, length, header);
@@ -258,7 +240,7 @@ export class MemberInbox {
         routeRequest(isAdmitted ? router : listRouter, buffer, offset, length, header);
       } catch (error) {
         if (isAeronError(error, 'INVALID_MESSAGE')) {
-          // The error is not thrown. If it aborted the duty cycle, invalid messages could delay the heartbeats.
+          // Report instead of throwing, so that invalid messages can't abort duty cycles and delay heartbeats.
           dependencies.onError(error);
         } else if (!isAeronError(error, 'FORMAT_TOO_NEW')) {
           throw error;
@@ -283,17 +265,15 @@ export class MemberInbox {
     return aeron.addSubscription(withSecurity(aeron, uri.toString(), 'replicas'), consensusStreamId);
   }
 
-  /** See `PeerGate.foreignMemberAddress`. */
   get foreignMemberAddress(): string | undefined {
     return this.#gate.foreignMemberAddress;
   }
 
-  /** See `PeerGate.takeRejection`. */
   takeRejection(): MessageText | undefined {
     return this.#gate.takeRejection();
   }
 
-  /** Each message from the member creates a new object. Undefined if there has been no contact. */
+  /** Returns the last contact with a member, if any. Each message creates a new `Contact` object. */
   lastContact(memberId: number): Contact | undefined {
     return this.#contacts.get(memberId);
   }
@@ -308,15 +288,11 @@ export class MemberInbox {
     return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped ?? true);
   }
 
-  /** See `PeerReader.wakes`. */
   wakes(job: Job): void {
     this.#reader.registerJob(job, this.#subscription);
   }
 
-  /**
-   * @param mustPause is called before each fragment, so that the rest can wait for a later duty cycle.
-   * @returns the number of fragments read.
-   */
+  /** Reads messages, and returns the fragment count. @param mustPause if it returns true, the rest waits. */
   poll(handlers: InboxHandlers, mustPause?: () => boolean): number {
     this.#handlers = handlers;
     if (mustPause === undefined) {

@@ -18,14 +18,11 @@ const RETRY_DELAY_NS = 1_000_000_000;
 const HOLD_NS = 50_000_000;
 const HOLD_FRACTION = 1 / 4;
 /**
- * A commit position that has advanced by more than this many bytes is sent immediately. The follower can't apply
- * entries before it gets their commit position, and until then they fill its receiver window.
+ * A commit position that advanced by more than this many bytes is sent immediately, because uncommitted entries fill
+ * the follower's receiver window.
  */
 const MAX_HELD_LENGTH = 4096;
-/**
- * Limits on the links to endpoints that belong to no member. Each link costs a publication, so there are only a few and
- * they expire soon.
- */
+/** Limits on links to non-member endpoints, each of which costs a publication. */
 const MAX_UNKNOWN_PEERS = 8;
 const UNKNOWN_PEER_TTL_NS = 5e9;
 
@@ -224,9 +221,9 @@ function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, ow
 }
 
 /**
- * Coalesces the commit positions that the leader sends to one follower (ADR 133). No response to a client depends on
- * these messages. Each message wakes the follower and its services, which may then take a CPU core from the work that
- * produces the response. To the consensus rules, coalescing looks like a network that delays or drops a message.
+ * Coalesces the commit positions that the leader sends to one follower (ADR 133). No client response depends on them,
+ * but each wakes the follower and its services, which costs CPU time. To the consensus rules, coalescing looks like
+ * network delay or loss.
  */
 export class CommitCoalescer {
   /** The time at which `flush` must be called; Infinity while nothing is deferred. */

@@ -29,10 +29,7 @@ export interface GateDependencies {
   readonly onError: ErrorHandler;
 }
 
-/**
- * The messages of the recovery probe, which are the only ones accepted from another incarnation. A member without an
- * incarnation id uses these messages to query the other members for their incarnation id.
- */
+/** The recovery probe messages, which are the only ones accepted from another incarnation. */
 const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.LogStateQuery.templateId,
   CLUSTER_SCHEMA.messages.LogStateReport.templateId,
@@ -42,7 +39,7 @@ const OTHER_IDS =
   'different ids in its member list (aeron.cluster.members); to add a member to a running cluster, use aeron.cluster.join';
 const OTHER_ENDPOINTS =
   'different consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
-/** A counter's label can hold about this many differing entries of each member list. */
+/** The maximum differing entries printed per member list, so that the message fits a counter's label. */
 const SHOWN_ENTRY_COUNT = 3;
 
 /** The fields that are checked in each message that has them. */
@@ -57,14 +54,11 @@ interface CheckedFields {
 }
 
 export class PeerGate {
-  /**
-   * Whether the sender of the current message has a different configuration. If so, the two members may exchange only
-   * their configurations.
-   */
+  /** Whether the current message's sender has a different configuration, so only configurations may be exchanged. */
   hasOtherConfiguration = false;
   /**
-   * The address of the last sender that belongs to another cluster. Such a sender either has an incarnation and differs
-   * from this member in its members or settings, or is about to start an incarnation with different members.
+   * The address of the last sender from another cluster: one with an incarnation but different members or settings, or
+   * one about to start an incarnation with different members.
    */
   foreignMemberAddress: string | undefined;
   #rejection: MessageText | undefined;
@@ -81,12 +75,12 @@ export class PeerGate {
    * carry its versions. A restarted peer has a new image.
    */
   readonly #rejected = new WeakMap<Image, MessageText>();
-  /** The peers that were rejected for the hash of their member list, until they have sent the list itself. */
+  /** The peers rejected for their member list's hash that have not yet sent the list itself. */
   readonly #unlisted = new WeakSet<Image>();
 
-  /** The peers of another incarnation that were reported. */
+  /** The already reported peers of another incarnation, with the reason. */
   readonly #foreign = new WeakMap<Image, MessageText>();
-  /** The peers with another policy that were reported. */
+  /** The already reported peers with a different policy. */
   readonly #differing = new WeakSet<Image>();
 
   constructor({ config, memberFiles, onError, policy, membership }: GateDependencies) {
@@ -123,7 +117,7 @@ export class PeerGate {
     );
   }
 
-  /** @returns why a message of a mismatched peer was dropped, if one has arrived since the previous call. */
+  /** Returns and clears the reason why a mismatched peer's message was dropped since the last call, if any. */
   takeRejection(): MessageText | undefined {
     const rejection = this.#rejection;
     this.#takenRejection = rejection ?? this.#takenRejection;
@@ -131,7 +125,7 @@ export class PeerGate {
     return rejection;
   }
 
-  /** The reason that was taken last is preferred, so that a report does not alternate between two peers. */
+  /** Records a rejection. It prefers the last reported reason, so that reports do not alternate between two peers. */
   #recordRejection(reason: MessageText | undefined): void {
     if (this.#rejection === undefined || String(reason) === String(this.#takenRejection)) {
       this.#rejection = reason;
@@ -143,7 +137,7 @@ export class PeerGate {
     return this.#unlisted.has(header.context as Image);
   }
 
-  /** Reports the entries in which the list of a rejected peer differs. Its trailer has only a hash of them. */
+  /** Reports how a rejected peer's member list differs, once the peer has sent the list. */
   onMemberList({ members }: MemberConfiguration, header: Header): void {
     const [found, own] = [members, this.#membership.configuration.members].map((list) =>
       list.map((member) => `${member.id},${memberFromEndpoints(member).consensusEndpoint}`),
@@ -176,9 +170,8 @@ export class PeerGate {
   }
 
   /**
-   * Whether a sender that differs from this member belongs to another cluster. A restored sender with the same member
-   * list does not belong to another cluster. It has no incarnation yet, so it can start one together with this member
-   * once the operator has corrected the settings.
+   * Whether a mismatched sender belongs to another cluster. A restored sender with the same member list does not,
+   * because it can still start an incarnation with this member once the settings are corrected.
    */
   #isFromForeignMember(buffer: AtomicBuffer, offset: number, length: number): boolean {
     const incarnationField = incarnationFieldOf(buffer, offset, length);
@@ -270,10 +263,7 @@ export class PeerGate {
   }
 }
 
-/**
- * Whether the terms and the position of a message are in range. A term beyond 2^53 would be stored, and could then
- * never be incremented.
- */
+/** Whether a message's terms and position are safe integers. A stored term above 2^53 could not be incremented. */
 function hasValidNumbers(message: CheckedFields): boolean {
   const { candidateTermId = 0, leadershipTermId = 0, logLeadershipTermId = 0, logPosition = 0 } = message;
   return (
@@ -309,14 +299,11 @@ const OFFSETS = {
 } as const;
 const TRAILER_LENGTH = 64;
 const MARKER = -0x2c51a3e7;
-/** Stands in for the hash of the endpoints if the sender accepts any endpoints. */
+/** Sent instead of the endpoints hash if the sender accepts any endpoints. */
 const ANY = 0;
 /** The result of `difference` if only the configurations differ, and the members can resolve that themselves. */
 export const OTHER_CONFIGURATION = 'a different configuration';
-/**
- * A restored member sends this value in place of an incarnation id. It keeps the members that receive it from
- * bootstrapping a second cluster.
- */
+/** Sent by a restored member instead of an incarnation id. It keeps receivers from bootstrapping a second cluster. */
 const AWAITED_INCARNATION = -1;
 const SIGN_BIT = 1 << 31;
 
@@ -350,10 +337,7 @@ export class ClusterTrailer {
     this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY : endpoints);
   }
 
-  /**
-   * Sets the sender's wall clock time. Every message carries it, so a new leader knows the clocks of a quorum before it
-   * appends an entry.
-   */
+  /** Sets the sender's wall clock time, so that a new leader knows a quorum's clocks before it appends an entry. */
   setWallMs(wallMs: number): void {
     this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
   }
@@ -367,10 +351,7 @@ export class ClusterTrailer {
     );
   }
 
-  /**
-   * @returns how the sender's policy differs from this member's. Undefined if the policies are equal, or if the message
-   * has no trailer.
-   */
+  /** Describes how the sender's policy differs. Undefined if it is equal, or the message has no trailer. */
   policyDifference(buffer: AtomicBuffer, offset: number, length: number): MessageText | undefined {
     const start = offset + length - TRAILER_LENGTH;
     let isSame = true;
@@ -386,7 +367,7 @@ export class ClusterTrailer {
     return policyDifference(this.#policy, found as MemberPolicy);
   }
 
-  /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no trailer. */
+  /** Describes how the sender's settings or members differ. Undefined if equal, or the message has no trailer. */
   difference(buffer: AtomicBuffer, offset: number, length: number): MessageText | undefined {
     const start = offset + length - TRAILER_LENGTH;
     if (!hasTrailer(buffer, offset, length)) {
@@ -406,10 +387,7 @@ export class ClusterTrailer {
     return settingsDifference(this.#config, settings) ?? this.membersDifference(buffer, start);
   }
 
-  /**
-   * @param start the offset of a trailer in the buffer.
-   * @returns how the sender's members differ from those of this member; undefined if they do not.
-   */
+  /** Describes how the members in the trailer at offset `start` differ, or returns undefined. */
   membersDifference(buffer: AtomicBuffer, start: number): string | undefined {
     const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
     const own = (field: keyof typeof OFFSETS): number => this.buffer.getInt32(OFFSETS[field]);
@@ -426,7 +404,7 @@ export class ClusterTrailer {
   }
 }
 
-/** @returns how the settings of another member differ, or undefined. */
+/** Describes how another member's settings differ, or returns undefined. */
 export function settingsDifference(
   own: TrailerSettings,
   found: { readonly clusterId: number; readonly appVersion: number; readonly timeUnit: number },
@@ -477,7 +455,7 @@ export function wallMsOfTrailer(buffer: AtomicBuffer, offset: number, length: nu
   return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + OFFSETS.wallMs);
 }
 
-/** @returns `NO_INCARNATION` if the message has no trailer, or if its sender has no incarnation yet. */
+/** Returns the sender's incarnation id, or `NO_INCARNATION` if it has none or the message has no trailer. */
 export function incarnationIdOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
   return Math.max(NO_INCARNATION, incarnationFieldOf(buffer, offset, length));
 }

@@ -17,7 +17,7 @@ interface Message {
   readonly leadershipTermId?: number;
 }
 
-/** Any replica may send these. They change nothing, and only the holder of the replica's key can read the response. */
+/** The messages that any replica may send. They change nothing, and only its key can read the response. */
 const OPEN_MESSAGES: ReadonlySet<string> = new Set([
   'BackupQuery',
   'HeartbeatRequest',
@@ -57,11 +57,7 @@ export class ReplicaGate {
     return this.#replicaIds.has(memberId);
   }
 
-  /**
-   * @param senderId undefined if the message does not name its sender.
-   * @param knownTermId returns the latest term that this member knows. A standby gets its terms from the voters, so its
-   * message is dropped if it names a later term.
-   */
+  /** Whether a message may pass. A standby's message is dropped if it names a term later than `knownTermId()`. */
   admits(
     message: Message,
     senderId: number | undefined,

@@ -13,15 +13,9 @@ import { awaitsIncarnation, mayBootstrap, type StartInfo } from '../../consensus
 import { randomId } from '../../files/member-record.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-/**
- * At most this much of the time between two polls counts as listening for a running cluster. During a longer pause, the
- * media driver may have been paused too, and so may have received nothing.
- */
+/** The maximum time between two polls that counts as listening, because in a longer pause the driver may pause too. */
 const MAX_POLL_GAP_NS = 200_000_000;
-/**
- * For how many election timeouts another voter counts as running after its last `LogStateQuery`. If that voter has
- * chosen an incarnation id and still runs, it makes contact again within this time.
- */
+/** A voter counts as running for this many election timeouts after its last `LogStateQuery`. */
 const PEER_LIVENESS_TIMEOUTS = 10;
 
 export class ClusterBootstrap {
@@ -76,10 +70,7 @@ export class ClusterBootstrap {
     return mayBootstrap(record) ? record.diskId : 0;
   }
 
-  /**
-   * The information by which `planStart` decides whether this member bootstraps a cluster, and with which incarnation
-   * id.
-   */
+  /** Returns the bootstrap inputs of `planStart`. */
   info(): Pick<StartInfo, 'probingIds' | 'randomId' | 'hasListened'> {
     const { config, memberFiles, platform } = this.#dependencies;
     const recentNs = this.#polledNs - PEER_LIVENESS_TIMEOUTS * config.electionTimeoutNs;

@@ -40,7 +40,7 @@ interface Range extends LogExtent {
   readonly recordingId: number;
 }
 
-/** A view of the member's disk that has no methods to change the member's files. */
+/** A read-only view of the member's disk. */
 interface Disk {
   readonly archive: ArchiveSession;
   readonly config: ConsensusModuleConfig;
@@ -50,15 +50,9 @@ interface Disk {
 }
 
 export interface InspectedDisk extends DiskInfo {
-  /**
-   * The service files that the newest intact snapshots list. Such a file is complete, unless it is too short or marked
-   * as unverified.
-   */
+  /** The service files of the newest intact snapshots. Each is complete unless it is too short or marked unverified. */
   readonly intactFiles: FileLists;
-  /**
-   * Set if the member could start from a newer set of snapshots, except that file blocks which the services need are
-   * missing.
-   */
+  /** Set if a newer snapshot set is unusable only because needed service file blocks are missing. */
   readonly incompleteFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
 }
 
@@ -102,19 +96,12 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
   return { ...info, ...files };
 }
 
-/**
- * Returns a string that identifies a recording: its creation time, and the random session id of its first stream.
- * Extending the recording changes neither.
- */
+/** Identifies a recording by its creation time and its first stream's session id. Extending it changes neither. */
 export function recordingIdentity({ originalChannel, startTimestamp }: RecordingDescriptor): string {
   return `${startTimestamp}/${/session-id=(-?\d+)/.exec(originalChannel)?.[1] ?? ''}`;
 }
 
-/**
- * Verifies a set of snapshots.
- * @returns a message that describes the first problem. If there is no problem, it returns the files that the snapshots
- * list.
- */
+/** Verifies a snapshot set. @returns the first problem as a string, or else the files that the snapshots list. */
 export function* checkSnapshots(
   { archive, config }: Disk,
   { logPosition, recordingIds }: RecoveryBase,
@@ -173,9 +160,7 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
   }
 }
 
-/**
- * Finds the last stored term that has entries, and reads from the log which term really begins at that term's position.
- */
+/** Pairs the last non-empty stored term with the term that actually begins at its position in the log. */
 function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   const stored = disk.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
@@ -187,10 +172,7 @@ function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   return isPadding ? [] : [{ stored, logged: terms[0] }];
 }
 
-/**
- * Finds the last term that begins in the log after the stored commit position. The member's record may be older than
- * the log, and may not know that term.
- */
+/** Finds the last term that begins in the log after the stored commit position. The record may not have it. */
 function* readLastTerm(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   const startPosition = Math.max(log.startPosition, disk.memberFiles.record.commitPosition);
   const logged = (yield* readTerms(disk, { ...log, startPosition })).terms.at(-1);

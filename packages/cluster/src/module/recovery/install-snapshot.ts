@@ -46,7 +46,7 @@ interface InstalledSnapshots {
   readonly logRecordingId?: number;
 }
 
-/** @returns false if no member delivered the snapshots. */
+/** Copies and installs the planned snapshots. @returns false if no member delivered them. */
 export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Task<boolean> {
   const { memberFiles, platform, recordingLog } = disk;
   const { repairCause, plan, incarnationId, space, mayDiscard } = installation;
@@ -161,7 +161,7 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
     const channel = localLogChannel(config, tags[0], sessionId);
     return yield* new Recording(archive, { channel, streamId, sourceLocation: 'LOCAL' }).started();
   } catch (cause) {
-    // The driver advises a smaller term length, which this member can't choose.
+    // Replace the driver's advice to use a smaller term length, because this member can't choose it.
     if (format !== undefined && cause instanceof RegistrationError && cause.errorCode === 'STORAGE_SPACE') {
       const problem = withFields`the driver has insufficient space for the cluster's log: term-length=${format.termBufferLength}`;
       const advice =
@@ -195,10 +195,7 @@ function namedRecordings({ recordingLog }: Disk): number[] {
   return recordingLog.entries.filter(({ type }) => type !== 'STANDBY_SNAPSHOT').map(({ recordingId }) => recordingId);
 }
 
-/**
- * Filters the ids down to the cluster's own recordings. An id from a corrupt file may name a recording of the
- * application, or a recording that the archive will create later.
- */
+/** Keeps only the ids of the cluster's own recordings, because a corrupt file may name any other recording. */
 function* filterClusterRecordings({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {
   const streamIds = [config.logStreamId, ...snapshotStreamIds(config)];
   const ids: number[] = [];

@@ -50,10 +50,7 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
   return action !== 'repair';
 }
 
-/**
- * Stores the id of the incarnation that the member has bootstrapped or joined.
- * @param more further changes to the member's record, which are stored in the same step.
- */
+/** Stores the id of the incarnation that the member bootstrapped or joined, atomically with `extraChanges`. */
 export function joinIncarnation(dependencies: ModuleDependencies, incarnationId: number, more: Changes = {}): void {
   const { memberFiles } = dependencies;
   if (incarnationId !== memberFiles.record.incarnationId) {
@@ -62,10 +59,7 @@ export function joinIncarnation(dependencies: ModuleDependencies, incarnationId:
   }
 }
 
-/**
- * Like `joinIncarnation`, but it also edits the recording log, and does not block the thread. The changes are stored
- * even if the incarnation stays the same.
- */
+/** Like `joinIncarnation`, but non-blocking, and it always stores the changes and the recording log edit. */
 export function* joinIncarnationWith(
   dependencies: ModuleDependencies,
   incarnationId: number,
