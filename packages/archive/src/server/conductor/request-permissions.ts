@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * This table names the permission that each archive request needs, and the details that the authorisation service gets
- * about it. A new request does not compile until it has a row here. See docs/internals/archive.md#rights.
+ * Lists the permission that each archive request needs, and builds the subjects for the authorisation service. A new
+ * request does not compile until it has a row here. See docs/internals/archive.md#rights.
  */
 
 import type { AuthorisationSubject } from '@aeron/client/low-level';
@@ -15,7 +15,7 @@ import { requireRecording } from '../rules/recording-rules.ts';
  * What a request requires of the client:
  *
  * - `session`: nothing, because the request concerns only the client's own session.
- * - `selects`: nothing here. The operation itself leaves out what the client may not read, change or stop.
+ * - `selects`: no check here. The operation itself skips what the client may not read, change or stop.
  * - `read`, `change`: that permission on each recording that the request names.
  * - `record`: the permission to own recordings.
  * - `readsAll`, `unlimited`, `local`: see `Permissions`.
@@ -99,11 +99,11 @@ type ExtensionRequestName = {
 type JavaRequestName = Exclude<RequestName, ExtensionRequestName>;
 
 /**
- * A policy that was written for Java Aeron does not know the extension requests, so it is asked about the nearest
- * requests that it does know. Then a deny-list can't miss the extensions, and an allow-list does not block them.
+ * A policy written for Java Aeron does not know the extension requests, so each is authorised as its nearest Java
+ * requests. An extension can thus neither bypass a deny-list nor be blocked by an allow-list.
  */
 const NEAREST_JAVA_REQUESTS: Record<ExtensionRequestName, readonly [JavaRequestName, ...JavaRequestName[]]> = {
-  ProtectRecordingsRequest: ['ArchiveIdRequest'], // It concerns only the session, and records nothing by itself.
+  ProtectRecordingsRequest: ['ArchiveIdRequest'], // Affects only the session, and records nothing.
   RetentionRequest: ['PurgeRecordingRequest', 'PurgeSegmentsRequest'],
   DurablePositionRequest: ['StopPositionRequest'],
   AwaitPositionRequest: ['StopPositionRequest'],
@@ -133,10 +133,7 @@ export interface TargetFields {
   readonly srcControlChannel?: string;
 }
 
-/**
- * The ids of this archive's recordings that a request names. The source of a replication is left out, because it is a
- * recording of another archive.
- */
+/** The local recording ids in a request. A replication's source id belongs to another archive, and is omitted. */
 function referencedIds({
   recordingId,
   srcRecordingId,
@@ -182,9 +179,7 @@ export function checkPermissions(
   }
 }
 
-/**
- * The subjects to ask the authorisation service about: one for each recording that the request names, and at least one.
- */
+/** Returns one authorisation subject per recording in the request, or a single subject if there is none. */
 export function subjectsOf(message: TargetFields, catalog: Catalog): AuthorisationSubject[] {
   const channel = message.channel ?? message.replayChannel ?? message.srcControlChannel;
   const streamId = message.applyStreamId === false ? undefined : message.streamId;

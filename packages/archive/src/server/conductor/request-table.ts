@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Every request that an archive serves within a control session: one row each. Before its row is called, the request
- * was checked, its session found and the client authorised. The row's return value is the result in the response.
- * Errors are sent to the client.
+ * The handlers of all requests within a control session. A handler runs after the request is validated and authorised.
+ * Its return value is the result in the response, and any error that it throws is sent to the client.
  */
 
 import { ChannelUri } from '@aeron/codecs/internal';
@@ -39,10 +38,7 @@ const NO_RECORDING_ID = -1;
 
 type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
 
-/**
- * A handler returns this value if no response is to be sent now. The request either gets its response when its work is
- * done, or needs none.
- */
+/** Returned by a handler that responds later, or whose request needs no response. */
 export const DEFERRED = Symbol('deferred response');
 
 /** Serves one kind of request. The message is valid only during the call. */
@@ -208,7 +204,7 @@ function deferredResponses<Message>(handle: RequestHandler<Message, void>): Requ
   };
 }
 
-/** Like `deferredResponses`, but the next request of the client waits for the response. */
+/** Like `deferredResponses`, but blocks the client's next request until this one has its response. */
 function respondInOrder<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof DEFERRED> {
   return deferredResponses((message, archive, request) => {
     handle(message, archive, request);
@@ -223,10 +219,7 @@ function requestedRecording(
   return { channel, streamId, isLocal: sourceLocation === SourceLocation.LOCAL, isAutoStop: false };
 }
 
-/**
- * Reads the parameters of a replay request. If the request has a token, the replay goes to the response channel of the
- * publication that sent the request.
- */
+/** Parses a replay request. With a replay token, the replay is sent on the requester's response channel. */
 function requestedReplay(
   message: ReplayRequestFlyweight | BoundedReplayRequestFlyweight,
   { image }: ControlRequest,
@@ -288,7 +281,7 @@ function updateChannel(
   const stripped = strippedChannel(ChannelUri.parse(channel));
   checkDescriptorFits(stripped, channel);
   function* change(id: number): Task<void> {
-    yield* sessions.acquireSyncPermit(); // The catalog is rewritten if the entry has no space for the channel.
+    yield* sessions.acquireSyncPermit(); // The update may rewrite the whole catalog, if the new channel does not fit in the entry.
     catalog.updateWithoutSync(id, { originalChannel: channel, strippedChannel: stripped });
     yield* catalog.awaitDurable(id);
   }

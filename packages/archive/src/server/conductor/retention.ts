@@ -50,7 +50,7 @@ interface RetentionOutcome extends RetentionDeletion {
   readonly problem?: string;
 }
 
-/** A step that has only waited for the disk. */
+/** Yielded by a step that is waiting for the disk. */
 const WAITING = 'WAITING';
 
 /** Yields after each step: an outcome, or undefined if the step had none. */
@@ -89,7 +89,7 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   }
 }
 
-/** Leaves out the age limit for an hour after a start at which the wall clock may have been far ahead. */
+/** Returns the limits to apply. Omits the age limit for an hour after startup if the wall clock seems far ahead. */
 function effectiveLimits(
   { dependencies, segmentTimes }: ServerOperations,
   limits: RetentionLimits,
@@ -111,8 +111,8 @@ function effectiveLimits(
 }
 
 /**
- * Deletes the data that one planned deletion names. The generator ends when the changed catalog is on the disk. The
- * files are deleted after that, and errors in deleting them are reported to the operator.
+ * Applies one planned deletion, and returns once the catalog change is durable. The files are deleted afterwards, and
+ * errors at that stage are logged.
  */
 function* applyDeletion(
   { segments }: ServerOperations,
@@ -143,23 +143,21 @@ function* applyDeletion(
   return outcome;
 }
 
-/** Whether the settings have any limit. */
 export function hasRetention(config: ArchiveConfig): boolean {
   const { retentionMaxAgeNs, retentionMaxBytes, retentionMaxCount } = config;
   return [retentionMaxAgeNs, retentionMaxBytes, retentionMaxCount].some((limit) => limit !== undefined);
 }
 
-/** Applies the limits of the settings at regular intervals, and tells the operator what it deletes. */
+/** Periodically applies the configured retention limits, and logs each deletion. */
 export class Retention implements Session {
   readonly isDone = false;
   readonly #archive: ServerOperations;
   readonly #logger: ComponentLogger;
-  /** The last notice about each recording, so that it is not repeated at each pass. */
+  /** The last log message per recording id, used to suppress duplicates. */
   readonly #notices = new Map<number, string>();
   #nextNs: number | undefined;
   #pass: RetentionPass | undefined;
 
-  /** @param notice called for each deletion, and for each deletion that has to be postponed. */
   constructor(archive: ServerOperations, logger: ComponentLogger) {
     this.#archive = archive;
     this.#logger = logger;
@@ -169,7 +167,7 @@ export class Retention implements Session {
     return this.#pass === undefined;
   }
 
-  /** The first pass comes after an interval, so that an operator can still stop an archive with wrong limits. */
+  /** Runs one step. The first pass is delayed by one interval, so that an operator can still correct wrong limits. */
   doWork(nowNs: number): number {
     const { retentionIntervalNs } = this.#archive.dependencies.config;
     this.#nextNs ??= nowNs + retentionIntervalNs;
@@ -207,8 +205,8 @@ export class Retention implements Session {
   }
 
   /**
-   * Tells the operator about active recordings that have data older than the age limit. This happens to slow streams,
-   * because the last segment of an active recording can't be deleted. See docs/internals/archive.md#retention.
+   * Warns about active recordings that have data older than the age limit. This happens to slow streams, because the
+   * last segment of an active recording can't be deleted. See docs/internals/archive.md#retention.
    */
   #warnSlowStreams(): void {
     const { config, catalog, store, platform } = this.#archive.dependencies;
@@ -265,9 +263,7 @@ function formatNotice({
 }
 
 /**
- * Applies the retention limits that a client has requested, and sends the client a list of the affected recordings.
- *
- * @throws ArchiveError ACTIVE_LISTING.
+ * Applies the retention limits of a request, and lists the affected recordings. @throws ArchiveError ACTIVE_LISTING.
  */
 export function startRetention(
   message: RetentionRequestFlyweight,
@@ -296,10 +292,7 @@ export function startRetention(
   archive.dependencies.sessions.add(new RequestedRetention(request, pass));
 }
 
-/**
- * Runs the retention pass that a client has requested. It pauses while a result is waiting to be sent, and stops once
- * the client disconnects.
- */
+/** Runs a client's retention pass. Pauses under back pressure, and stops when the client disconnects. */
 class RequestedRetention implements Session {
   readonly #request: ControlRequest;
   readonly #pass: RetentionPass;

@@ -10,7 +10,7 @@ const PASS_DELAY_NS = 10e9;
 const STEP_INTERVAL_NS = 1e9;
 /** The maximum number of bytes to read in one duty cycle. */
 const READ_LENGTH = 256 * 1024;
-/** Opening the files of a recording counts as this many bytes. */
+/** The I/O budget, in bytes, that is charged for opening a recording's files. */
 const RECORDING_COST = 16 * 1024;
 
 export class Scrubber implements Session {
@@ -70,10 +70,7 @@ export class Scrubber implements Session {
     }
   }
 
-  /**
-   * Verifies one recording, up to the end that it has when this call starts. The recording may grow faster than it is
-   * read, so following its end might never finish.
-   */
+  /** Verifies a recording up to its end position at the start of the call, since it may grow faster than it is read. */
   *#scrubRecording(recordingId: number): Generator<number, void> {
     const { dependencies, integrity, recordings } = this.#archive;
     const { catalog } = dependencies;

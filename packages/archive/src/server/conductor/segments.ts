@@ -103,9 +103,8 @@ export class Segments {
   }
 
   /**
-   * Deletes a recording. The response is the number of its segment files.
-   *
-   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
+   * Deletes a recording. Responds with its segment count. @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING,
+   * GENERIC.
    */
   purge(request: DeletionClient, recordingId: number): void {
     const { replays, deletions } = this.#operations;
@@ -151,11 +150,7 @@ export class Segments {
     this.#moveStart(request, recordingId, newStartPosition, 0);
   }
 
-  /**
-   * Deletes the files of detached segments. The response is their number.
-   *
-   * @throws ArchiveError UNKNOWN_RECORDING, GENERIC.
-   */
+  /** Deletes detached segment files, and responds with the count. @throws ArchiveError UNKNOWN_RECORDING, GENERIC. */
   deleteDetached(request: ControlRequest, recordingId: number): void {
     const recording = requireRecording(this.#dependencies.catalog, recordingId);
     this.#operations.deletions.checkIdle(recordingId);
@@ -164,11 +159,7 @@ export class Segments {
     this.#operations.deletions.start(request, { recordingId, fileNames, count: fileNames.length });
   }
 
-  /**
-   * Detaches the segments before a position, and deletes their files. The response is their number.
-   *
-   * @throws ArchiveError.
-   */
+  /** Detaches and deletes the segments before a position, and responds with the count. @throws ArchiveError. */
   purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): void {
     const recording = this.#checkNewStart(recordingId, newStartPosition);
     this.#operations.deletions.checkIdle(recordingId);
@@ -183,11 +174,7 @@ export class Segments {
     });
   }
 
-  /**
-   * Adds detached segments to the start of a recording again. The response is their number.
-   *
-   * @throws ArchiveError.
-   */
+  /** Reattaches detached segments to the start of a recording, and responds with the count. @throws ArchiveError. */
   attach(request: ControlRequest, recordingId: number): void {
     const { catalog, store } = this.#dependencies;
     const recording = requireRecording(catalog, recordingId);
@@ -259,7 +246,7 @@ export class Segments {
     yield* this.#completeMigration(migration);
   }
 
-  /** If this task or the rollback before it fails, the migration stays pending, and the next start finishes it. */
+  /** Makes the migration durable and clears its pending record. After a failure, the next startup completes it. */
   *#completeMigration(migration: PendingMigration): Task<void> {
     const { catalog, pendingChanges } = this.#dependencies;
     for (const { recordingId } of migration.recordings) {
@@ -278,10 +265,7 @@ export class Segments {
     );
   }
 
-  /**
-   * Zeroes a segment from `position` to its end. This also syncs the file, so an error counts as a failed sync of the
-   * data before the position.
-   */
+  /** Zeroes a segment from `position` and syncs it. An error counts as a failed sync of the preceding data. */
   #clearTail(recording: RecordingDescriptor, position: number): void {
     try {
       this.#dependencies.store.clearTail(recording, position);
@@ -314,7 +298,7 @@ export class Segments {
     return recording;
   }
 
-  /** Lists the segment files of a recording, including files that an archive had renamed in order to delete them. */
+  /** Lists the segment files of a recording, including those renamed to `.del` for deletion. */
   #fileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
     const { store } = this.#dependencies;
     const prefix = `${recordingId}-`;
@@ -325,7 +309,7 @@ export class Segments {
   }
 }
 
-/** @throws ArchiveError that names the replays. */
+/** @throws ArchiveError if there are any replays. The message lists them. */
 function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): void {
   if (replays.length > 0) {
     throw new ArchiveError('GENERIC', withFields`${problem}: ${replays.join('; ')}`);
@@ -336,13 +320,13 @@ function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): 
 // data look older than it is, and a file with a time in the future still ages.
 //
 // A write must have happened between two checks of its file, so the file's modification time is clamped to that range.
-// Files that were already there at the start have no earlier check. Their age depends on the wall clock alone, so it
-// must hold by both the clock at startup and the current clock.
+// Files that existed at startup have no earlier check, so their age comes from the wall clock: the lower of the ages by
+// the clock at startup and by the current clock.
 
 interface SegmentObservation {
   /** When the file was last checked. Any change that is not recorded here happened later. */
   seenMs: number;
-  /** The time of the file by the wall clock, and the range of the monotonic clock in which it was written. */
+  /** The file's wall-clock modification time, and the monotonic time range in which the write happened. */
   write?: { readonly modifiedMs: number; readonly earliestMs: number; readonly latestMs: number };
 }
 
@@ -353,7 +337,7 @@ export class SegmentTimes {
   #observations = new Map<string, SegmentObservation>();
   #listedMs = Number.NEGATIVE_INFINITY;
   readonly #startMs: number;
-  /** Whether the operator was told that deletions by age wait. */
+  /** Whether the suspension of age-based retention was logged. */
   isPauseReported = false;
 
   constructor(store: SegmentStore, clock: Clock) {
@@ -369,11 +353,11 @@ export class SegmentTimes {
   }
 
   /**
-   * Looks for a sign that the archive started with a clock that is ahead: more than a day in which no segment was
-   * written, up to the start or to the hour before it. An earlier start with that clock may have written in that hour.
+   * Detects a wall clock that was ahead at startup: a gap of more than a day between the last segment write and the
+   * startup. Writes in the hour before startup are ignored, since a previous run may have had the same wrong clock.
    *
    * @param writtenMs what `writtenMs` returned for all segments.
-   * @returns the length of that gap while deletions by age must wait, and otherwise 0.
+   * @returns the gap while age-based retention must be suspended, and otherwise 0.
    */
   suspectGapMs(writtenMs: readonly number[]): number {
     const startMs = this.#startMs;
@@ -388,7 +372,7 @@ export class SegmentTimes {
     return Number.isFinite(gapMs) && gapMs > LARGE_STEP_MS ? gapMs : 0;
   }
 
-  /** As `SegmentStore.list`. */
+  /** Lists the segments like `SegmentStore.list`, and starts tracking new ones. */
   list(): ReadonlyMap<number, readonly number[]> {
     const { nowMs } = this;
     const segments = this.#store.list();
@@ -401,8 +385,8 @@ export class SegmentTimes {
   }
 
   /**
-   * Finds for each recording the latest start time among it and the recordings before it. Its files can't be older, so
-   * an earlier time of a file comes from a clock that was behind. A start time in the future proves nothing.
+   * Computes a lower bound for the file times of each recording: the maximum start timestamp of that recording and all
+   * earlier ones. An older file time comes from a clock that was behind. Future start timestamps are ignored.
    *
    * @param recordings sorted by id.
    * @returns wall-clock times, by recording id.
@@ -418,10 +402,7 @@ export class SegmentTimes {
     return timesMs;
   }
 
-  /**
-   * @param notBeforeMs what `notBeforeMs` returned for the recording.
-   * @returns a time of the same clock as `nowMs`.
-   */
+  /** Returns when a segment was last written, on the clock of `nowMs`. `notBeforeMs` is a wall-clock lower bound. */
   writtenMs(recordingId: number, basePosition: number, notBeforeMs = 0): number {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
@@ -437,8 +418,6 @@ export class SegmentTimes {
   }
 }
 
-// Finds segment files that were once the beginning of a recording.
-
 /** The minimum term length. */
 const CHUNK_LENGTH = 64 * 1024;
 
@@ -449,9 +428,9 @@ export interface DetachedSegments {
 }
 
 /**
- * Looks for segments that lead up to the start of the recording without a gap.
+ * Finds the detached segments that precede the start of the recording without a gap.
  *
- * @throws ArchiveError if a file is there that does not belong to the recording. Nothing should be attached then.
+ * @throws ArchiveError if one of the files does not belong to the recording.
  */
 function findDetached(store: SegmentStore, recording: RecordingDescriptor): DetachedSegments {
   const { recordingId, segmentFileLength } = recording;

@@ -18,18 +18,12 @@ const MAX_REPORT_COUNT = 64;
 /** A valid file name has no path separator, so it can't lead out of the directory. */
 const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
 
-/**
- * The name of a file that lies beside the files of a service. It has one line `FILE_NAME POSITION` for each corruption
- * that readers found.
- */
+/** A file in each service's directory, with one line `FILE_NAME POSITION` per corruption that readers reported. */
 export const CORRUPTION_REPORTS_NAME = 'reported';
 
 export class SharedFiles {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
-  /**
-   * The shared directory of each cluster, by cluster id. A share outlives the session that made it, so that other
-   * members can still read the files of a member that restarts for a repair.
-   */
+  /** The shared directory by cluster id. A share outlives its session, so the files stay readable during a restart. */
   readonly #shares = new Map<number, { directory: string; readNs?: number }>();
 
   constructor(platform: Pick<Platform, 'clock' | 'files'>) {
@@ -80,8 +74,7 @@ export class SharedFiles {
     if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
       throw new ArchiveError('GENERIC', withFields`invalid file request: ${details}`);
     }
-    // The cluster id matters only if several clusters share this archive. With a single share it is ignored, so that a
-    // backup need not know it.
+    // With a single share the cluster id is ignored, so that a backup need not know it.
     const share = this.#shares.size === 1 ? [...this.#shares.values()][0] : this.#shares.get(clusterId);
     if (share === undefined) {
       throw new ArchiveError(

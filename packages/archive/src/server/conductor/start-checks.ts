@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The checks that an archive makes of its id and its channels when it starts. */
+/** Startup checks of the archive id and the channels. */
 
 import type { Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
@@ -12,10 +12,7 @@ import type { Session } from '../base/sessions.ts';
 // positions of the two. This archive still starts. Java Aeron's archive refuses to start in that case. The drawback
 // there is that a killed archive can't restart until the driver has freed the counters of the dead process.
 
-/**
- * How long the check waits for the counters of a dead archive to disappear. It is several times the default client
- * liveness timeout.
- */
+/** How long to wait for a dead archive's counters to be freed: several times the default client liveness timeout. */
 const GRACE_NS = 60e9;
 
 export class ArchiveIdCheck implements Session {
@@ -66,10 +63,7 @@ const PROPERTIES = {
 const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
 const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 
-/**
- * @param notice called for each replication channel that works only within this machine. Such a channel is not an
- * error, because the user may intend it.
- */
+/** Warns about replication channels that work only on this machine, and checks that the others can be bound. */
 export function checkEndpoints(dependencies: ConductorDependencies, logger: ComponentLogger): void {
   const { config, sessions } = dependencies;
   const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;
@@ -95,10 +89,7 @@ function hostOf(channel: string): string | undefined {
   return ChannelUri.parse(channel).get('endpoint')?.replace(/:\d+$/, '');
 }
 
-/**
- * Checks that the media driver can resolve and bind a host. The check uses any free port, so that it never conflicts
- * with a replication.
- */
+/** Checks that the media driver can resolve and bind a host. Uses an ephemeral port to avoid conflicts. */
 class BindCheck implements Session {
   isDone = false;
   readonly #subscription: PendingResource<Subscription>;

@@ -13,10 +13,7 @@ export class ControlRequest {
   readonly correlationId: number | bigint;
   /** The image on which the request arrived. */
   readonly image: Image;
-  /**
-   * The stop position and stop time of a replication's source recording. It is set only while a replication copies the
-   * source's timestamps to the recording that this request has started.
-   */
+  /** The source recording's stop position and time. Set only for a replication that copies the source's timestamps. */
   timeSource: Pick<RecordingDescriptor, 'stopPosition' | 'stopTimestamp'> | undefined;
   #hasResponded = false;
 
@@ -39,16 +36,13 @@ export class ControlRequest {
     return this.#hasResponded;
   }
 
-  /** The request succeeded. @param relevantId its result. */
+  /** Sends a success response. @param relevantId the result. */
   ok(relevantId: number | bigint = 0): void {
     this.#hasResponded = true;
     this.session.responses.ok(this.correlationId, relevantId);
   }
 
-  /**
-   * Like `ok`, but responds only once the request has taken effect. Recording signals that the request causes are sent
-   * after the response.
-   */
+  /** Like `ok`, but responds only once `isComplete` holds. The request's recording signals follow the response. */
   okWhen(isComplete: Completion, relevantId = 0): void {
     this.session.order.waitFor(isComplete);
     this.session.order.afterWait(() => this.ok(relevantId));

@@ -24,13 +24,9 @@ import type { StorageSpace } from '../../common/storage-space.ts';
 // Sends messages to one client, in order. `send` queues a message if back pressured. Code that produces many messages,
 // such as a listing, uses `offer` and retries later. Once the connection is lost, messages are dropped.
 
-/**
- * An offer is tried this many times, because the log may rotate to its next term, or the client may free capacity,
- * right after a failed attempt.
- */
+/** Attempts per offer. A failure may be momentary, for example during a term rotation. */
 const SEND_ATTEMPTS = 3;
 
-/** The reason why a client can't be reached any more. */
 export type DisconnectReason = 'not connected' | 'closed' | 'max position exceeded';
 
 const DISCONNECT_REASONS: ReadonlyMap<number, DisconnectReason> = new Map([
@@ -48,7 +44,7 @@ class ResponseChannel {
     this.#publication = publication;
   }
 
-  /** Undefined while the client can be reached. */
+  /** Why the client was disconnected, or undefined while it is connected. */
   get loss(): DisconnectReason | undefined {
     return this.#loss;
   }
@@ -114,24 +110,23 @@ class ResponseChannel {
   }
 }
 
-/** Longer messages are truncated, so that an error fits every response channel. */
+/** Longer error messages are truncated, so that an error fits every response channel. */
 const MAX_ERROR_MESSAGE_LENGTH = 2048;
 /** Enough for the largest message: a descriptor with three strings of the maximum channel URI length. */
 const BUFFER_LENGTH = 16 * 1024;
 
-/** The fields of a recording signal. */
 export interface RecordingSignalInfo {
   /** Correlation id of the request that started the recording, replication or deletion. */
   readonly correlationId: number | bigint;
   readonly recordingId: number;
-  /** -1: none. */
+  /** -1 if the signal has no position. */
   readonly subscriptionId: number;
-  /** -1: none. */
+  /** -1 if the signal has no position. */
   readonly position: number;
   readonly signal: keyof typeof RecordingSignal;
 }
 
-/** The messages of all sessions are encoded here. Each is sent or copied before the next one. */
+/** The encoding buffer, shared by all sessions. Each message is sent or copied before the next is encoded. */
 const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
 const response = new ControlResponseFlyweight();
 const signalEvent = new RecordingSignalEventFlyweight();
@@ -151,17 +146,17 @@ export class ControlResponses extends ResponseChannel {
     this.#events = events;
   }
 
-  /** The request succeeded. @param relevantId its result; 0 if it has none. */
+  /** Sends a success response. @param relevantId the result; 0 if there is none. */
   ok(correlationId: number | bigint, relevantId: number | bigint = 0): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
-  /** Like `ok`, if that is possible now. @returns whether it was sent. */
+  /** Like `ok`, but never queues the response. @returns false if back pressured. */
   tryOk(correlationId: number | bigint, relevantId: number | bigint): boolean {
     return this.offer(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
-  /** The request failed. Errors without a specific code are GENERIC. */
+  /** Sends an error response. Errors without a specific code are GENERIC. */
   error(correlationId: number | bigint, thrown: unknown): void {
     const { message } = toError(thrown);
     const code = thrown instanceof ArchiveError ? thrown.errorCodeValue : 0;
@@ -203,7 +198,7 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, reportMessage.encodedLength);
   }
 
-  /** @param payload at most 8,000 bytes, which fit a message at the minimum term length. */
+  /** Sends a chunk of a file. @param payload at most 8,000 bytes, to fit a message at the minimum term length. */
   fileChunk(correlationId: number | bigint, payload: Uint8Array): void {
     chunkMessage
       .wrapAndApplyHeader(buffer, 0)
@@ -211,7 +206,7 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, chunkMessage.encodedLength);
   }
 
-  /** Asks the client for more credentials. @returns whether that was sent. */
+  /** Sends an authentication challenge. @returns false if back pressured. */
   tryChallenge(correlationId: number | bigint, encodedChallenge: Uint8Array): boolean {
     challengeMessage.wrapAndApplyHeader(buffer, 0).set({
       controlSessionId: this.#controlSessionId,
@@ -223,8 +218,7 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * Shows the client that the archive is alive. There are no pings while the response channel is filling up, because a
-   * client that rarely polls would then be disconnected for not reading them.
+   * Sends a heartbeat, unless the channel is filling up: pings alone must not disconnect a client that rarely polls.
    */
   ping(): void {
     if (this.hasSpareCapacity) {
@@ -245,10 +239,7 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * Sends a descriptor, if that is possible now.
-   *
-   * @param encode writes the message with its header and returns its length.
-   * @returns whether it was sent.
+   * Offers a descriptor. `encode` writes the whole message and returns its length. @returns false if back pressured.
    */
   tryDescriptor(encode: (target: AtomicBuffer, controlSessionId: number) => number): boolean {
     return this.offer(buffer, encode(buffer, this.#controlSessionId));
