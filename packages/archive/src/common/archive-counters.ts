@@ -20,11 +20,7 @@ export interface ArchiveCounterDetails {
 const INT64_LENGTH = 8;
 const MAX_SOURCE_IDENTITY_LENGTH = MAX_COUNTER_KEY_LENGTH - RECORDING_KEY.sourceIdentity - INT64_LENGTH;
 
-/**
- * Describes a counter whose key is just the archive id.
- *
- * @param label the label to use in place of the default in `ARCHIVE_COUNTERS`. It must contain that default.
- */
+/** Describes a counter whose key is the archive id. A custom `label` must contain the default label. */
 export function archiveCounter(
   name: ArchiveCounterName,
   archiveId: bigint,
@@ -35,7 +31,7 @@ export function archiveCounter(
   return { typeId: ARCHIVE_COUNTERS[name].typeId, label: labelWithArchiveId(label, archiveId), key: key.bytes };
 }
 
-/** A recording while it is active. */
+/** The fields of an active recording's position counter. */
 export interface RecordingCounterInfo {
   readonly recordingId: number;
   readonly sessionId: number;
@@ -91,7 +87,7 @@ function labelWithArchiveId(text: string, archiveId: bigint): string {
   return text.slice(0, MAX_COUNTER_LABEL_LENGTH - suffix.length) + suffix;
 }
 
-// Shows in counters how much the recorder writes or the replayer reads, and how long that takes.
+// Counters for the bytes and the time of the recorder's writes or the replayer's reads.
 
 /** The ids of the file I/O counters. They are plain data, so that they can be sent to another thread. */
 export interface FileIoCounterIds {
@@ -128,7 +124,7 @@ export class FileIoCounters {
     this.#hasChanged = true;
   }
 
-  /** Makes the sums visible to others. */
+  /** Writes the totals to the counters. */
   publish(): void {
     if (this.#hasChanged) {
       this.#hasChanged = false;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The state of a recording, as the archive reports it to a client that waits for a position. All fields are read at the
- * same moment.
- */
+/** An atomic snapshot of a recording's state, which the archive sends to a client that awaits a position. */
 export interface PositionReport {
   /** The recorded or the durable position, whichever the client requested. */
   readonly position: number;

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Corruption that an archive found in a recording. */
 import type { RecordingCorruptionFlyweight } from '@aeron/codecs/internal-archive';
 
 /** Acknowledged data that is not intact any more. It is reported until it is truncated or purged. */

@@ -41,7 +41,7 @@ export type ArchiveSettingsOptions = SettingsOptions<typeof archiveSettings>;
 
 type Settings = SettingsConfig<typeof archiveSettings>;
 
-/** Settings that have no fixed default, because their default is derived from other values. */
+/** Settings whose defaults are derived from other values. */
 interface Derived {
   /** Absolute path. */
   readonly markFileDirectoryName: string;
@@ -84,7 +84,7 @@ export function resolveArchiveConfig(
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = withAnyPort(settings);
-  // Except on Linux, only a checksum distinguishes an acknowledged message of zeros from a page that was lost.
+  // Except on Linux, recovery needs checksums to distinguish a message of zeros from a lost page.
   const needsChecksums =
     host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
   const { protectRecordings = needsChecksums, fileSyncLevel = Number(protectRecordings) } = settings;
@@ -102,10 +102,7 @@ export function resolveArchiveConfig(
   });
 }
 
-/**
- * Builds a channel with a free port at which other archives can reach this archive. It uses the host of the control
- * channel if that names a specific host, and otherwise localhost.
- */
+/** Builds a channel with an ephemeral port on the control channel's host, or on localhost if that is a wildcard. */
 function withAnyPort({ controlChannelEnabled, controlChannel }: Settings): string {
   const endpoint = controlChannelEnabled ? ChannelUri.parse(controlChannel).get('endpoint') : undefined;
   const anyPort = ChannelUri.replacePortWithWildcard(endpoint);
@@ -142,10 +139,7 @@ function parsed(channel: string): ChannelUri | string {
   }
 }
 
-/**
- * Checks that the catalog's sync level is at least that of the data. Otherwise a recording's catalog entry on disk
- * could be older than its data.
- */
+/** Rejects a catalog sync level below the data's, with which a catalog entry could be older than its data. */
 function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Settings): string | undefined {
   return catalogFileSyncLevel === undefined || catalogFileSyncLevel >= fileSyncLevel
     ? undefined

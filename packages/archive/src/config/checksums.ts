@@ -6,10 +6,7 @@ import type { ArchiveConfig } from './archive-config.ts';
 /** The checksum that the recorder stores, and the one that the replayer verifies. */
 export type ArchiveChecksums = Readonly<Record<'recorder' | 'replayer', Checksum | undefined>>;
 
-/**
- * @param given the option `checksum`, which replaces both settings.
- * @throws ConfigurationError.
- */
+/** Loads the configured checksums, unless the `checksum` option overrides both. @throws ConfigurationError. */
 export async function loadChecksums(config: ArchiveConfig, given?: Checksum): Promise<ArchiveChecksums> {
   if (given !== undefined) {
     const checksum = await loadChecksum('checksum', given);

@@ -17,10 +17,8 @@ export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
 /**
- * The backoff for a dedicated thread. It yields 100 times before it parks, where Java Aeron yields 20 times. A yield in
- * such a thread is not a system call, so 20 yields would be over in about 5 µs, which is shorter than a single page
- * fault of a publisher. The thread would then park too early, and even the shortest park delays the next message by 50
- * µs. 100 yields take about as long as 20 do in Java Aeron.
+ * The backoff for a dedicated thread: 100 yields, which take as long as Java Aeron's 20, because a yield here is not a
+ * system call. With 20 (about 5 µs) the thread would park too early, and a park costs at least 50 µs.
  */
 const DEDICATED_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 
@@ -37,10 +35,10 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
 }
 
 const WOKEN_PARK_NS = 100_000_000;
-/** Java and C drivers send no wake-up signals. */
+/** The maximum park time with a Java or C driver, which sends no wake-up signals. */
 const UNWOKEN_PARK_NS = 20_000_000;
 
-/** The maximum time for which an idle conductor parks. Its timers may be late by that much, but no sync is. */
+/** The maximum park time of an idle conductor. It can delay timers, but not syncs. */
 export function maxParkNs(isWoken: boolean): number {
   return isWoken ? WOKEN_PARK_NS : UNWOKEN_PARK_NS;
 }

@@ -245,12 +245,7 @@ export const directorySettings = settingsTable(
   'Directories and identity',
 );
 
-/**
- * The archive's retention must not apply to a cluster's recordings, because it would delete what a restart needs.
- *
- * @param clusterStreamIds the streams of the log and the snapshots, as far as the caller knows them.
- * @returns why a cluster can't use an archive with these settings, or undefined.
- */
+/** Returns an error message if the archive's retention could delete a cluster's log or snapshots. */
 export function clusterRetentionProblem(
   config: SettingsConfig<typeof retentionSettings>,
   clusterStreamIds: readonly number[],

@@ -13,7 +13,7 @@ const AGENTS = {
 
 type ThreadConfig = Pick<ArchiveConfig, 'threadingMode' | 'threadNaming'>;
 
-/** Names the thread of the conductor. It runs the other agents as well except in DEDICATED mode. */
+/** Names the conductor's thread, which also runs the other agents except in DEDICATED mode. */
 export function conductorThreadName({ threadingMode, threadNaming }: ThreadConfig): string {
   return (threadingMode === 'DEDICATED' ? CONDUCTOR : SHARED)[threadNaming];
 }

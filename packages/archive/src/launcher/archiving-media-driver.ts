@@ -12,10 +12,7 @@ import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
 import { checkArchiveOptions } from '../server/archive-options.ts';
 
-/**
- * Lets spies count as subscribers, which Java Aeron does not do by default. Otherwise a UDP publication that only the
- * archive reads would not be connected, and nothing would be recorded.
- */
+/** Makes spies count as subscribers, so that a UDP publication that only the archive reads is connected. */
 const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;
 
 /** The options of the media driver, the options of the archive, and the options that apply to both. */
@@ -27,7 +24,7 @@ export interface ArchivingMediaDriverOptions
   readonly archive?: Omit<ArchiveOptions, 'aeronDirectoryName' | 'driverAgentInvoker'>;
 }
 
-/** The archive starts second, so its options are checked before the driver starts. */
+/** Validates the options, including the archive's, before the driver starts. */
 function checkLaunchOptions(options: ArchivingMediaDriverOptions): void {
   const { platform: _, ...common } = SERVER_DEPENDENCIES;
   checkOptions('options', options, { ...common, driver: Expect.record, archive: Expect.record });

@@ -8,20 +8,11 @@ import { AeronError, type Clock, type Files, type OpenFile } from '@aeron/core/i
 import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../common/segment-files.ts';
 
 const STEP_LENGTH = 1024 * 1024;
-/**
- * Limits the steps per call, so that a recording that starts near the end of a large segment does not wait until the
- * whole next segment is reserved.
- */
+/** Maximum reservation steps per call, so that a recording never blocks to reserve a whole segment. */
 const STEPS_PER_CALL = 8;
-/**
- * A step that takes longer than this counts as slow. On a disk, reserving one step takes microseconds. On a file system
- * in memory, it takes as long as writing the bytes (docs/internals/archive.md#syncs).
- */
+/** A step that takes longer counts as slow, as on an in-memory file system (docs/internals/archive.md#syncs). */
 const STEP_MAX_NS = 150_000;
-/**
- * Reserving stops after this many slow steps in a row. A single slow step may only mean that the thread was
- * interrupted.
- */
+/** Reserving stops after this many consecutive slow steps. A single one may be due to preemption. */
 const MAX_CONSECUTIVE_SLOW_STEPS = 3;
 
 const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
@@ -38,7 +29,6 @@ export class NextSegment {
   #slowSteps = 0;
   #isReserving = true;
 
-  /** @param path the path that the segment will have. */
   constructor(files: Files, clock: Pick<Clock, 'nanoTime'>, path: string) {
     this.#files = files;
     this.#clock = clock;
@@ -63,7 +53,7 @@ export class NextSegment {
         const startNs = this.#clock.nanoTime();
         this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength), this.#reservedLength);
         if (this.#reservedLength === 0 && this.#file.nextData(0) === 0) {
-          // The system wrote zeros instead. Recovery could not distinguish them from a page that a power failure lost.
+          // Stops if the allocation wrote zeros, which recovery could not distinguish from a lost page.
           this.#isReserving = false;
           this.#file.truncate(0);
           return;
@@ -79,11 +69,7 @@ export class NextSegment {
     }
   }
 
-  /**
-   * Turns the prepared file into the segment file.
-   *
-   * @throws AeronError FILE_ACCESS if the segment file exists already; or what the file system reports.
-   */
+  /** Renames the prepared file to the segment file. @throws AeronError FILE_ACCESS if that already exists. */
   take(segmentFileLength: number): OpenFile {
     if (this.#files.kind(this.#path) !== 'none') {
       throw new AeronError('FILE_ACCESS', `segment file already exists: ${this.#path}`);
@@ -102,10 +88,7 @@ export class NextSegment {
     }
   }
 
-  /**
-   * Whether the disk has space for another step. One segment's worth of space is always left for other recordings, such
-   * as the snapshot that lets a cluster delete its log.
-   */
+  /** Whether the disk has space for another step, plus one segment that is kept free for e.g. a cluster's snapshot. */
   #hasSpaceForStep(segmentFileLength: number): boolean {
     const usableLength = this.#files.usableSpace(this.#preparedPath);
     this.isDiskNearlyFull = usableLength < segmentFileLength - this.#reservedLength;

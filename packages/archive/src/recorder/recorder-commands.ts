@@ -10,11 +10,11 @@ import type { ArchiveErrorCode } from '../common/archive-error.ts';
 import type { RecordingGeometry } from '../common/segment-files.ts';
 import type { SyncMarker } from '../storage/commit-file.ts';
 
-/** The conductor's knowledge about the durability of a recording. */
+/** The durability state of a recording, as tracked by the conductor. */
 export interface SyncedRecording extends RecordingGeometry {
   /** Everything before this position is on the disk already. */
   readonly durablePosition: number;
-  /** Counts the truncations. A sync that started before a truncation says nothing about the current data. */
+  /** The number of truncations. A sync that started in an earlier revision is stale. */
   readonly revision: number;
 }
 
@@ -24,7 +24,7 @@ export interface SyncPolicy {
    * the join position must already be durable.
    */
   readonly syncLevel: number;
-  /** What the recorder writes into each sync marker besides the position. Only a protected recording has it. */
+  /** The fields of each sync marker other than the position. Set only for a protected recording. */
   readonly protection?: Omit<SyncMarker, 'position'> | undefined;
 }
 
@@ -87,7 +87,7 @@ export interface ArchiveFailure {
 export interface RecordingStoppedReply {
   readonly type: 'recordingStopped';
   readonly recordingId: number;
-  /** Everything before it is in the segment files. */
+  /** All data before this position is in the segment files. */
   readonly position: number;
   readonly error?: ArchiveFailure;
 }
@@ -104,7 +104,7 @@ export interface RecordingDurableReply {
   readonly revision: number;
 }
 
-/** Data after the last durable position may be lost, although it can still be read. */
+/** A sync failed, so data after the last durable position may be lost, although it is still readable. */
 export interface SyncFailedReply {
   readonly type: 'syncFailed';
   readonly recordingId: number;

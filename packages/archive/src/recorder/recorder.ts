@@ -38,16 +38,9 @@ const COMMANDS_PER_CYCLE = 10;
 const WATCH_INTERVAL_NS = 100_000_000;
 /** The interval for checking disk space and segment files while nothing is written. */
 const IDLE_WATCH_INTERVAL_NS = 500_000_000;
-/**
- * While frames keep coming, one duty cycle keeps writing for this long. The other work of a duty cycle takes half as
- * long as a small write. So ending the cycle after every write would noticeably delay the next write.
- */
+/** Maximum duration of a duty cycle that keeps writing. Ending the cycle after each write would add latency. */
 const BUSY_CYCLE_NS = 500_000;
-/**
- * After a write, the recorder polls up to this many times for another frame before it ends its duty cycle. That takes a
- * few microseconds. It is long enough for a publisher that awaits each message to send the next message, which is then
- * written immediately.
- */
+/** Maximum empty polls after a write. They take microseconds, enough for a publisher that awaits each message. */
 const EMPTY_POLLS_MAX = 400;
 
 /** The dependencies that the recorder's thread provides. */
@@ -67,10 +60,7 @@ export interface RecorderQueues {
   readonly replies: AgentOutbox<RecorderReply>;
 }
 
-/**
- * The recorder's state for one recording. The state is created when the recording starts or a sync is requested for it,
- * and is kept until the last sync has ended. Each recording has its own job.
- */
+/** The recorder's state and job for one recording, from its start or first sync request until its last sync ends. */
 interface RecordingEntry {
   readonly sync: RecordingSync;
   readonly job: Job;
@@ -93,16 +83,16 @@ export class Recorder implements Agent {
   readonly #watchJob: Job;
   readonly #stopListening: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
-  /** The ends of failed recordings. Their steps block for a sync, so only one step runs in each pass. */
+  /** The cleanup tasks of failed recordings. Each step blocks on a sync, so only one runs per duty cycle. */
   readonly #failedEnds: Task<void>[] = [];
   readonly #failedEndJob: Job;
   #lastWatchNs = 0;
   #nextWatchNs = 0;
   #isSpaceLow = false;
-  /** The free space at which a recording had no space for its next segment; 0 while the disk is not low. */
+  /** The free space at the time that a recording could not reserve its next segment; 0 if space is not low. */
   #lowUsableBytes = 0;
 
-  /** @param onError receives errors that concern no client. */
+  /** @param onError receives the errors that are not reported to a client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
     const { archiveDirectoryName, fileIoMaxLength } = dependencies.config;
     const store = new SegmentStore(dependencies.files, archiveDirectoryName);
@@ -320,11 +310,7 @@ export class Recorder implements Agent {
     }
   }
 
-  /**
-   * Finds or creates the state of a recording, and wakes its job.
-   *
-   * @param position a lower bound of the written position.
-   */
+  /** Finds or creates a recording's state, and wakes its job. `position` is a lower bound of the written position. */
   #recordingOf(described: SyncedRecording, position: number): RecordingEntry {
     const recording: RecordingEntry = this.#recordings.get(described.recordingId) ?? {
       sync: new RecordingSync(this.#dependencies, described),
@@ -338,7 +324,6 @@ export class Recorder implements Agent {
     return recording;
   }
 
-  /** @returns the work count. */
   #pollSync(sync: RecordingSync, nowNs: number): number {
     try {
       const { checkpointPosition } = sync;
@@ -358,10 +343,7 @@ export class Recorder implements Agent {
     this.#queues.replies.send({ type: 'recordingDurable', recordingId, position, revision });
   }
 
-  /**
-   * Ends a recording after a failed sync, so that the recording has no gap. The sync is not retried: the operating
-   * system may have dropped the unwritten data, and a second sync could report success nevertheless.
-   */
+  /** Ends a recording after a failed sync. A retry could report success although the OS dropped the data. */
   #failSync(sync: RecordingSync, error: unknown): void {
     const { recordingId } = sync.recording;
     sync.resetSyncMarker();
@@ -415,9 +397,8 @@ export class Recorder implements Agent {
   }
 
   /**
-   * Warns immediately if a recording has failed for lack of space, because the disk may have filled up since the last
-   * check. It also postpones the next check, which could otherwise report free space again before the warning has been
-   * sent.
+   * Warns immediately if a write failed for lack of space. Postpones the next check, so that it can't clear the
+   * warning.
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
@@ -428,18 +409,13 @@ export class Recorder implements Agent {
     }
   }
 
-  /**
-   * Reports when disk space has become low, and again when there is enough space. `isLowOnSpace` is true if a recording
-   * has no space for its next segment.
-   */
+  /** Reports changes of the low-space state. `isLowOnSpace` means that a recording cannot reserve its next segment. */
   #watchSpace({ isLowOnSpace = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      // Remember the free space at which a recording ran short. The disk counts as low until it has more free space
-      // than that. `isLowOnSpace` alone is not enough, because it turns false whenever a recording starts a segment,
-      // even if no space was freed.
+      // The disk stays low until space is freed, because `isLowOnSpace` alone resets with each new segment.
       const lowBytes = Math.max(this.#lowUsableBytes, isLowOnSpace ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, lowBytes);
       this.#lowUsableBytes = isLow ? lowBytes : 0;
@@ -454,7 +430,7 @@ export class Recorder implements Agent {
     this.#queues.replies.send({ type: 'recordingWarning', warning });
   }
 
-  /** Reports an error of this step instead of ending the duty cycle. */
+  /** Runs a step, and reports its error instead of throwing it. */
   #attempt(step: () => void): void {
     try {
       step();

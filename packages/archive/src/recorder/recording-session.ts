@@ -48,20 +48,11 @@ import { NextSegment } from './next-segment.ts';
 import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
 import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 
-/**
- * The minimum interval between checks for the end of the stream. A check is costly while the stream is open: it
- * allocates, and takes a cache line from the publisher.
- */
+/** Minimum interval between end-of-stream checks, which allocate and contend for the publisher's cache line. */
 const END_CHECK_INTERVAL_NS = 50_000;
-/**
- * How long after a write the recorder checks whether the image is still there. Each write already detects a missing
- * image, so no earlier check is needed.
- */
+/** Idle time before the recorder checks that the image still exists. Each write already checks that. */
 const IMAGE_CHECK_DELAY_NS = 20_000_000;
-/**
- * The maximum number of bytes that may be written but not yet synced, for a recording that waits for its syncs. Beyond
- * this limit, the recording back pressures the publisher.
- */
+/** Maximum unsynced bytes at sync level 1 or 2. Beyond this, the recording back pressures the publisher. */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
 /** The dependencies that all recordings share. */
@@ -82,7 +73,7 @@ export class RecordingSession {
   isEnded = false;
   /** Whether the image is unavailable, so that the recording ends with the last frame that its log has. */
   isDraining = false;
-  /** Whether the last call of `doWork` may have left frames behind. */
+  /** Whether more frames may be available after the last `doWork`. */
   hasMore = false;
   /** Whether `doWork` has left frames unwritten because the recording is too far ahead of its syncs. */
   isThrottled = false;
@@ -141,12 +132,7 @@ export class RecordingSession {
     return this.awaitsSync ? this.sync.durablePosition : this.writer.position;
   }
 
-  /**
-   * Writes one block, if there is one.
-   *
-   * @returns bytes recorded.
-   * @throws Error of the file system. What was recorded before stays intact.
-   */
+  /** Writes one block, if available. @returns the bytes recorded. A file system error leaves earlier data intact. */
   doWork(nowNs: number): number {
     const { writer } = this;
     const { position } = writer;
@@ -201,7 +187,7 @@ export class RecordingSession {
     }
   }
 
-  /** Moves the counter `rec-pos`. */
+  /** Publishes the recorded position in the `rec-pos` counter. */
   publishPosition(nowNs: number): void {
     const { position } = this;
     if (position > this.#publishedPosition) {
@@ -225,8 +211,7 @@ function hasMessageEnd({ view }: AtomicBuffer, offset: number, length: number): 
     if ((view.getUint8(at + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
       return true;
     }
-    // The frame length lies in shared memory, where a publisher can change it. Advancing by at least `FRAME_ALIGNMENT`
-    // ensures that this loop ends.
+    // Advances by at least `FRAME_ALIGNMENT`, because a publisher can corrupt the frame length in shared memory.
     at += Math.max((view.getInt32(at, true) + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT, FRAME_ALIGNMENT);
   }
   return false;
@@ -253,10 +238,7 @@ export interface SegmentDependencies {
   readonly store: SegmentStore;
   /** Java Aeron's payload checksum. A built-in one replaces the frame checksum in data frames. */
   readonly checksum: Checksum | undefined;
-  /**
-   * Returns a buffer that is large enough for the largest write. Checksums are stored in a copy of the frames, because
-   * term memory must not be changed.
-   */
+  /** Returns a scratch buffer for the largest write. Checksums go into a copy, because terms must not be modified. */
   readonly copyBuffer: () => AtomicBuffer;
 }
 

@@ -22,12 +22,12 @@ import { commitFilePath, putSyncMarker, SECTOR_LENGTH } from '../storage/commit-
 import type { SegmentStore } from '../storage/segment-store.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
-/** The minimum interval between two updates of the catalog while commits follow each other. */
+/** The minimum interval between catalog updates during continuous commits. */
 const CHECKPOINT_INTERVAL_NS = 50_000_000;
-/** The time from the write of a sync marker to its sync. One sync covers all commits of that time. */
+/** The delay between writing a sync marker and syncing it, so that one sync covers several commits. */
 const SYNC_MARKER_DELAY_NS = 100_000_000;
 
-/** Fragments that complete no message wait this long for the rest, before they get their own sync. */
+/** How long a sync is delayed while only fragments of an incomplete message are unsynced. */
 const FRAGMENT_DELAY_NS = 5_000_000;
 
 const sector = new Uint8Array(SECTOR_LENGTH);
@@ -58,10 +58,7 @@ export class RecordingSync {
    * The open segment of the recording session, while there is one. A sync uses it instead of opening the file again.
    */
   segment: OpenSegment | undefined;
-  /**
-   * The position from which on only fragments of an incomplete message were written, up to `writtenPosition`. No
-   * message ends in that range, so no client waits for a sync of those bytes.
-   */
+  /** Where the trailing fragments of an incomplete message begin. No client waits for their sync. */
   partialMessagePosition = Number.POSITIVE_INFINITY;
   readonly #dependencies: SyncDependencies;
   /** The commit file. It stays open from the write of a sync marker until the sync of that marker. */
@@ -74,7 +71,7 @@ export class RecordingSync {
   #markerSync: FileSync | undefined;
   #markerEnd = 0;
   #markerDueNs = Number.POSITIVE_INFINITY;
-  /** Positions up to here become durable only when their sync marker is on the disk. */
+  /** Positions up to this one count as durable only after their sync marker has been synced. */
   #awaitedEnd = 0;
   #syncedPosition: number;
   /** Up to this position, each sync starts without waiting for the interval. */
@@ -122,10 +119,7 @@ export class RecordingSync {
     );
   }
 
-  /**
-   * Adopts the conductor's state of the recording. After a truncation, the success of a sync that is still running is
-   * ignored, but its failure still counts.
-   */
+  /** Adopts the conductor's state. After a truncation, a running sync's success is ignored, but not its failure. */
   update(recording: SyncedRecording, position: number): void {
     if (recording.revision !== this.recording.revision) {
       const { durablePosition } = recording;
@@ -165,10 +159,7 @@ export class RecordingSync {
     this.#target = this.writtenPosition;
   }
 
-  /**
-   * @returns the work count.
-   * @throws Error of the file system: what was written since the durable position may be lost.
-   */
+  /** Advances the syncs, and returns the work count. If it throws, data after the durable position may be lost. */
   doWork(nowNs: number): number {
     let workCount = 0;
     if (this.#syncs?.every(isDone)) {
@@ -185,10 +176,7 @@ export class RecordingSync {
     return workCount;
   }
 
-  /**
-   * Blocks until all written data is durable. It writes all unsynced data again before it syncs. That is needed because
-   * it does not wait for a running background sync, which may fail unnoticed and drop the data.
-   */
+  /** Blocks until all data is durable. Rewrites the unsynced data first, in case a running sync fails and drops it. */
   finishNow(): void {
     this.#dependencies.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
     this.#writeSyncMarker(this.writtenPosition, (file) => file.syncData());
@@ -197,8 +185,7 @@ export class RecordingSync {
   }
 
   /**
-   * Resets the sync marker in the commit file to the durable position. After a failure the recording is truncated at
-   * that position, and a marker beyond it would make the truncation look like corruption.
+   * Resets the sync marker to the durable position, so that the truncation after a failure is not seen as corruption.
    */
   resetSyncMarker(): void {
     try {
@@ -206,8 +193,7 @@ export class RecordingSync {
         this.#writeSyncMarker(this.durablePosition, (file) => file.syncData());
       }
     } catch {
-      // This error can be ignored. The caller reports the first failure, and the stop of the recording supersedes the
-      // sync marker anyway.
+      // Ignored: the caller reports the first failure, and the stop position supersedes the sync marker.
     }
   }
 
@@ -268,8 +254,7 @@ export class RecordingSync {
     this.#syncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
-      // The first sync marker in a segment must reach the disk before the position counts as durable. Without it, the
-      // loss of the whole segment file would look like an unfinished write.
+      // A segment's first sync marker must be synced, or losing the whole file would look like an unfinished write.
       if (position > this.#directorySyncedEnd || this.#syncLevel === 0) {
         this.#awaitedEnd = position;
       }
@@ -277,7 +262,7 @@ export class RecordingSync {
     }
   }
 
-  /** @returns the work count. */
+  /** Writes and syncs the sync marker, and advances the durable position. @returns the work count. */
   #confirm(nowNs: number): number {
     const { durablePosition } = this;
     const storedPosition = this.#storedPosition;
@@ -339,7 +324,7 @@ export class RecordingSync {
   }
 }
 
-/** @throws Error of a sync that has failed. */
+/** Whether a sync has completed. Throws its error if it failed. */
 function isDone(sync: FileSync): boolean {
   if (sync.state === 'failed') {
     throw sync.error;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Recognises the frames of a recording at any position: a frame header states where in the stream it lies. */
+/** Finds frame boundaries in a recording, using the stream position that each frame header encodes. */
 import {
   alignFrame,
   computeTermIdFromPosition,
@@ -13,15 +13,9 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import type { SegmentReader } from '../storage/segment-store.ts';
 import type { StartReplayCommand } from './replayer-commands.ts';
 
-/**
- * The search reads this many bytes at a time. Every data frame is shorter than this, so one read is enough to find the
- * frame's header.
- */
+/** The size of each read. It exceeds the maximum data frame length, so one read finds a data frame's header. */
 const READ_LENGTH = 64 * 1024;
-/**
- * The search gives up after this many bytes, because other replays have to wait for it. Only a padding frame can be
- * longer than this.
- */
+/** Limits the search, which blocks other replays. Only a padding frame can be longer. */
 const MAX_SEARCH_LENGTH = 16 * READ_LENGTH;
 
 type Recording = Pick<StartReplayCommand, 'startPosition' | 'termBufferLength' | 'initialTermId' | 'streamId'>;

@@ -56,8 +56,7 @@ export function rewriteFrames(
     }
     words[index + sessionIdWord] = sessionId;
     words[index + streamIdWord] = streamId;
-    // Change the step only when the frame length changes. While all frames are equally long, the CPU predicts this
-    // branch, and need not wait for each length to be loaded.
+    // Updates the step only when the length changes, so that branch prediction avoids waiting for each load.
     if (frameLength > step || frameLength < step - alignmentMask) {
       step = (frameLength + alignmentMask) & ~alignmentMask;
     }

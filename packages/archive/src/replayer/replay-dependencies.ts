@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The dependencies that the replays of one replayer share. */
 import type { AtomicBuffer, Clock, CountersReader, FileMapper, Files, WakeFile } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import type { FileIoCounters } from '../common/archive-counters.ts';

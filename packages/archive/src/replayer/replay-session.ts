@@ -58,10 +58,7 @@ export class ReplaySession {
   readonly #store: SegmentStore;
   readonly #deadlineNs: number;
   #verifier: FrameVerifier | undefined;
-  /**
-   * The position of the last frame that was verified on its own. Such a frame may have to wait until the bound of the
-   * replay moves, and is not verified again meanwhile.
-   */
+  /** The position of the last individually verified frame, which is not verified again while the replay waits on it. */
   #heldPosition = -1;
   #limitCounter: GuardedCounter | undefined;
   /** The recording may be read up to here. */
@@ -120,12 +117,7 @@ export class ReplaySession {
     return this.#failure;
   }
 
-  /**
-   * One step: at most one read from the file.
-   *
-   * @returns the work count; 0 if it waits.
-   * @throws Error of the file system.
-   */
+  /** Performs one step, with at most one file read. @returns the work count. @throws file system errors. */
   doWork(): number {
     switch (this.#state) {
       case 'OPENING':
@@ -160,8 +152,7 @@ export class ReplaySession {
 
   #open(): number {
     this.#refreshReadLimit();
-    // A replay that starts at the end of an active recording needs no segment file yet. That file may not exist,
-    // because the recorder creates it only with its first frame.
+    // At the end of an active recording, the segment file may not exist until its first frame is written.
     const awaitsData = this.#limitCounter !== undefined && this.#position >= this.#readLimit;
     if (!awaitsData && !this.#reader.open(this.#position)) {
       return this.#awaitUntilDeadline('recording segment file not created');
@@ -242,12 +233,7 @@ export class ReplaySession {
     return verifyFrames(this.#store, this.#command, this.#verifier.spans, position, position + 1).problem !== undefined;
   }
 
-  /**
-   * Reads a block of frames straight into the term. The length of the first frame is written last, so that subscribers
-   * see no frame before the block is complete.
-   *
-   * @param frameLength the length of the first frame, whose header has been read.
-   */
+  /** Reads frames directly into the term. The first frame's length is written last, which publishes the block. */
   #sendBlock(frameLength: number, length: number): number {
     const { header, checksum, clock, fileIo } = this.#dependencies;
     const { termBuffer } = this.#publication;
@@ -285,17 +271,14 @@ export class ReplaySession {
     return 1;
   }
 
-  /** The next read's maximum size: up to the end of the term, of the recording, or the client's requested limit. */
+  /** The next read's size: the minimum of the rest of the term, the rest of the recording and `fileIoMaxLength`. */
   #readableLength(): number {
     const { termBufferLength, fileIoMaxLength } = this.#command;
     const termRemaining = termBufferLength - computeTermOffsetFromPosition(this.#position, termBufferLength);
     return Math.min(this.#readLimit - this.#position, fileIoMaxLength, termRemaining);
   }
 
-  /**
-   * The maximum length that the frame at the position can have. A longer frame is corrupt, and waiting for the rest of
-   * it would never end.
-   */
+  /** The maximum valid length of the current frame. Waiting for the rest of a longer one would hang the replay. */
   #maxFrameLength(isPadding: boolean): number {
     const { termBufferLength, fileIoMaxLength } = this.#command;
     const termRemaining = termBufferLength - computeTermOffsetFromPosition(this.#position, termBufferLength);
@@ -324,15 +307,14 @@ export class ReplaySession {
     return this.#fail(`replayPosition=${this.#position} does not point to a valid frame${nearest}`, 'INVALID_POSITION');
   }
 
-  /** @returns whether there is more to read, or the end is known now. */
+  /** Rereads the limit counter. @returns whether the limit advanced or became final. */
   #refreshReadLimit(): boolean {
     const counter = this.#limitCounter;
     if (counter === undefined) {
       return false;
     }
     const before = this.#readLimit;
-    // Check whether the counter is open before reading its value. If it is closed, the value that is read next is then
-    // sure to be its last.
+    // Checks the state before the value, so that the value of a closed counter is certain to be its last.
     const isOpen = counter.isOurs;
     this.#readLimit = Math.max(before, counter.get() ?? before);
     if (!isOpen) {
@@ -401,10 +383,7 @@ export class PagePrefaulter {
   readonly #termsLength: number;
   /** From this position on, the log reuses its pages. */
   readonly #endPosition: number;
-  /**
-   * The open log file. Undefined after opening or writing it has failed. The replay then continues, but causes page
-   * faults.
-   */
+  /** The open log file; undefined after an error, in which case the replay continues without prefaulting. */
   #file: OpenFile | undefined;
 
   /** @param position the position of the first frame that will be written to the log. */
@@ -419,10 +398,7 @@ export class PagePrefaulter {
     }
   }
 
-  /**
-   * Creates and maps the pages of a range that the caller is about to write. The range must lie within one term, and
-   * must contain only zeros.
-   */
+  /** Creates and maps the pages of a range before it is written. The range must be all zeros, within one term. */
   prefault(termBuffer: AtomicBuffer, position: number, length: number): void {
     if (this.#file === undefined || length < FAULT_LENGTH || position >= this.#endPosition) {
       return;

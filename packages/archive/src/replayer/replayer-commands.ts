@@ -72,25 +72,19 @@ export interface RecordingEndedCommand {
 
 export type ReplayerCommand = StartReplayCommand | StopReplayCommand | RecordingEndedCommand | EpochStartedCommand;
 
-/** The segment file is there and the first frame is valid: the client gets its OK. */
+/** The segment file exists and the first frame is valid, so the conductor can respond OK to the client. */
 export interface ReplayStartedReply {
   readonly type: 'replayStarted';
   readonly replaySessionId: bigint;
 }
 
-/**
- * The replayer has finished with the replay and its log. This is always the last reply about a replay, and it is sent
- * even if `replayStarted` was not.
- */
+/** The replayer has released the replay and its log. Always the last reply, even without a `replayStarted`. */
 export interface ReplayEndedReply {
   readonly type: 'replayEnded';
   readonly replaySessionId: bigint;
   /** Everything before this position was sent. */
   readonly position: number;
-  /**
-   * True if everything was sent, and the conductor then closes the publication normally. False after a stop, a lost
-   * connection or an error, and the conductor then revokes the publication.
-   */
+  /** Whether everything was sent. If so, the conductor closes the publication; otherwise it revokes it. */
   readonly isComplete: boolean;
   readonly error?: ArchiveFailure;
 }

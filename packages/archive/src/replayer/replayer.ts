@@ -20,10 +20,7 @@ import { ReplaySession } from './replay-session.ts';
 import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './replayer-commands.ts';
 
 const COMMANDS_PER_CYCLE = 10;
-/**
- * An idle replay is checked at this interval, because no wake-up announces that its subscribers are gone, or have
- * stalled for too long.
- */
+/** The poll interval of an idle replay, because lost or stalled subscribers cause no wake-up. */
 const IDLE_POLL_INTERVAL_NS = 100_000_000;
 
 /** The dependencies that the replayer's thread provides. */
@@ -47,7 +44,7 @@ export class Replayer implements Agent {
   readonly #sessions = new Map<bigint, ReplaySession>();
   readonly #onCommand = (command: ReplayerCommand): void => this.#execute(command);
 
-  /** @param onError receives errors that concern no client. */
+  /** @param onError receives the errors that are not reported to a client. */
   constructor(dependencies: ReplayerDependencies, queues: ReplayerQueues, onError: ErrorHandler) {
     this.#dependencies = { ...dependencies, header: AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH) };
     this.#queues = queues;

@@ -23,7 +23,7 @@ import { type ArchiveQueueContents, createRecorder, createReplayer, threadQueues
 
 type ThreadName = 'recorder' | 'replayer';
 
-/** What the thread of the recorder or the replayer starts with. It is plain data, so that it can be sent there. */
+/** The startup data of the recorder or replayer thread. It must be structured-cloneable. */
 export interface AgentThreadData {
   readonly thread: ThreadName;
   readonly config: ArchiveConfig;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of `Archive.launch`: the settings, and the options that are code. */
+/** The options of `Archive.launch`: settings, plus objects and functions. */
 
 import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client/low-level';
 import { archiveEvents, missingAgentNotices } from '@aeron/codecs/internal';
@@ -31,16 +31,16 @@ import {
 import type { ArchiveHooks } from './archive-setup.ts';
 import { archiveThreadModule } from './archive-setup.ts';
 
-/** The options that are code, not data. */
+/** The options whose values are objects or functions. */
 export interface ArchiveDependencies extends ServerDependencies {
   /**
    * Called for errors that were not reported to a client, and for warnings. They are also recorded in the error log.
    */
   readonly errorHandler?: ErrorHandler;
   /**
-   * Runs the archive in the calling thread instead of a new one. A `cooperative` never blocks the event loop; an
-   * `owner` blocks it for some milliseconds at a time. If `threadingMode` is DEDICATED, recorder and replayer still
-   * have their own threads.
+   * Runs the archive in the calling thread instead of a new one. With `cooperative` it never blocks the event loop;
+   * with `owner` it blocks the loop for some milliseconds at a time. If `threadingMode` is DEDICATED, recorder and
+   * replayer still have their own threads.
    */
   readonly callingThread?: ThreadSharing;
   /**
@@ -87,7 +87,7 @@ export interface ArchivePlan {
   readonly dependencies: ArchiveDependencies;
 }
 
-/** The options that are code, which can't be sent to another thread. */
+/** The options that cannot be sent to another thread. */
 const LOCAL_DEPENDENCIES = [
   'authenticator',
   'authorisationService',
@@ -157,7 +157,7 @@ function rejectUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
   }
 }
 
-/** Checks what can be checked before a driver runs. @throws as `planArchive`. */
+/** Validates the options that do not need a running driver. @throws as `planArchive`. */
 export function checkArchiveOptions(options: ArchiveOptions): void {
   resolveSettings(archiveSettings, { options: splitOptions(options, archiveSettings, DEPENDENCIES).settings });
 }

@@ -224,13 +224,7 @@ function release({ markFile, errors, servedDirectory, storage, aeron }: Resource
   markFile.close();
 }
 
-// The archive as a client of its media driver.
-
-/**
- * Connects to the media driver, and waits for it if it is not running yet. The conductor invokes the resulting client.
- *
- * @throws AeronError DRIVER_TIMEOUT.
- */
+/** Connects to the media driver, waiting for it to start if necessary. @throws AeronError DRIVER_TIMEOUT. */
 function connectToDriver(
   { platform, config, driverAgentInvoker, hooks, signal }: ArchiveSetup,
   errorHandler: ErrorHandler,
@@ -252,11 +246,7 @@ function connectToDriver(
   });
 }
 
-/**
- * Adds the subscriptions for the requests of clients.
- *
- * @throws RegistrationError if the driver rejects a channel.
- */
+/** Adds the subscriptions for client requests. @throws RegistrationError if the driver rejects a channel. */
 function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<readonly Subscription[]> {
   const subscriptions = [aeron.addSubscription(config.localControlChannel, config.localControlStreamId)];
   if (config.controlChannelEnabled) {
@@ -271,10 +261,7 @@ function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<r
   return Promise.all(subscriptions);
 }
 
-/**
- * @returns undefined unless recording events are enabled.
- * @throws RegistrationError if the driver rejects the channel.
- */
+/** Adds the publication for recording events, if they are enabled. @throws RegistrationError. */
 async function addRecordingEvents(aeron: Aeron, config: ArchiveConfig): Promise<RecordingEvents | undefined> {
   const { recordingEventsEnabled, recordingEventsChannel, recordingEventsStreamId } = config;
   if (!recordingEventsEnabled || recordingEventsChannel === undefined) {

@@ -175,7 +175,7 @@ export class RecordingFollower {
     if (this.#needsReplay(descriptor.stopPosition)) {
       return yield* this.#replay(session, descriptor);
     }
-    this.#failingSinceNs = undefined; // The reader has caught up, so a failure during the wait is a new one.
+    this.#failingSinceNs = undefined; // the reader caught up, so start a new series
     if (this.#options.live !== undefined) {
       yield* this.#awaitLive(session, descriptor, this.#options.live);
     } else {

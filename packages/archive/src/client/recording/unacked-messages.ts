@@ -31,7 +31,6 @@ const FRAME = 1;
 /** Up to this length, a loop copies or clears memory faster than a native call. */
 const SHORT_LENGTH = 512;
 
-/** A chunk that takes no more messages. */
 interface FullChunk {
   readonly buffer: AtomicBuffer;
   /** The bytes in use. */
@@ -43,7 +42,7 @@ interface FullChunk {
 export class UnackedMessages {
   /** All messages after this stream position are retained. */
   startPosition: number;
-  /** The chunk that takes the next message. */
+  /** The chunk to which the next message is appended. */
   newestBuffer = AtomicBuffer.allocate(CHUNK_LENGTH);
   /** The bytes of `newestBuffer` that are in use. */
   #length = 0;
@@ -58,7 +57,7 @@ export class UnackedMessages {
     this.startPosition = startPosition;
   }
 
-  /** The caller has checked the range. */
+  /** Copies a message. The caller has checked the range. */
   add(source: AtomicBuffer | Uint8Array, offset: number, length: number, endPosition: number): void {
     const bytesOffset = this.#addEntry(PAYLOAD, length, endPosition);
     if (source instanceof AtomicBuffer && length <= SHORT_LENGTH && (offset & 7) === 0 && source.wordCapacity > 0) {
@@ -68,16 +67,12 @@ export class UnackedMessages {
     }
   }
 
-  /**
-   * Adds a frame like the one that was just claimed, for the application to write into.
-   *
-   * @returns its offset in `newestBuffer`.
-   */
+  /** Adds a frame that mirrors the claim, for the application to write. @returns its offset in `newestBuffer`. */
   addFrame(claim: BufferClaim, endPosition: number): number {
     const frameLength = DATA_HEADER_BLOCK_LENGTH + claim.length;
     const frameOffset = this.#addEntry(FRAME, frameLength, endPosition);
     const buffer = this.newestBuffer;
-    // What the application does not write is zero in a log. Here it would be a part of an earlier message.
+    // Zeroes the frame as in a log buffer, so that unwritten bytes do not leak an earlier message.
     clear(buffer, frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET, frameOffset + frameLength);
     const typeWord = (claim.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH + DATA_HEADER_VERSION_OFFSET) >> 2;
     buffer.int32[(frameOffset + DATA_HEADER_VERSION_OFFSET) >> 2] = claim.uncheckedBuffer.int32[typeWord] as number;
@@ -87,8 +82,7 @@ export class UnackedMessages {
   /** Frees the chunks whose messages all end at or before a position. */
   release(position: number): void {
     const count = this.#full.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
-    // A stream that has filled no chunk since the last acknowledgement is slow, so it releases the memory of its last
-    // burst. Several waits can end with the same acknowledgement, which says nothing about the stream.
+    // Frees the spare chunks if the stream is slow, i.e. the ack advanced without completing a chunk.
     if (count === 0 && position > this.#releasedPosition) {
       this.#spare.splice(1);
     }
@@ -134,7 +128,7 @@ export class UnackedMessages {
     yield* padTo(publication, endPosition);
   }
 
-  /** @returns the offset of the entry's bytes in the newest chunk. */
+  /** Appends an entry header. @returns the offset of the entry's bytes in the newest chunk. */
   #addEntry(kind: number, length: number, endPosition: number): number {
     const entryLength = entryLengthOf(length);
     if (this.#length + entryLength > this.newestBuffer.capacity) {
@@ -231,7 +225,7 @@ function endsWithinFrame({ position }: ExclusivePublication): AeronError {
   return new AeronError('ARCHIVE', withFields`the recording ends in the middle of a frame: stopPosition=${position}`);
 }
 
-/** Repeats the padding at the end of a term. The next message might fit there, if a longer one caused the padding. */
+/** Recreates the padding at the end of a term, where the next message might otherwise fit. */
 function* padTo(publication: ExclusivePublication, position: number): Task<void> {
   const length = position - publication.position;
   if (length > 0) {

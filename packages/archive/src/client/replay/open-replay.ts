@@ -21,7 +21,7 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { FROM_START, type ReplayParams, replayFields, replayRequestName } from '../control/replay-params.ts';
 import { Replay, stopReplay } from './replay.ts';
 
-/** The current step. The names are those of states of Java Aeron's PersistentSubscription. */
+/** The current step, named after the states of Java Aeron's PersistentSubscription. */
 export type OpenReplayStep =
   | 'AWAIT_REPLAY_SUBSCRIPTION'
   | 'AWAIT_REPLAY_CHANNEL_ENDPOINT'
@@ -36,7 +36,7 @@ export interface ReplayTarget {
   readonly replayChannel: string;
   readonly replayStreamId: number;
   readonly params: ReplayParams;
-  /** Whether `reliable` and `tether` are left to the media driver. The caller must then cope with both being false. */
+  /** Whether to use the driver's defaults for `reliable` and `tether`, which may be false. */
   readonly trustsDriverDefaults?: boolean;
   /** Called if the replay fails after it was opened. Default: the listener of the session. */
   readonly onError?: (error: ArchiveError) => void;
@@ -165,7 +165,7 @@ class ReplayOpening {
   }
 }
 
-/** Waits for a request. @throws its error. */
+/** Waits for a request to complete, and throws its error if it failed. */
 export function* settled<Descriptor, Step extends string>(
   step: Step,
   request: ArchiveRequest<Descriptor>,
@@ -183,15 +183,7 @@ function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
   return Number(BigInt.asIntN(32, relevantIdExact));
 }
 
-// A replay over a response channel is requested on a separate request stream.
-
-/**
- * Opens the separate request stream for a replay over a response channel. The archive identifies the subscription by
- * the stream on which the replay request arrives.
- *
- * @param subscription the subscription that will receive the replay.
- * @param step the name of the step that the task yields while it waits.
- */
+/** Opens the request stream for a replay over a response channel, by which the archive identifies `subscription`. */
 export function* openRequestStream<Step extends string>(
   { aeron, config, controlSessionId }: ArchiveSession,
   subscription: Pick<Subscription, 'registrationId'>,

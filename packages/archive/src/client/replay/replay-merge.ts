@@ -31,10 +31,7 @@ import { FROM_START, OPTIONAL_POSITION, replayFields } from '../control/replay-p
 import { stopReplay } from './replay.ts';
 
 const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
-/**
- * The live stream is added once the replay's lag is within a window. That window is this many bytes or a quarter of a
- * term, whichever is smaller.
- */
+/** The live destination is added when the replay's lag is at most the minimum of this and a quarter of a term. */
 const LIVE_ADD_MAX_WINDOW = 32 * 1024 * 1024;
 /** An image has this many active transports when both the replay and the live stream arrive. */
 const MERGED_TRANSPORT_COUNT = 2;
@@ -94,12 +91,9 @@ export class ReplayMerge {
   #replayError: AeronError | undefined;
   #image: Image | undefined;
   #isLiveAdded = false;
-  /** When the live stream must have arrived. */
+  /** The deadline for the live stream to arrive. */
   #liveDeadlineNs = Number.POSITIVE_INFINITY;
-  /**
-   * Whether both the replay and the live stream were already arriving when the archive was last asked for the recorded
-   * position.
-   */
+  /** Whether both transports were already active when the recorded position was last requested. */
   #isLiveActive = false;
 
   /** @throws AeronError INVALID_ARGUMENT for IPC, or if `control-mode=manual` or the `session-id` is missing. */
@@ -329,7 +323,7 @@ export class ReplayMerge {
     this.#state.transition('CATCHUP');
   }
 
-  /** Empty unless the merge waits for the live stream. */
+  /** Advice for a timeout error. Empty unless the merge is waiting for the live stream. */
   get #liveAdvice(): MessageText {
     const { liveDestination } = this.#options;
     const otherIds = this.subscription.images.flatMap((image) => (image === this.#image ? [] : image.sessionId));

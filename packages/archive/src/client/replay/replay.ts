@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A replay that this client receives. */
 import type { Image, Subscription } from '@aeron/client';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -33,10 +32,7 @@ export class Replay {
   }
 }
 
-/**
- * Stops a replay without waiting. The replay may have ended already. If the archive has not yet responded to the replay
- * request, the replay is stopped when the response arrives.
- */
+/** Stops a replay without waiting. If its request is still pending, it is stopped when the response arrives. */
 export function stopReplay(session: ArchiveSession, request: ArchiveRequest): void {
   if (session.state !== 'CONNECTED' || session.aeron.isClosed || request.error !== undefined) {
     return;

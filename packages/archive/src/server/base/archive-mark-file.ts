@@ -29,15 +29,12 @@ import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
 import { PAGE_LENGTH } from '../../storage/frame-cursor.ts';
 
 export const MARK_FILE_NAME = 'archive-mark.dat';
-/**
- * If the mark file is not in the archive directory, a file with this name is there instead. It names the directory of
- * the mark file.
- */
+/** The link file in the archive directory, which names the mark file's directory if that is different. */
 export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/** The offset of the lock mark, an extension. It lies after all fields of Java Aeron, which ignores it. */
+/** The offset of the field that shows that the owner holds a file lock. It follows Java Aeron's fields. */
 const LOCK_MARK_OFFSET = 120;
 
 /** The layout that Java Aeron wrote before release 1.48. The mark file had no message header then. */
@@ -96,12 +93,7 @@ export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === ARCHIVE_MARK_SCHEMA.id ? MARK_FILE_LAYOUT : OLD_LAYOUT;
 }
 
-/**
- * Checks the version in an existing mark file.
- *
- * @returns the old layout if the file has that layout, and otherwise undefined.
- * @throws ArchiveError if the directory was written by an incompatible version.
- */
+/** Checks an existing mark file's version. @returns its layout if that is the old one. @throws ArchiveError. */
 function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLayout | undefined {
   const layout = existingLayout(buffer);
   const version = buffer.getInt32(layout.version);

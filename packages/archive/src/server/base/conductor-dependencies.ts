@@ -22,14 +22,14 @@ export interface ConductorDependencies {
   readonly config: ArchiveConfig;
   readonly platform: Platform;
   readonly archiveId: bigint;
-  /** Invoked by the conductor. */
+  /** The Aeron client, whose agent the conductor invokes. */
   readonly aeron: Aeron;
   readonly counters: ServerCounters;
   readonly markFile: MarkFile;
   readonly catalog: Catalog;
   readonly store: SegmentStore;
   readonly durability: Durability;
-  /** Tells the operator once which explicit settings weaken protected recordings. */
+  /** Logs once which explicit settings weaken the durability of protected recordings. */
   readonly warnWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   readonly recorder: AgentOutbox<RecorderCommand>;
@@ -44,7 +44,7 @@ export interface ConductorDependencies {
   readonly nextSessionId: () => number;
   /** Receives errors that can't be reported to a client, and those that operators must know about. */
   readonly onError: ErrorHandler;
-  /** Like `onError`, but for errors that a client can cause at will. The warnings of each client are limited. */
+  /** Like `onError`, but rate limited per client, for errors that a client can trigger. */
   readonly warn: PeerWarner;
   readonly logger: ComponentLogger;
 }

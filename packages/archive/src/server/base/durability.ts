@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The conductor's knowledge of what survives a power failure. The recorder does the syncs. */
+/** Tracks the durable position of each recording for the conductor. The recorder performs the syncs. */
 
 import { type AgentOutbox, assert, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
@@ -24,19 +24,12 @@ export class Durability {
   readonly #dependencies: DurabilityDependencies;
   /** The revision of each recording, which counts its truncations. See `SyncedRecording`. */
   readonly #revisions = new Map<number, number>();
-  /**
-   * Recordings whose sync has failed. They are not simply synced again, because a second sync could succeed although
-   * the operating system has dropped the data.
-   */
+  /** Recordings with a failed sync. A plain retry could succeed although the OS has dropped the data. */
   readonly #failed = new Set<number>();
-  /**
-   * The position that `poll` last returned for each recording. It remains the result while a change of the catalog
-   * entry is not durable yet.
-   */
+  /** The last result of `poll` for each recording, which is reused until the catalog entry is durable. */
   readonly #confirmed = new Map<number, number>();
   /**
-   * Recordings whose truncated frames may still be on the disk. At the start these are all recordings, because the last
-   * archive may have been killed during a truncation.
+   * Recordings whose truncated frames may still be on disk. Initially all, in case a crash interrupted a truncation.
    */
   readonly #truncated: Set<number>;
 
@@ -107,10 +100,7 @@ export class Durability {
     }
   }
 
-  /**
-   * Remembers that a sync of the recording has failed. The failure is also written to the catalog, so that the archive
-   * knows of it after a restart.
-   */
+  /** Records a failed sync, in memory and in the catalog, so that it is still known after a restart. */
   onSyncFailed(recordingId: number): void {
     const { catalog } = this.#dependencies;
     this.#failed.add(recordingId);
@@ -150,8 +140,7 @@ export class Durability {
     if (!this.#truncated.has(recordingId)) {
       return true;
     }
-    // Recovery has dealt with the truncations before the start. A later one may have failed to sync the catalog, which
-    // must come before any change of the files, or to delete a file.
+    // Recovery handled truncations from before startup. For later ones, syncs the catalog first, then deletes files.
     const wasTruncated = this.revisionOf(recordingId) > 0;
     if ((wasTruncated && !catalog.pollDurable(recordingId)) || !sessions.tryAcquireSyncPermit()) {
       return false;
@@ -170,9 +159,9 @@ export class Durability {
   }
 
   /**
-   * Checks the unsynced end of a stopped recording, and writes it to the disk again, one segment for each call.
+   * Verifies and rewrites the unsynced tail of a stopped recording, one segment per call.
    *
-   * @returns whether nothing was left to do.
+   * @returns whether the recording is durable.
    * @throws ArchiveError if a part of it is gone; or what the file system reports.
    */
   pollRewritten(recording: RecordingDescriptor): boolean {

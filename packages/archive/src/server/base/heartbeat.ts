@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Shows probes that a thread of the archive makes progress. */
+/** The heartbeat by which health probes see that an archive thread is making progress. */
 import { AtomicCounter, type CountersReader, type CycleTime, type Platform, type Schedule } from '@aeron/core/internal';
 
 export const HEARTBEAT_INTERVAL_NS = 1e9;
-/** The heartbeat stops if the thread has waited for syncs this long, and none has ended. */
+/** The heartbeat stops if syncs are pending and none has completed for this long. */
 const SYNC_WAIT_MAX_NS = 5e9;
 
-/** Syncs run in the background, so a thread that runs does not prove that its disk works. The heartbeat needs both. */
+/** A heartbeat that requires both the thread and its background syncs to make progress. */
 export class Heartbeat {
   readonly close: () => void;
   readonly #platform: Platform;
@@ -22,7 +22,7 @@ export class Heartbeat {
     });
   }
 
-  /** Adds a job that beats, for an agent that has no regular tick. */
+  /** Adds a job that updates the heartbeat, for an agent that has no regular tick. */
   addBeatJob(schedule: Schedule): void {
     let dueNs = 0;
     const doWork = ({ ns }: CycleTime): number => {

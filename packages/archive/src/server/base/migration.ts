@@ -67,10 +67,7 @@ export function checkFiles({ renames }: PendingMigration, { files, directory }: 
   }
 }
 
-/**
- * Executes a planned migration, but does not sync the catalog. It skips files that are already renamed, so it can
- * finish an interrupted one.
- */
+/** Executes a migration without syncing the catalog. Idempotent, so that it can resume an interrupted one. */
 export function applyMigration(
   { renames, recordings }: PendingMigration,
   { store, catalog }: MigrationDependencies,
@@ -81,8 +78,7 @@ export function applyMigration(
       files.rename(`${directory}/${from}`, `${directory}/${to}`);
     }
   }
-  // This sync is not needed for power failures, because the next start repeats a pending migration. It reveals a
-  // failing directory before the catalog has changed.
+  // Syncs only to detect a failing directory before the catalog changes. Recovery covers power failures.
   files.syncDirectory(directory);
   for (const { recordingId, after } of recordings) {
     const { startPosition, stopPosition } = after;
@@ -124,7 +120,7 @@ export function finishMigration(migration: PendingMigration, dependencies: Migra
   return withFields`completed an interrupted segment migration: recordingIds=${ids}`;
 }
 
-/** A destination that was active when the migration started may have stopped since. */
+/** Compares ranges. A stop position of -1 matches any, because an active destination may have stopped since. */
 function isSameRange(recording: RecordingRange, { startPosition, stopPosition }: RecordingRange): boolean {
   return recording.startPosition === startPosition && [recording.stopPosition, NULL_POSITION].includes(stopPosition);
 }

@@ -68,10 +68,7 @@ export class PendingChanges {
     this.#path = `${store.directory}/${FILE_NAME}`;
   }
 
-  /**
-   * Adds a change to the list, which is on the disk when the task ends. If the write throws, the change is discarded,
-   * because its client is told that it has failed.
-   */
+  /** Durably adds a change to the list. If the write fails, the change is discarded and the error is rethrown. */
   *add(change: PendingChange): Task<void> {
     this.#changes.add(change);
     try {
@@ -82,7 +79,7 @@ export class PendingChanges {
     }
   }
 
-  /** The change is complete. */
+  /** Removes a completed change from the list. */
   *remove(change: PendingChange): Task<void> {
     if (this.#changes.delete(change)) {
       yield* this.#writeInBackground();
@@ -112,11 +109,7 @@ export class PendingChanges {
     this.#deleteFile();
   }
 
-  /**
-   * Reads the list from the file.
-   *
-   * @param notice is called if the file can't be read. The changes in the file are lost in that case.
-   */
+  /** Reads the list. If the file is unreadable, that is logged and its changes are lost. */
   #read(logger: ComponentLogger): readonly PendingChange[] {
     const { files } = this.#store;
     if (files.kind(this.#path) !== 'file') {
@@ -141,7 +134,7 @@ export class PendingChanges {
     }
   }
 
-  /** Stores an empty list. It abandons any write in the background, because that write has an older list. */
+  /** Stores an empty list by deleting the file, and abandons any background write of an older list. */
   #deleteFile(): void {
     const { files } = this.#store;
     const wasWriting = this.#writing !== undefined;
@@ -154,10 +147,7 @@ export class PendingChanges {
     this.#storedVersion = this.#version;
   }
 
-  /**
-   * Writes the list in the background. The task ends when the file holds the current list or a later one. All waiting
-   * tasks share one write.
-   */
+  /** Waits until the file has the current list or a later one. Concurrent tasks share one background write. */
   *#writeInBackground(): Task<void> {
     const version = ++this.#version;
     while (this.#storedVersion < version) {

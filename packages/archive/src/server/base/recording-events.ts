@@ -17,10 +17,7 @@ import type { Session } from './sessions.ts';
 
 /** Enough for three strings of the maximum channel URI length. */
 const BUFFER_LENGTH = 16 * 1024;
-/**
- * The memory limit for queued events, enough for about 10,000 ordinary events. If a subscriber reads nothing at all,
- * the events beyond this limit are lost.
- */
+/** The memory limit for queued events (about 10,000 typical ones). Further events are dropped. */
 const MAX_WAITING_LENGTH = 4 * 1024 * 1024;
 /** The memory that a queued event takes in addition to its bytes. */
 const EVENT_LENGTH = 256;

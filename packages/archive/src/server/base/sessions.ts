@@ -8,10 +8,7 @@ export interface Session {
   doWork(nowNs: number): number;
   /** Whether nothing is left to do. The session is then closed and removed. */
   readonly isDone: boolean;
-  /**
-   * Whether the conductor may sleep, because any work of this session either wakes the conductor or can wait for 100
-   * ms. Default: false.
-   */
+  /** Whether the conductor may sleep, because this session's work causes a wake-up or can wait 100 ms. */
   readonly isDormant?: boolean;
   /** Reports the failure to the client that waits for the session. `close` follows. */
   fail?(error: Error): void;
@@ -40,17 +37,13 @@ export class Sessions {
     this.job?.wake();
   }
 
-  /**
-   * Requests a permit to block for up to two syncs. Only one session gets it in each duty cycle, so that the agents
-   * that share the thread run between the syncs of a slow disk.
-   */
+  /** Acquires this duty cycle's only permit to block for up to two syncs, so a slow disk can't starve other agents. */
   tryAcquireSyncPermit(): boolean {
     const isFree = this.#hasSyncPermit;
     this.#hasSyncPermit = false;
     return isFree;
   }
 
-  /** Ends when `tryAcquireSyncPermit` has succeeded. */
   *acquireSyncPermit(): Task<void> {
     yield* until('AWAIT_SYNC_TURN', () => this.tryAcquireSyncPermit() || undefined);
   }
@@ -109,11 +102,7 @@ export class Sessions {
     }
   }
 
-  /**
-   * Reports an error of a session.
-   *
-   * @throws AgentTerminationError, which is passed on because it must stop the whole archive.
-   */
+  /** Reports a session's error. Rethrows an AgentTerminationError, which must stop the whole archive. */
   #report(thrown: unknown): void {
     if (isAeronError(thrown, 'TERMINATED')) {
       throw thrown;

@@ -54,7 +54,7 @@ export interface AgentDependencies {
   readonly wakeFile: WakeFile | undefined;
   /** For an agent with a dedicated thread. */
   readonly tracker?: DutyCycleTracker;
-  /** Receives errors that concern no client. */
+  /** Receives the errors that are not reported to a client. */
   readonly onError: ErrorHandler;
 }
 
@@ -82,7 +82,7 @@ function storageDependencies(
   return { files, mapper, clock, counters, fileIo, config, checksum: checksums[agent], wakeFile, schedule };
 }
 
-/** All agents as one, for the modes with a single thread. */
+/** Combines all agents into one, for the single-threaded modes. */
 export function createSharedAgent(
   dependencies: AgentDependencies,
   conductor: Agent & { readonly isIdle: boolean },
@@ -94,10 +94,7 @@ export function createSharedAgent(
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName, dependencies.platform);
 }
 
-/**
- * Creates the queues between the threads. Sending an item wakes the receiving agent, through the wait queue of a
- * counter that the receiving agent owns.
- */
+/** Creates the queues between the threads. Sending wakes the receiver through the wait queue of one of its counters. */
 export function threadQueues(
   memory: RingQueueMemory<ArchiveQueueContents>,
   cycles: ServerCounters['cycles'],

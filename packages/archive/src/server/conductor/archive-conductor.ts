@@ -28,10 +28,7 @@ const REPLIES_PER_CYCLE = 100;
 export class ArchiveConductor implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
-  /**
-   * Whether the conductor's last duty cycle found no work. A recorder that shares the conductor's dedicated thread may
-   * then keep that thread for longer.
-   */
+  /** Whether the last duty cycle found no work, so that a recorder in the same thread may run for longer. */
   isIdle = false;
   readonly #job: Job;
   readonly #heartbeat: Heartbeat;
@@ -79,10 +76,7 @@ export class ArchiveConductor implements Agent {
     return this.schedule.doWork();
   }
 
-  /**
-   * Takes the last replies and closes all sessions. Recorder and replayer have closed before, so their replies say
-   * where the recordings and replays ended.
-   */
+  /** Drains the replies, which have the final positions of recordings and replays, and closes all sessions. */
   onClose(): void {
     this.#heartbeat.close();
     while (this.#takeReplies() > 0) {
@@ -98,8 +92,7 @@ export class ArchiveConductor implements Agent {
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
-    // Announce the disk space in every duty cycle instead of in `#onTick`, because the thread may park for a long time
-    // before the next tick.
+    // Not done in `#onTick`, because the thread may park for a long time before the next tick.
     this.#controlSessions.announceStorageSpace(nowNs);
     this.isIdle = workCount === 0 && this.#ownsThread;
     if (sessions.areDormant) {

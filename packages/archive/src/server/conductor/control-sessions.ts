@@ -46,26 +46,17 @@ type RequestHandler = (message: SbeFlyweight, archive: ServerOperations, request
 const FRAGMENTS_PER_POLL = 10;
 /** Result of a request that only succeeds or fails. */
 const NO_RESULT = 0;
-/**
- * The maximum number of sessions that one request image may open. A client needs just one. It opens more if it retries
- * its connect request, or if it tries to exhaust the archive.
- */
+/** Maximum sessions per request image. A client needs more than one only if it retries its connect request. */
 const MAX_SESSIONS_PER_IMAGE = 10;
 /** The requests that delete, move or copy recorded data. They are logged. */
 const CHANGE_REQUESTS = /Truncate|Purge|Segments|Replicate|Retention/;
-/** A client that is over a session limit gets a session just to be told so. A peer may have this many such sessions. */
+/** Maximum sessions per peer that exist only to deliver a "too many sessions" rejection. */
 const REJECTED_SESSIONS_MAX = 16;
 
-/**
- * The length of a request is limited, because listings and replications keep the strings of their requests in memory.
- * The limit allows for four channels of maximum length, and for credentials.
- */
+/** Maximum request length, enough for four channels and credentials. Listings and replications retain requests. */
 const MAX_REQUEST_LENGTH = 32 * 1024;
 
-/**
- * The requests that stop something, which a client sends just before it closes. They are served even if the archive has
- * already seen the client's response channel close.
- */
+/** Stop requests are served even after the response channel closed, because clients send them just before closing. */
 const STOP_REQUESTS: ReadonlySet<number> = new Set(
   Object.entries(ARCHIVE_SCHEMA.messages)
     .filter(([name]) => /^Stop(Recording|Replay|AllReplays|Replication)/.test(name))
@@ -90,10 +81,7 @@ export class ControlSessions {
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
   readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
   readonly #quotas: PeerQuotas;
-  /**
-   * Counts the sessions that exist only to deliver a rejection. They don't count towards the normal session limit,
-   * because otherwise a client that retries would lock itself out.
-   */
+  /** A separate quota for sessions that only deliver a rejection, so that a retrying client can't lock itself out. */
   readonly #rejected: PeerQuotas;
 
   /** @param subscriptions the subscriptions to which clients send their requests. */
@@ -121,7 +109,7 @@ export class ControlSessions {
     return this.#sessions.size;
   }
 
-  /** Makes requests wake the job that polls. */
+  /** Registers the polling job, so that incoming requests wake it. */
   wakes(job: Job): void {
     for (const { subscription, reader } of this.#inputs) {
       reader.registerJob(job, subscription);
@@ -137,10 +125,7 @@ export class ControlSessions {
     return fragmentCount;
   }
 
-  /**
-   * Tells all clients about a change of the disk space. The event is repeated regularly, for clients that were not
-   * connected yet or were back pressured.
-   */
+  /** Broadcasts the disk space state on each change, and periodically for new or back pressured clients. */
   announceStorageSpace(nowNs: number): void {
     const { recordings, dependencies } = this.#archive;
     const space = recordings.storageSpace;
@@ -180,10 +165,7 @@ export class ControlSessions {
     }
   }
 
-  /**
-   * Handles a message that this release does not know. All our requests begin with the same fields as a keep-alive, so
-   * a request of a newer release can be read as one, and get an error response.
-   */
+  /** Sends an error response to a request from a newer release, which starts with the same fields as a keep-alive. */
   #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     const error = newerMessageError(ARCHIVE_SCHEMA, buffer, offset, length);
     if (error === undefined) {
@@ -261,7 +243,7 @@ export class ControlSessions {
     );
   }
 
-  /** A request counts only if it arrives on the image that opened the session. */
+  /** Finds the session of a request, which must arrive on the image that opened the session. */
   #sessionOf({ controlSessionId }: SessionMessage, image: Image, templateId: number): ControlSession | undefined {
     const session = this.#sessions.get(controlSessionId) ?? this.#lastEnded.get(image);
     const isOwn = session?.sessionId === controlSessionId && session.info.image === image;
