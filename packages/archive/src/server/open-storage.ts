@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
+/** Opens the archive directory. After a crash, completes pending changes and repairs the recordings. */
 import {
   type ComponentLogger,
   type Files,
@@ -27,10 +27,10 @@ const MARK_FILES_PREFIX = 'archive-mark.';
 export interface ArchiveStorage {
   readonly catalog: Catalog;
   readonly store: SegmentStore;
-  /** See `ConductorDependencies`. */
+  /** Logs the warnings about settings that weaken durability, at most once. */
   readonly warnWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
-  /** Recordings that needed a repair. */
+  /** The number of recordings that were repaired at startup. */
   readonly repairCount: number;
 }
 
@@ -97,18 +97,16 @@ export function openStorage(
 }
 
 /**
- * Whether the files in the directory are known to have our version, even if the mark file or the catalog header says
- * otherwise. That holds if there are commit files, or if all recordings are protected and there are no segments yet.
+ * Whether the directory is known to use this implementation's file format, even if the mark file or the catalog header
+ * says otherwise. That holds if there are commit files, or if all recordings are protected and there are no segments
+ * yet.
  */
 export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
   const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
   return hasNoData || listCommitFiles(files, archiveDirectoryName).length > 0;
 }
 
-/**
- * Replaces each unreadable file among the catalog and the commit files. The content of such a file is not lost, because
- * the catalog and the commit files can be restored from each other.
- */
+/** Replaces an unreadable catalog or commit file. No data is lost, because each can be restored from the other. */
 function replaceUnreadableFiles(files: Files, directory: string, logger: ComponentLogger): void {
   const commitFilePaths = listCommitFiles(files, directory).map((recordingId) =>
     commitFilePath(directory, recordingId),
@@ -140,12 +138,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
   }
 }
 
-/**
- * Prepares the warnings about settings that weaken protected recordings. If all recordings are protected, it issues the
- * warnings immediately.
- *
- * @returns a function that issues the warnings, unless they have been issued before.
- */
+/** Returns a function that warns once about weak durability. Calls it immediately if all recordings are protected. */
 function weakSettingsWarner(
   config: ArchiveConfig,
   checksum: Checksum | undefined,

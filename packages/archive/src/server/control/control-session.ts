@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One client of the archive, from its connect request to its end.
+ * The control session of one client, from its connect request until it closes.
  *
  * ```text
  *   INIT ──▶ CONNECTING ──▶ CONNECTED ──┬──────────────┬──▶ AUTHENTICATED ──▶ ACTIVE
@@ -61,11 +61,11 @@ export class ControlSession implements Session, SessionProxy {
   readonly order: RequestOrder;
   /** The client's principal, from the authenticator. */
   encodedPrincipal: Uint8Array = NO_PRINCIPAL;
-  /** Whether the client is being sent a list. It may request one at a time. */
+  /** Whether a listing is in progress. A client may request only one at a time. */
   isListing = false;
   /** Whether the client requested frame checksums and syncs. */
   protectsRecordings = false;
-  /** Whether the session closed because the client closed the response channel after it had been accepted. */
+  /** Whether the session closed because an authenticated client closed its response channel. */
   isClosedByClient = false;
   readonly #dependencies: ConductorDependencies;
   readonly #link: ClientLink;
@@ -74,11 +74,11 @@ export class ControlSession implements Session, SessionProxy {
   #responses: ControlResponses | undefined;
   /** Correlation id of the connect request, or of the last response to a challenge. */
   #correlationId: number | bigint;
-  /** The time by which the client must have connected, or must have accepted a response. */
+  /** The deadline for the client to connect, or to drain a back-pressured response channel. */
   #deadlineNs = NEVER;
   #nextSendNs = 0;
   #endReason: MessageText = '';
-  /** Whether the session ends because the client did something wrong. */
+  /** Whether a client error closed the session. */
   #isClientError = false;
 
   constructor(
@@ -123,9 +123,7 @@ export class ControlSession implements Session, SessionProxy {
     return this.#responses;
   }
 
-  /**
-   * Whether responses are queued because the client reads too slowly. Further requests of the client must wait then.
-   */
+  /** Whether responses are queued because of back pressure. If so, the client's further requests must wait. */
   get isBlocked(): boolean {
     return this.#responses?.isBlocked === true;
   }
@@ -148,7 +146,7 @@ export class ControlSession implements Session, SessionProxy {
     }
   }
 
-  /** The accepted client has sent a request, so it knows that it was accepted. */
+  /** Moves to ACTIVE on the client's first request, which shows that it received the connect response. */
   activate(): void {
     if (this.#state.current === 'AUTHENTICATED') {
       this.#state.transition('ACTIVE');
@@ -162,11 +160,7 @@ export class ControlSession implements Session, SessionProxy {
     }
   }
 
-  /**
-   * Closes the session.
-   *
-   * @param isClientError if true, the client's requests are rejected, and the error log gets the reason.
-   */
+  /** Closes the session. If `isClientError`, also rejects the client's request image and logs the reason. */
   end(reason: MessageText, isClientError = false): void {
     if (!this.isDone) {
       this.isClosedByClient = this.isAccepted && reason === NOT_CONNECTED;
@@ -332,10 +326,8 @@ export class ControlSession implements Session, SessionProxy {
   }
 }
 
-// The resources that a control session holds at the media driver: the publication to the client, and a counter with
-// details about the client.
+// The driver resources of a control session: the response publication, and a counter that describes the client.
 
-/** A client that wants to connect. */
 export interface ControlSessionInfo {
   readonly controlSessionId: number;
   /** Correlation id of the connect request. */
@@ -375,8 +367,8 @@ class ClientLink {
   }
 
   /**
-   * @returns undefined while the media driver has not responded.
-   * @throws RegistrationError if it rejected it, for example because the client's response channel is invalid.
+   * Polls for the response publication and the counter. @returns undefined until the media driver has added both.
+   * @throws RegistrationError if the driver rejects them, for example because the response channel is invalid.
    */
   open(nowNs: number): ControlResponses | undefined {
     const { aeron, events } = this.#dependencies;
@@ -439,7 +431,7 @@ class RequestOrder {
     }
   }
 
-  /** @returns 1 if the wait has ended now. */
+  /** Ends the wait if the request has completed or timed out. @returns the work count. */
   poll(nowNs: number): number {
     if (this.#isComplete === undefined || !(this.#isComplete() || nowNs > this.#deadlineNs)) {
       return 0;

@@ -37,9 +37,8 @@ export interface ActiveRecordingInfo {
   /** The catalog entry, which is already active. */
   readonly recording: RecordingDescriptor;
   readonly image: Image;
-  /** The signal that the client gets when recording starts. */
   readonly startSignal: 'START' | 'EXTEND';
-  /** Called once, when the catalog has the stop position. */
+  /** Called once, after the stop position was written to the catalog. */
   readonly onStopped: (recording: ActiveRecording) => void;
 }
 
@@ -54,7 +53,7 @@ export class ActiveRecording implements Session {
   #counter: Counter | undefined;
   /** Everything before this position is recorded. It is undefined until the recorder has finished. */
   #stopPosition: number | undefined;
-  /** Position in the last progress event. */
+  /** The position reported in the last progress event. */
   #announcedPosition: number;
   #reason = '';
   #elapsedMs = (): number => 0;
@@ -81,7 +80,7 @@ export class ActiveRecording implements Session {
     return this.#stopPosition ?? this.#counter?.get() ?? this.#info.image.joinPosition;
   }
 
-  /** Whether a replication writes the time index. */
+  /** Whether a replication copies the time index from the source archive. */
   get hasCopiedTimes(): boolean {
     return this.#request.timeSource !== undefined;
   }
@@ -113,8 +112,8 @@ export class ActiveRecording implements Session {
   }
 
   /**
-   * Ends the recording if its image is unavailable, once the frames that have arrived are written. A publisher that
-   * crashed marks no end of the stream, and the media driver frees the image only after another image liveness timeout.
+   * If the image is unavailable, tells the recorder to write the remaining frames and stop. A crashed publisher sends
+   * no end-of-stream, and the media driver would free the image only after another image liveness timeout.
    */
   #drainIfImageIsGone(): void {
     if (this.#state.current === 'RECORDING' && this.#info.image.isClosed && !this.#isDraining) {
@@ -123,7 +122,6 @@ export class ActiveRecording implements Session {
     }
   }
 
-  /** The recorder has finished. */
   onStopped({ position, error }: RecordingStoppedReply): void {
     this.#stopPosition = position;
     if (error !== undefined) {
@@ -174,8 +172,7 @@ export class ActiveRecording implements Session {
       const stopTimestamp =
         timeSource?.stopPosition === stopPosition ? timeSource.stopTimestamp : platform.clock.epochMs();
       catalog.stop(this.recordingId, stopPosition, stopTimestamp);
-      // Start a sync of the catalog entry, but don't wait for it. If a crash loses the entry's change, recovery finds
-      // the same stop position again.
+      // Start a catalog sync without waiting. If a crash loses the change, recovery finds the same stop position.
       catalog.pollDurable(this.recordingId);
     } finally {
       this.#announceStop(stopPosition);
@@ -198,7 +195,7 @@ export class ActiveRecording implements Session {
   }
 
   /**
-   * Starts the epoch of a protected recording, and the sync of data that was recorded without syncs.
+   * Chooses the sync policy, starts syncing any unsynced data, and starts a new epoch if the recording is protected.
    *
    * @returns undefined if that must wait for a later duty cycle.
    */
@@ -215,8 +212,8 @@ export class ActiveRecording implements Session {
     }
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
-      // Give the recording a recovery mark if it has none, as happens on a machine without a boot id. The existing data
-      // of an unmarked recording counts as durable, so the mark starts at the current position.
+      // Set the recovery mark (the position from which recovery verifies data) if there is none, as on a machine
+      // without a boot id. Without a mark the existing data counts as durable, so start at the current position.
       catalog.setDurablePosition(recordingId, position);
     }
     if (syncLevel > 0) {
@@ -305,7 +302,6 @@ export class ActiveRecording implements Session {
 // Adds an entry to the time index of an active recording once a second. If the disk fails, the recording continues
 // without a time index.
 
-/** The part of an active recording that its index reads. */
 interface IndexedRecording {
   readonly recordingId: number;
   readonly position: number;
@@ -352,7 +348,6 @@ class TimeIndexSession implements Session {
     }
   }
 
-  /** @returns the work count. */
   #recordTime(): number {
     const { platform, config } = this.#dependencies;
     // Read the position before the time, so that the data before the position is never newer than the entry's time.

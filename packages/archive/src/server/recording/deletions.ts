@@ -11,58 +11,45 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { PendingDeletion } from '../base/pending-changes.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
-/** Receives the response to its request, then the DELETE signal; or an error. */
+/** Receives the outcome of a deletion: a response followed by the DELETE signal, or an error. */
 export type DeletionClient = Pick<ControlRequest, 'fail' | 'ok' | 'signal'>;
 
 export interface DeletionPlan {
   readonly recordingId: number;
-  /** Names in the archive directory. */
+  /** The files to delete, relative to the archive directory. */
   readonly fileNames: readonly string[];
-  /** The response to the request. */
+  /** The file count to send in the response. */
   readonly count: number;
-  /** Whether the recording loses its end, and not its beginning. */
+  /** Whether the deletion removes the end of the recording instead of its start. */
   readonly isAtEnd?: boolean;
-  /**
-   * Checks that the deletion is still possible. It is called just before `apply`, because other requests have been
-   * served since the deletion started.
-   *
-   * @throws ArchiveError.
-   */
+  /** Called just before `apply`, since other requests may have run. @throws ArchiveError if the plan is now invalid. */
   readonly check?: () => void;
-  /** Changes the catalog entry without a sync, so that the files are not needed any more. */
+  /** Updates the catalog entry, without a sync, so that it no longer refers to the files. */
   readonly apply?: () => void;
-  /** The work between the sync of the catalog entry and the response. */
+  /** Runs after the catalog entry is synced and before the response is sent. */
   readonly finish?: () => Task<void>;
 }
 
-/** The only step of a deletion that counts as work. In all other steps the deletion just waits. */
+/** The only step of a deletion that adds to the work count. All other steps just wait. */
 const WORKED = 'DELETE_FILE';
 
 export class Deletions {
   readonly #dependencies: ConductorDependencies;
-  /** The plan by recording id. */
+  /** The deletions in progress, by recording id. */
   readonly #active = new Map<number, DeletionPlan>();
   /** The recordings whose end is being changed by a pending request. */
   readonly #changing = new Set<number>();
   #nowNs = 0;
-  /** Duty cycle in which a file was deleted last. */
+  /** The time of the duty cycle that last started a file deletion. */
   #lastPermitNs = Number.NEGATIVE_INFINITY;
-  /**
-   * The deletion of a file that was started last. Only one runs at a time, because deletions use the same background
-   * threads as the syncs of recordings.
-   */
+  /** The latest file deletion. Only one runs at a time, because deletions share a thread pool with recording syncs. */
   #lastDeletion: FileSync | undefined;
 
   constructor(dependencies: ConductorDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /**
-   * Checks that no deletion is removing the end of the recording. The recording can't be extended during such a
-   * deletion.
-   *
-   * @throws ArchiveError if there is such a deletion.
-   */
+  /** @throws ArchiveError while the end of the recording is being deleted or moved, which rules out extending it. */
   checkEndIdle(recordingId: number): void {
     if (this.#active.get(recordingId)?.isAtEnd || this.#changing.has(recordingId)) {
       const text = `cannot extend recording ${recordingId} due to an outstanding delete operation`;
@@ -77,14 +64,14 @@ export class Deletions {
     }
   }
 
-  /** @throws ArchiveError until a truncation or a migration of the recording gets its response. */
+  /** @throws ArchiveError while a truncation or migration of the recording is pending. */
   checkNoPendingChange(recordingId: number): void {
     if (this.#changing.has(recordingId)) {
       throw busyError(recordingId);
     }
   }
 
-  /** Rejects other changes to the recording. @returns the function that allows them again. */
+  /** Locks the recording against other changes. @returns the unlock function. */
   reserve(recordingId: number): () => void {
     let isHeld = true;
     this.#changing.add(recordingId);
@@ -121,11 +108,10 @@ export class Deletions {
     this.#dependencies.sessions.add(session);
   }
 
-  /** @returns false if the deletion is no longer possible. */
+  /** Records the pending deletion, then updates and syncs the catalog. @returns false if `plan.check` fails. */
   *#changeCatalog(request: DeletionClient, plan: DeletionPlan, change: PendingDeletion): Task<boolean> {
     const { catalog, pendingChanges } = this.#dependencies;
-    // Record the deletion first, so that the files are deleted even if the archive is killed right after the catalog
-    // has changed.
+    // Record the deletion first, so that the files are deleted even after a crash that follows the catalog change.
     try {
       if (plan.fileNames.length > 0) {
         yield* pendingChanges.add(change);
@@ -146,8 +132,7 @@ export class Deletions {
       yield* pendingChanges.remove(change);
       throw error;
     }
-    // If this sync fails, the catalog keeps the change. The deletion then stays pending, and the next start deletes the
-    // files.
+    // If this sync fails, the change remains and the deletion stays pending, so the next startup deletes the files.
     yield* catalog.awaitDurable(plan.recordingId);
     return true;
   }
@@ -180,7 +165,7 @@ export class Deletions {
     }
   }
 
-  /** Reports a file that can't be deleted. The deletion continues with the others. */
+  /** Deletes one file. A failure is reported, and does not stop the deletion of the other files. */
   *#delete(request: DeletionClient, fileName: string): Task<void> {
     const { store, onError } = this.#dependencies;
     const path = `${store.directory}/${fileName}`;
@@ -201,10 +186,7 @@ function busyError(recordingId: number): ArchiveError {
   return new ArchiveError('GENERIC', `another delete operation in progress for recording id: ${recordingId}`);
 }
 
-/**
- * Ignores the error of a full disk, and throws any other error. On a full disk, the list of pending deletions can't be
- * written. The deletion continues nevertheless, because it frees space.
- */
+/** Rethrows any error except a full disk. The deletion frees space, so it must proceed even if it can't be logged. */
 function ignoreFullDisk(error: unknown): void {
   if (!isOutOfSpace(error)) {
     throw error;

@@ -53,9 +53,9 @@ export class IntegrityChecker {
   }
 
   /**
-   * Verifies the next part of a recording for a client, and sends the client any corruption.
+   * Verifies the next part of a recording for a client, and reports any corruption to the client.
    *
-   * @returns the position at which to continue; -1 at the end or after corruption was sent.
+   * @returns the position at which to continue; -1 at the end or after corruption was reported.
    * @throws ArchiveError.
    */
   verifyFor(request: ControlRequest, recordingId: number, position: number): number {
@@ -70,8 +70,8 @@ export class IntegrityChecker {
     }
     const known = catalog.commitRecords.get(recordingId)?.corruption;
     if (typeof outcome !== 'number') {
-      // If corruption is already known in the requested range, report that corruption instead, even if its frame can be
-      // read again by now. A client can truncate only at the position of the known corruption.
+      // Prefer a previously recorded corruption at or after the requested position, even if its frame is readable
+      // again. A client can truncate only at the position of the recorded corruption.
       const first = known !== undefined && known.position >= position ? known : outcome;
       this.#send(request, recording, { ...first, end: known?.end ?? outcome.end });
       return NULL_POSITION;
@@ -96,8 +96,7 @@ export class IntegrityChecker {
       return range.position < end ? range.position : NULL_POSITION;
     }
     if (range.position === from && !range.isUnreadable) {
-      // The data may be intact, and the position may just not be the start of a frame. Read from the start of the term
-      // to find out.
+      // The position may just not be a frame boundary. Read from the start of the term to find out.
       range = this.#read(recording, termStartOf(recording, from), from + 1);
     }
     return range.problem === undefined
@@ -105,7 +104,7 @@ export class IntegrityChecker {
       : this.#note(recording, { position: range.position, end: 'intact', reason: range.problem });
   }
 
-  /** Called when a replay fails at this position. It checks whether the recording is corrupt there. */
+  /** Checks for corruption at the position where a replay failed. */
   onReplayFailed(recordingId: number, position: number): void {
     const recording = this.#dependencies.catalog.find(recordingId);
     if (recording !== undefined && verifiedSpans(this.#dependencies, recordingId) !== undefined) {
@@ -160,7 +159,7 @@ export class IntegrityChecker {
   }
 }
 
-/** The epochs against which the frames of a recording are verified; undefined if they are not verified. */
+/** The epoch spans needed to verify a recording's frames; undefined if the recording is unprotected. */
 export function verifiedSpans(
   { catalog, config }: ConductorDependencies,
   recordingId: number,

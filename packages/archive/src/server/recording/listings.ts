@@ -11,9 +11,8 @@ import { toOwnedResource } from '../rules/permissions.ts';
 import type { RecordingSubscription } from './recording-subscription.ts';
 import type { Recordings } from './recordings.ts';
 
-/** Selects the recording subscriptions that a client wants to see. */
 export interface SubscriptionFilter {
-  /** Any if undefined. */
+  /** Undefined matches every stream. */
   readonly streamId: number | undefined;
   /** A substring of the channel. */
   readonly channelFragment: string;
@@ -31,11 +30,7 @@ export class Listings {
     this.#recordings = recordings;
   }
 
-  /**
-   * Sends the descriptors of up to `count` recordings, sorted by id.
-   *
-   * @throws ArchiveError ACTIVE_LISTING.
-   */
+  /** Sends the descriptors of up to `count` recordings, sorted by id. @throws ArchiveError ACTIVE_LISTING. */
   listRecordings(request: ControlRequest, fromId: number | bigint, count: number, filter: CatalogFilter = {}): void {
     const { catalog, sessions } = this.#dependencies;
     const fromRecordingId = Number(fromId);
@@ -136,7 +131,6 @@ class ListingSession implements Session {
   readonly #request: ControlRequest;
   readonly #nextItem: () => EncodeItem | undefined;
   readonly #onEnd: () => void;
-  /** The number of items that the client still wants. */
   #remaining: number;
   /** The item that could not be sent yet because of back pressure. */
   #waiting: EncodeItem | undefined;
@@ -176,7 +170,7 @@ class ListingSession implements Session {
     this.#request.session.isListing = false;
   }
 
-  /** @returns false if back pressured. */
+  /** Sends the next item, or ends the list. @returns false if back pressured. */
   #sendNext(): boolean {
     if (this.#remaining > 0) {
       this.#waiting ??= this.#nextItem();

@@ -16,10 +16,7 @@ import type { ControlSession } from '../control/control-session.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
-/**
- * After this time all waits of a recording get a response, and clients that still wait poll again. A client that gives
- * up does not tell the archive, so this is how its wait is removed.
- */
+/** The long-poll timeout. It also removes abandoned waits, because a client that gives up sends no notification. */
 const LONG_POLL_NS = 1_000_000_000;
 /**
  * The maximum number of waits for one recording and kind of position. The limit also applies to members and local
@@ -34,7 +31,6 @@ interface Wait {
   readonly truncationCount: number;
 }
 
-/** The recording that is waited for, and the kind of position. */
 interface WaitTarget {
   readonly recordingId: number;
   readonly isDurable: boolean;
@@ -81,7 +77,9 @@ export class PositionWaits {
   }
 }
 
-/** @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if a durable position is requested after a sync has failed. */
+/**
+ * Builds the response to a wait. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if `isDurable` and a sync failed.
+ */
 function positionReport(
   { catalog, durability }: ConductorDependencies,
   recordings: Recordings,
@@ -129,10 +127,7 @@ class WaitQuota {
 }
 
 class RecordingWaits implements Session {
-  /**
-   * The session needs no polling. The recording's counter, the replies of the recorder and the end of a sync all wake
-   * the conductor.
-   */
+  /** Needs no polling: the position counter, the recorder's replies and sync completions all wake the conductor. */
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
@@ -144,7 +139,7 @@ class RecordingWaits implements Session {
   readonly #counterWatch: CounterWatch;
   #waits: Wait[] = [];
   #lowestPosition = Number.POSITIVE_INFINITY;
-  /** A sync has been requested up to here. */
+  /** The position up to which a sync was requested. */
   #requestedPosition = -1;
 
   constructor(
@@ -222,12 +217,7 @@ class RecordingWaits implements Session {
     this.#onClosed();
   }
 
-  /**
-   * Responds to the waits whose position has been reached, and those whose position lies beyond `endPosition`. The
-   * other waits are kept.
-   *
-   * @returns the number of waits that got a response.
-   */
+  /** Responds to each wait whose position is reached or lies beyond `endPosition`. @returns the response count. */
   #respond(report: PositionReport, endPosition: number): number {
     const waits = this.#waits;
     this.#waits = [];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A channel and stream that a client wants to be recorded. Each image of it becomes a recording, or extends one. */
+/** A channel and stream to record. Each image creates or extends a recording. */
 
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
@@ -21,18 +21,14 @@ export interface RecordingSubscriptionInfo {
   readonly streamId: number;
   /** The stripped form of the channel, which is stored in the descriptors of the recordings. */
   readonly strippedChannel: string;
-  /** The channel as the client gave it. */
   readonly originalChannel: string;
   /** The name of the security key that owns the new recordings of this subscription: see `Permissions.name`. */
   readonly owner: string | undefined;
-  /** Whether the first recording that stops ends the subscription. */
+  /** Whether the subscription closes as soon as one of its recordings stops. */
   readonly isAutoStop: boolean;
-  /** Recording that the image continues; undefined to start a new one with each image. */
+  /** The recording to extend; undefined to create a new recording for each image. */
   readonly extendedRecordingId: number | undefined;
-  /**
-   * Throws while the recording is being truncated. It is called for each new image, because a truncation may have
-   * started after the client's request.
-   */
+  /** Throws while the recording is being truncated. Called per image, since a truncation may follow the request. */
   readonly checkEndIdle: (recordingId: number) => void;
 }
 
@@ -42,12 +38,9 @@ export class RecordingSubscription implements Session {
   readonly #request: ControlRequest;
   readonly #onClosed: (subscription: RecordingSubscription) => void;
   readonly #pending: PendingResource<Subscription>;
-  /**
-   * New images are queued here until the conductor's next duty cycle, because an image handler must not call the Aeron
-   * client.
-   */
+  /** New images, queued until the next duty cycle because an image handler must not call the Aeron client. */
   readonly #images: Image[] = [];
-  /** Recordings of its images that have not stopped. */
+  /** The active recordings of this subscription. */
   readonly #recordings = new Set<ActiveRecording>();
   #subscription: Subscription | undefined;
   #isStopped = false;
@@ -75,7 +68,7 @@ export class RecordingSubscription implements Session {
     return this.#pending.registrationId;
   }
 
-  /** Undefined while the media driver has not added it. */
+  /** The Aeron subscription; undefined until the media driver has added it. */
   get subscription(): Subscription | undefined {
     return this.#subscription;
   }
@@ -98,10 +91,7 @@ export class RecordingSubscription implements Session {
     return !this.#hasHadImage && !this.#isStopped;
   }
 
-  /**
-   * Lets the subscription end when its last recording ends. Until then it still records new images, because an image
-   * that is not read would block its publisher.
-   */
+  /** Closes the subscription after its last recording. New images are still recorded, so publishers don't block. */
   retire(): void {
     this.#isRetired = true;
   }
@@ -191,11 +181,7 @@ export class RecordingSubscription implements Session {
     return true;
   }
 
-  /**
-   * Creates or extends the catalog entry for an image. The entry is active from now on.
-   *
-   * @returns undefined if the recording is not ready for its extension yet.
-   */
+  /** Creates or reactivates the catalog entry for an image. @returns undefined if it can't be extended yet. */
   #recordingOf(image: Image): RecordingDescriptor | undefined {
     const { catalog, config, platform } = this.#dependencies;
     const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.info;

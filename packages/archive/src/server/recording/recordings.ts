@@ -20,25 +20,21 @@ import { RecordingSubscription } from './recording-subscription.ts';
 
 const CLUSTER_THRESHOLD_FRACTION = 1 / 16;
 
-/** A stream that a client wants to be recorded. */
 export interface RequestedRecording {
   readonly channel: string;
   readonly streamId: number;
   /** Whether the publisher uses the same media driver. */
   readonly isLocal: boolean;
-  /** Whether the first recording that stops ends the subscription. */
+  /** Whether the subscription closes as soon as one of its recordings stops. */
   readonly isAutoStop: boolean;
-  /** Recording to continue. Left out: each image becomes a new recording. */
+  /** The recording to extend. If omitted, each image creates a new recording. */
   readonly extendedRecordingId?: number | bigint;
-  /**
-   * The key that identifies the stream. By default it is made of channel and stream id, so that clients can stop the
-   * recording by naming those two.
-   */
+  /** Identifies the stream. The default is derived from channel and stream id, which a stop request also specifies. */
   readonly key?: string;
 }
 
 export class Recordings {
-  /** The state of the disk. Each change makes a new object. Undefined as long as there has always been enough space. */
+  /** The disk space status, replaced on each change. Undefined until space first runs low. */
   storageSpace: StorageSpace | undefined;
   readonly #problems = new ActiveProblems<'lowSpace'>();
   readonly #dependencies: ConductorDependencies;
@@ -64,7 +60,6 @@ export class Recordings {
     return [...this.#subscriptions].filter((subscription) => !subscription.isStopped);
   }
 
-  /** Recordings that have not stopped. */
   get activeCount(): number {
     let count = 0;
     for (const { recordings } of this.#subscriptions) {
@@ -99,8 +94,8 @@ export class Recordings {
       );
     }
     const key = requested.key ?? recordingKey(streamId, uri);
-    // Reject a second subscription to a channel only for the same owner. Otherwise one owner could block another from
-    // recording. Two owners don't interfere, because each gets only its own publications.
+    // Reject a duplicate subscription only for the same owner, so that one owner cannot block another. Owners don't
+    // interfere, because each receives only its own publications.
     if (this.subscriptions.some(({ info }) => info.key === key && info.owner === owner)) {
       throw new ArchiveError(
         'ACTIVE_SUBSCRIPTION',
@@ -174,7 +169,7 @@ export class Recordings {
     return subscription !== undefined;
   }
 
-  /** The recording while it is active. */
+  /** Returns the recording if it is active. */
   find(recordingId: number): ActiveRecording | undefined {
     for (const { recordings } of this.#subscriptions) {
       for (const recording of recordings) {
@@ -189,7 +184,7 @@ export class Recordings {
   /**
    * Returns the position up to which a recording survives a power failure, and starts a sync of the data beyond it.
    *
-   * @param mayStartSync false if the caller has already requested a sync of what it waits for.
+   * @param mayStartSync false if the caller has already requested the sync that it needs.
    * @throws ArchiveError UNKNOWN_RECORDING.
    */
   durablePosition(recordingId: number, mayStartSync = true): number {
@@ -247,10 +242,7 @@ export class Recordings {
     this.storageSpace = { ...before, ...change };
   }
 
-  /**
-   * Checks the limits on concurrent recordings. A subscription that still waits for its first image counts as one
-   * recording.
-   */
+  /** Checks the limits on concurrent recordings. A subscription without its first image counts as one recording. */
   #checkLimit(identity: Identity, reached: string): void {
     const { maxConcurrentRecordings } = this.#dependencies.config;
     const countOf = (subscriptions: readonly RecordingSubscription[]): number =>

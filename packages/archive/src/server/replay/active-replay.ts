@@ -20,10 +20,7 @@ import type { ReplayRange } from '../rules/replay-range.ts';
 
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';
 
-/**
- * INIT: the media driver adds the publication, and the replayer looks for the first frame. INACTIVE: the replayer was
- * asked to stop.
- */
+/** In INIT, the driver adds the publication and the replayer seeks the first frame. INACTIVE follows a stop request. */
 const ALLOWED: Transitions<State> = {
   INIT: ['REPLAY', 'INACTIVE', 'DONE'],
   REPLAY: ['INACTIVE', 'DONE'],
@@ -34,13 +31,13 @@ const ALLOWED: Transitions<State> = {
 const SESSION_ID_BITS = 32;
 
 export interface ActiveReplayInfo {
-  /** Makes the id of the replay unique. */
+  /** A sequence number, used as the high word of the replay session id. */
   readonly replayId: number;
   readonly recording: RecordingDescriptor;
   readonly range: ReplayRange;
   readonly channel: string;
   readonly streamId: number;
-  /** Whether the end of the replay is the end of the stream for its subscribers. */
+  /** Whether subscribers get an end-of-stream when the replay ends. */
   readonly signalsEndOfStream: boolean;
   /** The maximum size of one read. */
   readonly fileIoMaxLength: number;
@@ -72,10 +69,7 @@ export class ActiveReplay implements Session {
     );
   }
 
-  /**
-   * The id of the replay for its client: the publication's session id in the low word, and the replay id in the high
-   * word. Undefined until there is a publication.
-   */
+  /** The replay id (high word) and the publication's session id (low word). Undefined until the publication exists. */
   get replaySessionId(): bigint | undefined {
     return this.#replaySessionId;
   }
@@ -93,7 +87,6 @@ export class ActiveReplay implements Session {
     return this.#state.current === 'DONE';
   }
 
-  /** Ends the replay where it is. */
   stop(reason: string): void {
     if (this.isDone) {
       return;
@@ -147,13 +140,9 @@ export class ActiveReplay implements Session {
     return 1;
   }
 
-  /**
-   * Releases the publication. After a complete replay it is closed like any publication. Otherwise it is normally
-   * revoked, so that subscribers drop what they have not read.
-   */
+  /** Releases the publication. An incomplete replay normally revokes it, so that subscribers drop unread data. */
   close(): void {
-    // If the replay ends only because the archive closes, send no response. The client would treat an error as final,
-    // whereas it retries the request after a lost connection.
+    // Send no response if the archive is shutting down: the client retries after a disconnect, but not after an error.
     const hasOwnEnd = this.#reason !== '' || this.#isComplete;
     if (hasOwnEnd && !this.#request.hasResponded) {
       const { recordingId } = this.info.recording;
@@ -161,9 +150,8 @@ export class ActiveReplay implements Session {
         new ArchiveError('GENERIC', withFields`replay was stopped before it started: recordingId=${recordingId}`),
       );
     }
-    // The publication of an incomplete replay is normally revoked. Revoking signals the end of the stream, so the
-    // publication is just closed if the client wants no such signal. If unsent data remains, the publication is revoked
-    // anyway, because that data would otherwise go to the next subscriber at the endpoint.
+    // Revoking signals end-of-stream, so just close the publication if the client wants no such signal. Revoke it
+    // anyway if unsent data remains, because that data would otherwise go to the next subscriber at the endpoint.
     if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasBacklog())) {
       this.#publication?.close();
     } else {
@@ -173,7 +161,7 @@ export class ActiveReplay implements Session {
     this.info.onClosed(this);
   }
 
-  /** Whether the publication has data that flow control does not let the sender send. */
+  /** Whether the publication has data beyond the sender's flow control limit. */
   #hasBacklog(): boolean {
     const counters = this.#dependencies.aeron.countersReader;
     const limit =
@@ -232,10 +220,7 @@ export class ActiveReplay implements Session {
     }
   }
 
-  /**
-   * Describes the replay. The string names the replay's client, because operators see it when a running replay prevents
-   * a change to a recording.
-   */
+  /** Describes the replay and its client, for the error message when a replay blocks a change to a recording. */
   toString(): string {
     const { channel, streamId } = this.info;
     const { controlSessionId, image, clientInfo } = this.#request.session.info;

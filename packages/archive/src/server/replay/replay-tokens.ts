@@ -10,12 +10,11 @@ import { NS_PER_MS, type Platform, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ControlSession } from '../control/control-session.ts';
 
-/** Stands for no token in requests. */
 const NO_REPLAY_TOKEN = -1n;
 
 const WORD_BITS = 32n;
 
-/** The token of a request. It has a meaning only for a replay over a response channel. */
+/** Returns the request's replay token, or undefined unless the replay uses a response channel. */
 export function tokenOf(request: {
   readonly replayToken?: bigint;
   readonly replayChannel?: string;
@@ -42,7 +41,7 @@ export class ReplayTokens {
     this.#lifetimeNs = lifetimeNs;
   }
 
-  /** A token for replays of one recording. @throws ArchiveError GENERIC if the client asks too often. */
+  /** Issues a token for replays of one recording. @throws ArchiveError GENERIC if the client exceeds its rate limit. */
   issue(session: ControlSession, recordingId: number | bigint): bigint {
     const nowNs = this.#platform.clock.nanoTime();
     const { identity } = session.info.image;

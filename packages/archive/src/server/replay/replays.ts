@@ -26,7 +26,6 @@ import { requireRecording } from '../rules/recording-rules.ts';
 import { replayRange } from '../rules/replay-range.ts';
 import { ActiveReplay, type ActiveReplayInfo } from './active-replay.ts';
 
-/** A part of a recording that a client wants. */
 export interface RequestedReplay {
   readonly recordingId: number | bigint;
   /** See `replayRange`. */
@@ -34,18 +33,14 @@ export interface RequestedReplay {
   readonly length: number;
   readonly channel: string;
   readonly streamId: number;
-  /** The maximum size of one read; 0 or less for the setting of the archive. */
+  /** The maximum size of one read; 0 or less to use the archive's setting. */
   readonly fileIoMaxLength: number;
-  /**
-   * The id of the counter that bounds the replay. Without it, the replay may read as far as the recording has been
-   * written.
-   */
+  /** The id of the counter that bounds the replay. If omitted, the replay may read up to the recorded position. */
   readonly limitCounterId?: number;
-  /** Image that the client sent the request on, if it wants the replay on a response channel. */
+  /** For a replay on a response channel: the correlation id of the image on which the request arrived. */
   readonly responseCorrelationId?: number;
 }
 
-/** Stands for all recordings. */
 const ALL_RECORDINGS = -1;
 
 export class Replays {
@@ -69,7 +64,6 @@ export class Replays {
     this.#recordings = recordings;
   }
 
-  /** Replays that have not ended. */
   get activeCount(): number {
     let count = 0;
     for (const session of this.#sessions) {
@@ -113,7 +107,7 @@ export class Replays {
     this.#dependencies.sessions.add(session);
   }
 
-  /** No-op for a replay that has ended. @throws ArchiveError UNAUTHORISED_ACTION. */
+  /** Stops a replay, unless it has already ended. @throws ArchiveError UNAUTHORISED_ACTION. */
   stop(request: ControlRequest, replaySessionId: bigint): Completion {
     const session = this.#find(replaySessionId);
     if (session !== undefined && !this.#mayStop(request, 'StopReplayRequest', session)) {
@@ -123,7 +117,7 @@ export class Replays {
     return () => session?.isDone !== false;
   }
 
-  /** @param recordingId -1: the replays of all recordings. */
+  /** Stops the replays of a recording, or of all recordings if `recordingId` is -1. */
   stopAll(request: ControlRequest, recordingId: number): Completion {
     const named = recordingId === ALL_RECORDINGS ? [...this.#sessions] : this.of(recordingId);
     const sessions = named.filter((session) => this.#mayStop(request, 'StopAllReplaysRequest', session));
@@ -141,10 +135,7 @@ export class Replays {
     }
   }
 
-  /**
-   * Whether a client may stop a replay. The client that started the replay may stop it. So may any client with
-   * permission to change the recording, because it has to stop the replays before it can purge the recording.
-   */
+  /** A replay may be stopped by its own client, or by any client that may change the recording (so it can purge). */
   #mayStop(
     { permissions, session }: ControlRequest,
     name: 'StopReplayRequest' | 'StopAllReplaysRequest',
@@ -200,7 +191,7 @@ export class Replays {
     return wanted > 0 ? Math.min(wanted, fileIoMaxLength) : fileIoMaxLength;
   }
 
-  /** @throws ArchiveError GENERIC for a channel that can't be read, UNAUTHORISED_ACTION. */
+  /** Builds the replay channel. @throws ArchiveError GENERIC for an invalid channel, UNAUTHORISED_ACTION. */
   #channelOf(
     requested: RequestedReplay,
     recording: RecordingDescriptor,

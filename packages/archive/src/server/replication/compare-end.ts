@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares the end of a copy with its source before the copy is continued. If the source was restored or truncated, it
- * may now have different data at the positions that were copied.
+ * Compares the end of a replicated recording with its source before the replication resumes. If the source was restored
+ * or truncated, it may now have different data at the positions that were copied.
  */
 import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
@@ -33,7 +33,7 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ReplicationPlan } from './replication-plan.ts';
 import type { ReplicationTask } from './source-archive.ts';
 
-/** At most this many bytes at the end of the copy are compared. Every data frame is shorter than that. */
+/** The maximum number of trailing bytes to compare. It exceeds the length of any data frame. */
 const END_LENGTH = 64 * 1024;
 
 /**
@@ -118,11 +118,7 @@ function* compareAndClose(
   return isSame;
 }
 
-/**
- * Finds the last frames of the copy, and returns their range and hash.
- *
- * @returns undefined if no frame begins both near the end of the copy and within the range of the source.
- */
+/** Returns the range and hash of the copy's last frames; undefined if none of them starts within the source's range. */
 function lastFrames(
   { store }: ConductorDependencies,
   copy: RecordingDescriptor,

@@ -10,12 +10,12 @@ import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 
-/** Fields that must be equal before one recording can continue the other. */
+/** Fields that must match before a replication can extend the destination recording. */
 const SHARED_INFO = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
 
 /**
- * Creates or finds the recording that a replication writes to. A new recording is empty, and otherwise like its source.
- * An existing recording that is empty takes over the properties of the source.
+ * Creates or finds the recording that a replication writes to. A new recording starts empty, with the properties of its
+ * source. An existing recording that is empty also adopts them.
  *
  * @param isOfMember whether the recording belongs to a cluster member. An empty recording then keeps its own start
  * position, start time and original channel. A member's log begins at its snapshots, so the start position must not
@@ -44,7 +44,7 @@ export function prepareDestination(
     const changes = isOfMember ? { ...empty, ...recordingStart(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(dependencies, destination);
-    // The entry describes no data yet, and is synced before any data of the copy counts as durable.
+    // No sync is needed yet: the entry describes no data, and is synced before any copied data counts as durable.
     return catalog.updateWithoutSync(dstRecordingId, changes);
   }
   checkContinuation(destination, source);

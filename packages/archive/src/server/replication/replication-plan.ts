@@ -6,34 +6,31 @@ import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
-/** A recording of another archive that a client wants to have in this one. */
 export interface RequestedReplication {
   readonly srcRecordingId: number | bigint;
   /** The recording to continue; -1 for a new one. */
   readonly dstRecordingId: number | bigint;
   /** The position at which to stop; -1 for the end of the source recording, which may still grow. */
   readonly stopPosition: number;
-  /** -1: chosen by the archive. */
+  /** -1 lets the archive choose the tag. */
   readonly channelTagId: bigint;
   readonly subscriptionTagId: bigint;
   readonly srcControlChannel: string;
   readonly srcControlStreamId: number;
-  /**
-   * The channel on which the source archive responds. If it is empty, the channel in this archive's settings is used.
-   */
+  /** The channel on which the source archive responds; empty to use this archive's setting. */
   readonly srcResponseChannel: string;
   /** The destination at which the live stream can be joined; empty if it is not joined. */
   readonly liveDestination: string;
   /** The channel on which this archive receives the replay. */
   readonly replicationChannel: string;
-  /** The maximum size of one read by the source archive; -1 for its own setting. */
+  /** The maximum size of one read by the source archive; -1 to use the source archive's setting. */
   readonly fileIoMaxLength: number;
-  /** Session id of the replay; -1 for that of the source recording. */
+  /** The session id of the replay; -1 to use the source recording's session id. */
   readonly replicationSessionId: number;
   readonly encodedCredentials: Uint8Array;
 }
 
-/** The defaults for requests of clients that do not know these options. */
+/** Defaults for the options that the requests of older clients lack. */
 export const NO_REPLICATION_OPTIONS = {
   stopPosition: NULL_VALUE,
   channelTagId: BigInt(NULL_VALUE),
@@ -72,8 +69,7 @@ export function planReplication(requested: RequestedReplication, replicationId: 
     const text = 'tagged replication and live destinations require a replication channel with an endpoint';
     throw new ArchiveError('GENERIC', withFields`${text}: channel=${replicationChannel}`);
   }
-  // Treat a stop position beyond the safe integers as none. No recording reaches it, and after rounding it would
-  // overflow in the replay request.
+  // Treat a stop position above MAX_SAFE_INTEGER as unbounded. After rounding, it would overflow the replay request.
   const stopPosition = requested.stopPosition > Number.MAX_SAFE_INTEGER ? NULL_VALUE : requested.stopPosition;
   return {
     ...requested,
@@ -84,10 +80,7 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   };
 }
 
-/**
- * The session id under which the source archive replays. With a live destination it is the session id of the source
- * recording, because replay and live stream form one image only if they have the same id.
- */
+/** The replay's session id. A live merge uses the source's, since replay and live stream must form one image. */
 export function replaySessionIdOf(plan: ReplicationPlan, source: Pick<RecordingDescriptor, 'sessionId'>): number {
   const isChosen = plan.liveDestination === '' && plan.replicationSessionId !== NULL_VALUE;
   return isChosen ? plan.replicationSessionId : source.sessionId;

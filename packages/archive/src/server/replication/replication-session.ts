@@ -49,7 +49,7 @@ export class ReplicationSession implements Session {
   readonly #recordings: Recordings;
   readonly #plan: ReplicationPlan;
   readonly #onClosed: () => void;
-  /** The request through which signals and errors reach the client. Its correlation id is the replication id. */
+  /** Carries signals and errors to the client, with the replication id as the correlation id. */
   readonly #request: ReplicationRequest;
   readonly #task: ReplicationTask<string>;
   #state: ReplicationState = 'CONNECT';
@@ -81,10 +81,7 @@ export class ReplicationSession implements Session {
     return this.#state === 'DONE';
   }
 
-  /**
-   * Whether the session can close, which tells the client of the end. The session first waits until the recording has
-   * stopped, unless the recording continues with the live stream.
-   */
+  /** Whether the session can close. It waits for the recording to stop, unless that has merged with the live stream. */
   get isDone(): boolean {
     return this.isEnding && (this.#merge?.isMerged === true || this.#recording?.isDone !== false);
   }
@@ -95,7 +92,7 @@ export class ReplicationSession implements Session {
     if (this.#merge?.isMerged !== true) {
       this.#recording?.stop(reason);
     } else {
-      // Live data is recorded as it is published, so this archive's own clock gives the right times from now on.
+      // After the merge, data is recorded as it is published, so use this archive's clock for timestamps.
       this.#request.timeSource = undefined;
     }
   }
@@ -135,18 +132,18 @@ export class ReplicationSession implements Session {
     this.#onClosed();
   }
 
-  /** Reports a failure to the client. It is also logged, unless it is a rejection before the copying started. */
+  /** Reports a failure to the client. Also logs it, unless it is an ArchiveError from before the copying started. */
   #report(error: Error): void {
     if (this.#recording === undefined && error instanceof ArchiveError) {
       this.#request.fail(error);
     } else {
-      // Send GENERIC, because the client would take an error code of the source archive for a code of this archive.
+      // Send GENERIC, because the client would mistake the source archive's error code for this archive's.
       this.#request.fail(new ArchiveError('GENERIC', error.message));
       this.#dependencies.onError(error);
     }
   }
 
-  /** @returns the reason why it is done. */
+  /** Runs all steps of the replication. @returns the reason why it ended. */
   *#run(): ReplicationTask<string> {
     const plan = this.#plan;
     const source = yield* connectToSource(this.#dependencies, plan);
@@ -216,11 +213,7 @@ export class ReplicationSession implements Session {
     return yield* this.#copy(recording, subscription, stopPosition);
   }
 
-  /**
-   * Extends the recording by what arrives on the replication channel.
-   *
-   * @returns undefined if that failed; the client was told why.
-   */
+  /** Starts recording the replication channel. @returns undefined after a failure, which was sent to the client. */
   *#record(streamId: number, sessionId: number): ReplicationTask<Subscription | undefined> {
     const recording = this.#recordings.start(this.#request, {
       channel: recordingChannel(this.#plan, sessionId),
@@ -235,10 +228,7 @@ export class ReplicationSession implements Session {
     return recording.subscription;
   }
 
-  /**
-   * Waits until the copy has reached the end of the source recording, or the stop position that the client has
-   * requested.
-   */
+  /** Waits until the copy reaches the end of the source recording or the requested stop position. */
   *#copy(
     { stopPosition }: RecordingDescriptor,
     subscription: Subscription,

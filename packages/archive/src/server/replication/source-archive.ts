@@ -32,7 +32,7 @@ export type ReplicationState =
 
 export type ReplicationTask<Result> = Task<Result, ReplicationState>;
 
-/** @throws ArchiveError REPLICATION_CONNECTION_FAILURE that says which step failed. */
+/** Connects to the source archive. @throws ArchiveError REPLICATION_CONNECTION_FAILURE, naming the failed step. */
 export function* connectToSource(
   dependencies: ConductorDependencies,
   plan: ReplicationPlan,
@@ -64,7 +64,7 @@ export function* connectToSource(
   }
 }
 
-/** @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if the recording can't be replicated as planned. */
+/** Fetches the source's descriptor. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if the plan doesn't fit it. */
 export function* describeSource(source: ArchiveSession, plan: ReplicationPlan): ReplicationTask<RecordingDescriptor> {
   const { srcRecordingId, fileIoMaxLength } = plan;
   const request = source.request('ListRecordingRequest', { recordingId: srcRecordingId });
@@ -85,7 +85,7 @@ export interface ReplicationReplay {
   readonly sessionId: number;
   readonly position: number;
   readonly subscription: Subscription;
-  /** Whether the replay has arrived. */
+  /** Whether the replay's image has become available. */
   readonly hasArrived: () => boolean;
   /** Called if the replay fails after it started. */
   readonly onAsyncError: (error: AeronError) => void;
@@ -93,11 +93,7 @@ export interface ReplicationReplay {
   readonly onRequest: (request: ArchiveRequest) => void;
 }
 
-/**
- * Starts the replay, and waits until it arrives.
- *
- * @throws the source archive's error; AeronError TIMEOUT if nothing arrives.
- */
+/** Starts the replay and waits for its image. @throws the source archive's error, or AeronError TIMEOUT. */
 export function* replayFromSource(
   source: ArchiveSession,
   plan: ReplicationPlan,
@@ -155,7 +151,7 @@ function untilTimeout<Result>(
   });
 }
 
-/** Credentials that came with the request. They can't respond to a challenge. */
+/** Supplies the credentials from the replication request. Challenges are not supported. */
 function fixedCredentials(encodedCredentials: Uint8Array): CredentialsSupplier {
   return {
     encodedCredentials: () => encodedCredentials,

@@ -25,7 +25,7 @@ export class TimeIndexCopier {
   readonly #dependencies: ConductorDependencies;
   readonly #source: ArchiveSession;
   readonly #copy: ReplicaState;
-  /** The position of the last entry that the copy has. */
+  /** The position of the last entry in the local time index. */
   #timedPosition: number;
   #request: ArchiveRequest<Uint8Array> | undefined;
   #nextNs = 0;
@@ -39,10 +39,10 @@ export class TimeIndexCopier {
   }
 
   /**
-   * Starts to copy times, if the source supports that. To find out, it sends a `ReadTimesRequest` followed by an
-   * `ArchiveIdRequest`. An archive that does not know the first request ignores it, and responds only to the second.
+   * Creates a copier if the source archive has a time index. To detect that, it sends a `ReadTimesRequest` followed by
+   * an `ArchiveIdRequest`. An archive that does not know the first request ignores it, and responds only to the second.
    *
-   * @returns undefined if the source has no times.
+   * @returns undefined if the source has no time index.
    */
   static *open<State extends string>(
     dependencies: ConductorDependencies,
@@ -64,8 +64,7 @@ export class TimeIndexCopier {
    * Advances the copying of the time index. A failure ends only this copying and not the replication, because the data
    * matters more than its time index.
    *
-   * @returns whether the local time index has all the entries that the source archive had for the copied data at the
-   * last request.
+   * @returns whether the local index is up to date as of the last request.
    */
   poll(): boolean {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
@@ -91,7 +90,7 @@ export class TimeIndexCopier {
     yield* until(state, () => this.poll() || undefined);
   }
 
-  /** @returns whether the response had a new entry. */
+  /** Appends the entries of a response to the local index. @returns whether any entry was new. */
   #append({ error, descriptors: [bytes = new Uint8Array(0)] }: ArchiveRequest<Uint8Array>): boolean {
     const { store, onError } = this.#dependencies;
     const { dstRecordingId, position: copiedPosition } = this.#copy;

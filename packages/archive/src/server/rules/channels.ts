@@ -54,8 +54,8 @@ type Parameters = Omit<ChannelUriOptions, 'media' | 'prefix'>;
 /**
  * Reduces a channel to the parameters that locate the stream.
  *
- * @param own further parameters to set. They replace parameters of the same name in the channel.
- * @throws AeronError INVALID_URI for a parameter that can't be read.
+ * @param overrides further parameters to set. They replace parameters of the same name in the channel.
+ * @throws AeronError INVALID_URI for a parameter that can't be parsed.
  */
 export function strippedChannel(uri: ChannelUri, own: Parameters = {}): string {
   const kept = KEPT_PARAMETERS.map((key) => [key, uriParameter(uri, key)]);
@@ -71,12 +71,7 @@ export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<P
   return identity.startsWith('local:') ? { sparse: uriParameter(uri, 'sparse') } : { owner: identity };
 }
 
-/**
- * Checks that the description of a recording fits into one message even at the minimum term length, so that every
- * client can receive it.
- *
- * @throws ArchiveError if the two channels together are too long.
- */
+/** Checks that the recording's descriptor fits in one message at the minimum term length. @throws ArchiveError. */
 export function checkDescriptorFits(stripped: string, original: string): void {
   const length = stripped.length + original.length;
   if (length > MAX_CHANNELS_LENGTH) {
