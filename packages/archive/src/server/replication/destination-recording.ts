@@ -17,7 +17,7 @@ const SHARED_INFO = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId
  * Creates or finds the recording that a replication writes to. A new recording starts empty, with the properties of its
  * source. An existing recording that is empty also adopts them.
  *
- * @param isOfMember whether the recording belongs to a cluster member. An empty recording then keeps its own start
+ * @param isForMember whether the recording belongs to a cluster member. An empty recording then keeps its own start
  * position, start time and original channel. A member's log begins at its snapshots, so the start position must not
  * move. The member also recognises its log by the start time and the original channel.
  * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, or GENERIC if the recording can't be continued from its
