@@ -44,10 +44,7 @@ import { otherArchives } from './startup-file-repair.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;
-/**
- * The maximum number of archives in the hello message to the services. The hello must fit one message, even at the
- * minimum term length.
- */
+/** The maximum number of archives in the hello message, which must fit one message at the minimum term length. */
 const MAX_ARCHIVE_COUNT = 10;
 
 /** Marks snapshots as invalid, so that the member neither loads them nor offers them to other members. */
@@ -81,10 +78,7 @@ export function sendServiceHello({ archive, config, memberFiles, membership, ser
 type HelloDependencies = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'membership' | 'serviceLink'>;
 
 export class RecoveryMonitor {
-  /**
-   * Whether the leader is missing entries that this member knows to be committed. If so, no installed snapshot may
-   * replace those entries.
-   */
+  /** Whether the leader lacks entries that this member knows to be committed. No snapshot may then replace them. */
   hasRejectedLeader = false;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
@@ -93,7 +87,7 @@ export class RecoveryMonitor {
   readonly #tasks = new TaskQueue();
   #checkAtNs = 0;
   #scrubAtNs = 0;
-  /** End of the log when the member had caught up. */
+  /** The end of the log when the member last completed an election. */
   #joinedPosition = 0;
   /** End of the log at the last check, if the member was in an election. */
   #electionPosition: number | undefined;
@@ -101,7 +95,6 @@ export class RecoveryMonitor {
   /** The last rewrite request of a service that `poll` has seen. A new request triggers a check immediately. */
   #seenRequest: object | undefined;
 
-  /** @param isHelloSent whether the services understand `sendServiceHello`. */
   constructor(dependencies: LogDependencies, view: ConsensusView, recoveryProbe: RecoveryProbe, isHelloSent: boolean) {
     this.#dependencies = dependencies;
     this.#view = view;
@@ -151,7 +144,7 @@ export class RecoveryMonitor {
       yield* this.#transferLeadership();
       throw restartRequest(reason);
     }
-    // A scrub would complete a background change with blocking syncs, so it lets that change finish first.
+    // Delay the scrub until a background change has finished, because it would complete it with blocking syncs.
     const isScrubDue = nowNs >= this.#scrubAtNs && !memberFiles.isStoring;
     if (isScrubDue) {
       this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
@@ -216,8 +209,7 @@ export class RecoveryMonitor {
   }
 
   /**
-   * Requests an installation of newer snapshots if the disk is exhausted. A member that can't record anything would
-   * never reach the log entries that free its disk. Newer snapshots let it skip those entries.
+   * Requests newer snapshots if the disk is exhausted, because the member can't record the entries that would free it.
    */
   #checkFreeSpace(probeReplies: readonly LogStateReport[], endPosition: number): void {
     const dependencies = this.#dependencies;
@@ -236,10 +228,7 @@ export class RecoveryMonitor {
     }
   }
 
-  /**
-   * Tries to find an incarnation id for a cluster that has none. A cluster gets its id when its last Java member has
-   * been replaced.
-   */
+  /** Tries to get an incarnation id, which a cluster gets once its last Java member has been replaced. */
   *#findIncarnation(): Task<void> {
     const { memberFiles, membership } = this.#dependencies;
     const probeResult = { probeReplies: yield* this.#recoveryProbe.queryMembers(), hasJavaMember: false };
@@ -275,12 +264,7 @@ export class RecoveryMonitor {
     }
   }
 
-  /**
-   * Reacts to corruption in the member's recordings.
-   *
-   * @param isNeeded whether the next start needs the corrupt data. If not, the data matters only to other members that
-   * may request it.
-   */
+  /** Handles corrupt recordings. @param isNeeded whether the next start needs the data; if not, only peers may. */
   *#repair(reason: MessageText, isNeeded: boolean): Task<void> {
     const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
     const isNew = plainText(reason) !== this.#lastReason;
@@ -300,8 +284,7 @@ export class RecoveryMonitor {
         throw requestInstall(this.#dependencies, { kind: 'CORRUPT', reason: plainText(reason) });
       }
     } else if (membership.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
-      // No other voter can repair this member. Its services have the only intact copy of the state, so it takes a
-      // snapshot.
+      // A sole voter can't be repaired by others, so it takes a snapshot of its services' intact state.
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {
       readiness.report(REPAIR_SUBJECT, 'REPAIR_NEEDED', reason);
@@ -310,10 +293,7 @@ export class RecoveryMonitor {
     }
   }
 
-  /**
-   * Transfers leadership if this member is the leader. The other members then need not wait for a timeout when this
-   * member leaves.
-   */
+  /** Transfers leadership, if this member leads, so that the others need not wait for a timeout when it leaves. */
   *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#dependencies;
     const { leadershipTermId, role } = this.#view;

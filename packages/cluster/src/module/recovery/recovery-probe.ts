@@ -12,10 +12,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 
-/**
- * How many of the newest snapshot sets a report lists. With this limit, a report for ten services fits one message at
- * the minimum term length.
- */
+/** The number of newest snapshot sets in a report. With ten services, it still fits one message at any term length. */
 const NEWEST_SETS = 10;
 /** The maximum wait for replies, in election timeouts. The wait doubles up to this limit, like the wait of a ballot. */
 const MAX_WAIT_TIMEOUTS = 2 ** MAX_BALLOT_DOUBLINGS;
@@ -40,7 +37,7 @@ const EMPTY_LOG_STATE: Omit<LogStateReport, 'correlationId' | 'memberId'> = {
   snapshots: [],
 };
 
-/** Returns the reports without those that come from another incarnation. */
+/** Drops the reports from other incarnations. */
 export function filterByIncarnation(
   probeReplies: readonly LogStateReport[],
   incarnationId = NO_INCARNATION,
@@ -77,8 +74,7 @@ export class RecoveryProbe {
   *queryMembers(memberIds?: readonly number[]): Task<readonly LogStateReport[]> {
     const { membership } = this.#dependencies;
     for (;;) {
-      // The probe is repeated if the configuration changes in the meantime, because a majority of the old voters may
-      // not be a majority of the new voters.
+      // Repeat the probe after a membership change, because a majority of the old voters may no longer be one.
       const { changeTermId } = membership.configuration;
       const reports = yield* this.#probeOnce(memberIds ?? membership.voters.otherIds);
       if (membership.configuration.changeTermId === changeTermId) {
@@ -146,10 +142,7 @@ export class RecoveryProbe {
     }
   }
 
-  /**
-   * Replies to a query from the member's record. By default the reply reports that the member has no data that others
-   * can rely on; `info` can override that.
-   */
+  /** Replies to a query with the data of the member record. It reports an empty log, unless `info` overrides that. */
   respond({ correlationId, memberId }: LogStateQuery, info: Partial<LogStateReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
     const { diskId, incarnationId = NO_INCARNATION, origin, vote } = memberFiles.record;
@@ -165,10 +158,7 @@ export class RecoveryProbe {
     });
   }
 
-  /**
-   * Replies to a query on behalf of a running member. If the archive fails, no reply is sent and the requesting member
-   * retries its query.
-   */
+  /** Replies to a query for a running member. If the archive fails, it sends nothing, and the requester retries. */
   report(query: LogStateQuery, { archive, recording }: LogDependencies, hasJavaPeer: boolean): void {
     const { config, memberFiles, onError, recordingLog } = this.#dependencies;
     const send = (startPosition: number): void => {
@@ -189,8 +179,7 @@ export class RecoveryProbe {
         hasJavaPeer,
       });
     };
-    // The start of the log is queried from the archive, because only the archive knows whether an operator purged the
-    // log manually.
+    // Ask the archive for the log's start, because an operator may have purged the log manually.
     archive.request(
       'StartPositionRequest',
       { recordingId: recording.recordingId },

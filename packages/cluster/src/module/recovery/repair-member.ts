@@ -39,19 +39,14 @@ export function canRepair({ config, membership }: ModuleDependencies): boolean {
   return config.rejoinEnabled && membership.voters.otherIds.length > 0;
 }
 
-/**
- * Requests a repair at the next start, because a running service can't load a snapshot.
- *
- * @returns the error that restarts the member. The caller throws it.
- */
+/** Requests a repair at the next start. @returns the error that the caller throws to restart the member. */
 export function requestInstall(dependencies: ModuleDependencies, repairCause: RepairCause): AgentTerminationError {
   try {
     if (canRepair(dependencies)) {
       dependencies.memberFiles.change({ repairCause });
     }
   } catch (error) {
-    // An error from a full disk is ignored, so that the member still restarts. The record may hold an earlier change
-    // that does not fit on the disk, and the restart drops that change.
+    // Ignore a full disk, so that the member still restarts. The restart drops any earlier change that did not fit.
     if (!isOutOfSpace(error)) {
       throw error;
     }
@@ -129,10 +124,7 @@ function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void
   }
 }
 
-/**
- * Refuses to start a member that is missing its data, if it is the only voter of a cluster that once had other members.
- * No other member could repair it.
- */
+/** Refuses to start a sole voter that lost its data after a membership change, because no member can repair it. */
 export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
   const { membership } = dependencies;
   const { kind } = cause;

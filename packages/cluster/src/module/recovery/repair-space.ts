@@ -15,9 +15,7 @@ import { describeRecording, purgeRecording, purgeSegments } from '../../recordin
 import { type ModuleDependencies, usableDiskBytes } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'room';
-/**
- * The free space that a deletion needs, because the archive writes a pending deletion to disk before it frees anything.
- */
+/** The free space that a deletion needs, because the archive first writes the pending deletion to disk. */
 const DELETION_LENGTH = 16 * 1024;
 
 type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
@@ -39,11 +37,7 @@ export class RepairSpace {
     this.#disk = disk;
   }
 
-  /**
-   * Frees space for the snapshots at this position.
-   *
-   * @returns false if an earlier attempt showed that their service files don't fit, and the files still don't fit.
-   */
+  /** Frees space for the snapshots at this position. @returns false if their service files are known not to fit. */
   *freeForSnapshots(logPosition: number): Task<boolean> {
     if (this.#tooLarge?.logPosition === logPosition) {
       return yield* this.freeForFiles(logPosition, this.#tooLarge.lists);
@@ -116,8 +110,7 @@ export class RepairSpace {
   }
 
   /**
-   * Deletes the old recordings. The snapshots are invalidated first, so that a start after a crash never loads a
-   * snapshot whose log or files are gone.
+   * Deletes the old recordings. It first invalidates their snapshots, so that a start after a crash can't load them.
    */
   *#discardRecordings(): Task<void> {
     const { archive, logger, recordingLog, membership } = this.#disk;

@@ -19,10 +19,7 @@ function lengthIn(lists: FileLists, serviceId: number, name: string): number {
   return lists[serviceId]?.find((file) => file.name === name)?.length ?? 0;
 }
 
-/**
- * @returns the positions of the newer snapshots that a start must skip, so that the replay rewrites as much of the
- * missing data as possible.
- */
+/** Returns the positions of the snapshots to skip, so that the replay rewrites as much missing data as possible. */
 export function* snapshotsToSkip(disk: Disk, log: LogExtent, incomplete: CopiedFiles['incomplete']): Task<number[]> {
   const { entries, terms } = disk.recordingLog;
   const recordingId = terms.at(-1)?.recordingId ?? -1;

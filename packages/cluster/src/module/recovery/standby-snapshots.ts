@@ -13,10 +13,7 @@ import { logEvent } from '../base/member-events.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const MAX_WAITING = 64;
-/**
- * A running service may not have written all the data of its files yet, because it writes its buffers only every two
- * seconds. The member checks the files at this interval, and at most this many times.
- */
+/** A running service flushes its files only every 2 s, so the member checks them at this interval, this many times. */
 const WRITE_WAIT_NS = 1e9;
 const WRITE_WAIT_COUNT = 10;
 /** An endpoint becomes part of a channel, so it must not contain further parameters. */
@@ -30,10 +27,7 @@ interface Notification {
   dueNs: number | undefined;
 }
 
-/**
- * Snapshots that standby nodes have announced. They enter the recording log once this member has committed their
- * position.
- */
+/** The announced standby snapshots. Each enters the recording log once this member has committed its position. */
 export class StandbyNotifications {
   readonly #dependencies: ModuleDependencies;
   readonly #waiting = new Set<Notification>();
@@ -42,7 +36,7 @@ export class StandbyNotifications {
     this.#dependencies = dependencies;
   }
 
-  /** @returns the reason for a rejection; undefined if the notification is accepted. */
+  /** Queues a notification. @returns the reason if it is rejected, otherwise undefined. */
   add(snapshots: readonly StandbySnapshot[]): string | undefined {
     if (!this.#dependencies.config.acceptStandbySnapshots) {
       return 'Not configured to accept StandbySnapshot';

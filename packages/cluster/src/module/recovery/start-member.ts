@@ -70,10 +70,7 @@ import { DISK_FULL_REASON, type Disk, type Peers, REPAIR_SUBJECT } from './start
 import { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
-/**
- * How many times a member may install another member's snapshots during one start. Without a limit, a disk that
- * corrupts each new copy would fill up with copies.
- */
+/** The maximum snapshot installations per start. Otherwise a disk that corrupts each copy would fill up with copies. */
 const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =
   'this archive does not verify the log. A power failure can lose acknowledged messages, unless the archive has ' +
@@ -100,7 +97,7 @@ interface StartDependencies {
   readonly serviceLink: ServiceLink;
 }
 
-/** @param connect polls the connection to the archive of this member. */
+/** Starts the member. @param connect polls the connection to the member's archive. */
 export function* startMember(
   dependencies: ModuleDependencies,
   { consensusSubscription, state, serviceAcks, serviceLink }: StartDependencies,
@@ -191,9 +188,7 @@ export function* startMember(
   }
 }
 
-/**
- * Completes when the member has a verified log and snapshots. @throws AeronError if nothing can repair its corruption.
- */
+/** Verifies the log and snapshots, and repairs them if needed. @throws AeronError if they can't be repaired. */
 function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
   const { archive, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
@@ -224,8 +219,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
         );
       }
       if (assessment.row === 'LOG_CORRUPT' && repairCause.kind === 'LOST') {
-        // The cause is stored because the next start may not find it again: the log may look intact by now, and its
-        // commit file can be lost too.
+        // Store the cause, because the next start may not detect it: the log may look intact by then.
         yield* memberFiles.storeInBackground({ repairCause });
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
@@ -246,11 +240,8 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
 }
 
 /**
- * A new service has no snapshot, so it can start only from the beginning of the log. A missing service would lose its
- * state with the next snapshots.
- *
- * @throws ConfigurationError if that beginning is gone, or a service is missing. The disk is intact then, and must not
- * be repaired.
+ * Checks the service count against the newest snapshot. A new service needs the log from its start, and a missing
+ * service would lose its state. @throws ConfigurationError, because the disk is intact and must not be repaired.
  */
 function checkServiceCount({ config, logger }: Disk, { entries, base }: InspectedDisk, { row }: DiskAssessment): void {
   const neededCount = snapshotServiceCount(entries.filter(({ isValid }) => isValid)) ?? 0;
@@ -348,10 +339,7 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
   return isComplete ? yield* inspect() : info;
 }
 
-/**
- * Stops the recordings of the log and the snapshots that a killed module left active. A recording has an end position
- * only when it has stopped.
- */
+/** Stops the recordings that a killed module left active, so that they have a stop position. */
 function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
   for (const { recordingId } of [...recordingLog.terms.slice(-1), ...recordingLog.snapshots]) {
     if ((yield* describeRecording(archive, recordingId))?.stopPosition === NULL_VALUE) {
@@ -360,7 +348,7 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
   }
 }
 
-/** Updates the member's files according to the assessment, once the member has decided to use the data on its disk. */
+/** Applies the assessment to the member's files, once the member has decided to use its disk. */
 function* acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnverified, unstoredTerm }: DiskAssessment): Task<void> {
   const { memberFiles, platform } = disk;
   const isRejoining = memberFiles.record.isRejoining || (isUnverified === true && canRepair(disk));
@@ -399,10 +387,7 @@ function* openLog(
   return { recording: new LogRecording(archive, recordingId, format, position), startPosition };
 }
 
-/**
- * Tells the operator if the configured term length or MTU differs from that of the recorded log. The setting then has
- * no effect, because the format of a recording never changes.
- */
+/** Logs if the configured term length or MTU is ignored, because the recorded log has a different one. */
 function explainOtherFormat({ config, logger }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
   const uri = ChannelUri.parse(config.logChannel);
   for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
@@ -417,10 +402,7 @@ function explainOtherFormat({ config, logger }: ModuleDependencies, { termBuffer
   }
 }
 
-/**
- * Invalidates the snapshots beyond the end of the log. They reflect entries that the log lost, and the log may continue
- * with different entries.
- */
+/** Invalidates the snapshots beyond the end of the log, because the log may continue with different entries. */
 function* invalidateLostSnapshots(
   { logger, memberFiles, recordingLog }: ModuleDependencies,
   stopPosition: number,

@@ -47,7 +47,7 @@ export class StartingMember {
   readonly #configurations: ConfigurationExchange;
   readonly #bootstrap: ClusterBootstrap;
   readonly #waitReporter: WaitReporter;
-  /** The last query of each member that waits for a reply, because this member is still listening. */
+  /** Each member's last query, while replies are deferred because this member is still listening. */
   readonly #openQueries = new Map<number, LogStateQuery>();
   #localReport: LocalReport = {};
   /** The replies to the last recovery probe. */
@@ -55,7 +55,7 @@ export class StartingMember {
   /** The latest term in which there was contact with a leader. */
   #leadershipTermId = NULL_VALUE;
   #leaderContactNs = Number.NEGATIVE_INFINITY;
-  /** The row of `planStart` that made the last decision. */
+  /** The `planStart` rule that made the last decision. */
   #row: StartRule | undefined;
 
   constructor(disk: Disk, peers: Peers) {
@@ -71,10 +71,7 @@ export class StartingMember {
     this.#waitReporter = new WaitReporter(disk);
   }
 
-  /**
-   * The format of the newest log that another member reported. An empty log does not count, because it may only reflect
-   * the settings of its member. Java members report no format.
-   */
+  /** The format of the newest non-empty log that another member reported. Java members report no format. */
   get logFormat(): LogFormat | undefined {
     return filterByIncarnation(this.#reports, this.#disk.memberFiles.record.incarnationId)
       .filter(({ logPosition, termBufferLength }) => logPosition > 0 && termBufferLength > 0)
@@ -104,14 +101,14 @@ export class StartingMember {
     this.endWait();
   }
 
-  /** Call it when the replies suffice. A copy that fails afterwards reports its own cause. */
+  /** Clears the reported wait. Call it once there are enough replies. */
   endWait(): void {
     this.#waitReporter.clear();
   }
 
   /**
-   * Completes when the member has listened long enough to be contacted by any cluster that lists its address. The task
-   * never completes if the member was notified that it must terminate.
+   * Waits for the bootstrap delay, so that any cluster that lists this member can contact it. It never completes if the
+   * member must terminate.
    */
   *listen(): Task<void> {
     const { exchangeState } = this.#peers;
@@ -170,10 +167,7 @@ export class StartingMember {
     }.bind(this);
   }
 
-  /**
-   * @param missingData what is missing on the disk; undefined if the member keeps its disk.
-   * @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start.
-   */
+  /** Runs `planStart`. @returns undefined while the member must wait. @throws ConfigurationError if it can't start. */
   decide(probeResult: ProbeResult<LogStateReport>, missingData: StartInfo['missingData']): Decision | undefined {
     const { config, memberFiles, membership } = this.#disk;
     const plan = planStart({
@@ -228,9 +222,8 @@ export class StartingMember {
   }
 
   /**
-   * Stores that a member of another cluster contacted this member. The resulting refusal to start must survive a
-   * restart: a supervisor restarts the member repeatedly, and during one of those starts the other cluster may be
-   * unreachable.
+   * Persists that another cluster contacted this member, so that it still refuses to start if that cluster is
+   * unreachable after a restart.
    */
   #storeForeignMember(): void {
     const { memberFiles } = this.#disk;

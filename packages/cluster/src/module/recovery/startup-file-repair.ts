@@ -30,10 +30,7 @@ export class StartupFileRepair {
   readonly #disk: Disk;
   readonly #copier: FileCopier;
   #lastFailure = '';
-  /**
-   * The data that was still missing after the last attempt. It is set only if the member that has the snapshots
-   * responded throughout that attempt.
-   */
+  /** The data still missing after the last attempt. Set only if the snapshots' source responded throughout. */
   #lastMissingData: string | undefined;
 
   /** @param intact the files that this member is known to have. */
@@ -88,8 +85,7 @@ export class StartupFileRepair {
       ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
     );
     const first = needed ?? incomplete[0];
-    // This message is compared with the message of the last attempt. It omits where each missing range ends, because a
-    // growing file has a different length in each snapshot.
+    // Summarise the missing data, to compare attempts. Range ends are omitted, because a growing file's length varies.
     const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
     if (first === undefined || (needed === undefined && hasFirstResponded && missingData === this.#lastMissingData)) {
       return true;

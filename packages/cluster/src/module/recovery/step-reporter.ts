@@ -23,7 +23,7 @@ export class StepReporter {
     this.#readiness = readiness;
   }
 
-  /** @param step undefined when startup is complete. */
+  /** Records the current startup step. @param step undefined when startup is complete. */
   onStep(step: string | undefined, nowNs: number): void {
     if (step !== this.#step || this.#readiness.hasFault) {
       this.#step = step;

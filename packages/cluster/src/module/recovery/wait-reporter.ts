@@ -12,10 +12,7 @@ import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'wait';
-/**
- * A reason is reported when this many probes in a row produced its code. The replies to a single probe come from
- * different moments, so together they may describe a state that never existed.
- */
+/** A reason is reported only after this many consecutive probes agree, because one probe is not a consistent view. */
 const PROBE_COUNT = 3;
 
 export class WaitReporter {
@@ -64,7 +61,7 @@ export class WaitReporter {
     }
   }
 
-  /** The steps that lose no data come first. */
+  /** Returns the advice for a wait, with the fixes that lose no data first. */
   #adviceFor(code: Wait['code'], repairCause: RepairCause | undefined): string[] {
     const { config, membership } = this.#dependencies;
     switch (code) {

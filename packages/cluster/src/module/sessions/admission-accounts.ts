@@ -6,9 +6,7 @@ import { CallerAccount, SessionAccount } from './fair-scheduler.ts';
 const INVALID_BYTE_WEIGHT = 16;
 const PENALTY_DECAY_BYTES = 16 * 1024;
 const MAX_PENALTY_BYTES = 64 * 1024 * 1024;
-/**
- * The minimum penalty of a caller after a rejection. It keeps the caller's messages under validation for some seconds.
- */
+/** The minimum penalty after a rejection. It keeps the caller's messages under validation for some seconds. */
 const REJECTION_PENALTY_BYTES = 64 * 1024;
 
 /**
@@ -42,7 +40,7 @@ export class AdmissionCaller extends CallerAccount {
     this.penaltyBytes = Math.max(this.penaltyBytes - length, 0);
   }
 
-  /** Call it once a second. It reduces the penalty, but only if the caller has stopped sending invalid requests. */
+  /** Decays the penalty, unless the caller is still sending invalid requests. Call it once a second. */
   review(): void {
     this.penaltyBytes = Math.max(this.penaltyBytes - (this.#hasNewPenalty ? 0 : PENALTY_DECAY_BYTES), 0);
     this.#hasNewPenalty = false;
@@ -55,14 +53,11 @@ export class AdmissionCaller extends CallerAccount {
  */
 export class AdmissionSession extends SessionAccount {
   declare readonly caller: AdmissionCaller;
-  /** It is `early` during an early validation, and `unverified` if that validation did not accept the message. */
+  /** The message's validation state. `unverified` means that an `early` validation did not accept it. */
   validation: 'none' | 'early' | 'unverified' | 'pending' | 'accepted' | 'rejected' = 'none';
   /** The query that asks the service about the message, while a validation is pending. */
   validationQueryId = 0;
-  /**
-   * If the message is a batch that is being split: the number of calls that remain, and the offset of the first
-   * remaining call.
-   */
+  /** For a batch that is being split: the number of remaining calls, and the offset of the first. */
   remainingCount = 0;
   remainingOffset = 0;
   /** Whether the disks were full when admission started to handle the message. */

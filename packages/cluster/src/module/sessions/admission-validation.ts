@@ -5,8 +5,8 @@
  * docs/internals/typed-services.md#validation.
  *
  * A validation waits until the service has applied all earlier entries, so a session would get only one large command
- * into each commit. Such a command therefore gets an early validation first. That does not wait, so it sees an older
- * state. It can accept the command, but only the ordinary validation can reject it.
+ * into each commit. Such a command therefore gets an early validation first. An early validation does not wait, so it
+ * sees an older state, and can only accept the command, not reject it.
  */
 import { needsSchemaValidation } from '@aeron/core/internal';
 import type { ServiceLink } from '../base/service-link.ts';
@@ -34,11 +34,7 @@ export class Validation {
     return this.#serviceLink.capabilities.validates && this.#queries.isPossible;
   }
 
-  /**
-   * Asks the service about the session's next message, if that is needed.
-   *
-   * @returns whether the message may enter the log now.
-   */
+  /** Starts a validation of the session's next message, if needed. @returns whether it may enter the log now. */
   mayAppend(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): boolean {
     const { validation, remainingCount, caller } = session;
     if (validation === 'none' && remainingCount === 0) {
@@ -60,7 +56,7 @@ export class Validation {
     this.#ask(session, incoming, 'validation', isDiskFull);
   }
 
-  /** @returns false if no session waits for this result. */
+  /** Records a validation result. @returns false if no session waits for it. */
   onResult(clusterSessionId: number, queryId: number, isAccepted: boolean): boolean {
     const session = this.#fairness.findSession(clusterSessionId);
     if (session?.validationQueryId !== queryId) {

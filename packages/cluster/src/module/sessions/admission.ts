@@ -70,11 +70,7 @@ export class Admission implements CostListener, DiversionListener {
     this.#fairness.endPass(fragmentCount);
   }
 
-  /**
-   * Offers a client's message for the log. Call it only on a leader that is appending.
-   *
-   * @returns false if the message must be delivered again.
-   */
+  /** Offers a client's message for the log, on an appending leader. @returns false if it must be redelivered. */
   offerMessage(incoming: IngressMessage): boolean {
     const session = this.#fairness.sessionOf(incoming);
     if (session === undefined) {
@@ -112,7 +108,7 @@ export class Admission implements CostListener, DiversionListener {
       return true;
     }
     const session = this.#fairness.findSession(incoming.clusterSessionId);
-    // With Java services a session has no window, so only the fragment limit keeps it from delaying the others.
+    // Don't batch for a penalised caller, or without an account (Java services), where no window limits the batch.
     if (session === undefined || session.caller.penaltyBytes > 0) {
       return true;
     }
@@ -163,7 +159,6 @@ export class Admission implements CostListener, DiversionListener {
     this.#fairness.checkDelay(nowNs, this.#queries.releasedId);
   }
 
-  /** See `FairAdmission.review`. */
   review(nowNs: number, isOpen: (clusterSessionId: number) => boolean): void {
     this.#fairness.review(nowNs, isOpen);
   }
@@ -175,8 +170,7 @@ export class Admission implements CostListener, DiversionListener {
     if (session === undefined) {
       return send() !== undefined;
     }
-    // A query that was throttled as a message may bypass the log later. Its progress must not carry over to the next
-    // message.
+    // Reset the progress from any earlier attempt to append this query as a message.
     session.validation = 'none';
     session.remainingCount = 0;
     const { scheduler } = this.#fairness;

@@ -21,10 +21,7 @@ import { StandbyNotifications } from '../recovery/standby-snapshots.ts';
 import { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
-/**
- * The maximum number of pending requests. There is a limit because each holds a publication even before it is
- * authenticated. Further requests are dropped, and their senders retry.
- */
+/** The maximum number of pending requests, each of which holds a publication. Further requests are dropped. */
 const MAX_PENDING = 16;
 
 interface RequestFields {
@@ -39,7 +36,7 @@ interface RequestFields {
 interface PendingBackupRequest {
   readonly name: 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot';
   readonly client: ConnectingClient;
-  /** @returns whether the request is done. */
+  /** Authenticates, authorises and serves a request, step by step. @returns whether it is done. */
   readonly serve: (client: ConnectingClient) => boolean;
 }
 
@@ -47,12 +44,9 @@ export class BackupRequests {
   readonly #dependencies: SessionDependencies;
   readonly #standby: StandbyNotifications;
   #pending: PendingBackupRequest[] = [];
-  /**
-   * The session id for the next request. These ids are negative, unlike the ids of clients. Each is unique, so that an
-   * authenticator can't confuse two senders.
-   */
+  /** The next request's session id. It is negative, unlike a client's, and unique, for the authenticator's sake. */
   #nextSessionId = -2;
-  /** A backup resends its query, and is logged only once. */
+  /** The response channel of the last logged backup, so that its repeated queries are logged only once. */
   #lastBackupChannel: string | undefined;
 
   constructor(dependencies: SessionDependencies) {
@@ -142,7 +136,7 @@ export class BackupRequests {
     }
   }
 
-  /** @returns whether the request is done. */
+  /** Authenticates, authorises and serves a request, step by step. @returns whether it is done. */
   #advance({ name, client, serve }: PendingBackupRequest): boolean {
     const { authorisationService, view } = this.#dependencies;
     const { correlationId, principal, rejection, sessionId: clusterSessionId } = client;
@@ -189,8 +183,7 @@ export class BackupRequests {
       term !== undefined &&
       // After a membership change, the response waits for the next term. Until then the change may be rolled back.
       membership.configuration.changeTermId < term.leadershipTermId &&
-      // The configuration is sent too, because `BackupResponse` does not include the roles of the members. A Java
-      // backup skips this message.
+      // Also send the configuration, because `BackupResponse` has no member roles. A Java backup skips it.
       stream.send('MemberConfiguration', configurationMessage(membership, view.isConfigurationCommitted, true)) &&
       stream.send('BackupOrigin', {
         correlationId,

@@ -21,9 +21,9 @@ import type { FairAdmission } from './fair-admission.ts';
 import type { WorkItem } from './fair-scheduler.ts';
 import { appendToLog, type IngressMessage, type Payload } from './ingress-message.ts';
 
-/** The cost estimate (the expected run time) of a kind of call that the service has never run. */
+/** The estimated run time of a kind of call that the service has never run. */
 const UNKNOWN_COST_NS = 50 * NS_PER_MS;
-/** A batch is split so that the service needs about this long for one entry, at most. */
+/** A batch is split so that the service needs at most about this long per entry. */
 const MAX_PART_NS = 25 * NS_PER_MS;
 
 /** Consecutive calls that go into one entry of the log. */
@@ -32,10 +32,7 @@ interface Part extends WorkItem {
   readonly end: number;
 }
 
-/**
- * @returns the time that the service is expected to need for the call at this offset, in ns; 0 if it has no cost
- * estimate.
- */
+/** Returns the estimated run time of the call at this offset, in ns, or 0 if there is no estimate. */
 export function costAt(
   { capabilities, callCosts }: ServiceLink,
   bytes: Uint8Array,
@@ -99,8 +96,8 @@ export class BatchSplitter {
   }
 
   /**
-   * Chooses the calls of a batch that go into the next entry. A malformed call stays in one part with all the bytes
-   * after it, and the service then rejects that part.
+   * Chooses the batch's calls for the next entry. A malformed call takes all remaining bytes, and the service rejects
+   * it.
    */
   #nextPart(session: AdmissionSession, bytes: Uint8Array, start: number, end: number, count: number): Part {
     const maxCount = Math.min(

@@ -35,7 +35,6 @@ export class ClientFrontend {
   readonly #requests: ClientRequests;
   readonly #unused: UnusedStreams;
 
-  /** @param trySnapshot see `ClientRequests`. */
   constructor(shared: SessionDependencies, given: ClientTargets, trySnapshot: () => boolean) {
     const { queries, changes, ingressJob, ...links } = given;
     const warnings = new PeerQuotas('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
@@ -84,8 +83,7 @@ export class ClientFrontend {
     if (isLeader || !this.readers.isServing) {
       this.ingress.open(isLeader);
     }
-    // `onBecomeLeader` must come after the ingress is opened. The media driver runs commands in order, so the ingress
-    // then listens before any client discovers this leader and sends its SETUP frame.
+    // Open the ingress first, so that it listens before any client discovers this leader and sends a SETUP frame.
     if (isLeader) {
       this.#open.onBecomeLeader(nowNs / NS_PER_MS, isStartup);
     }
@@ -104,7 +102,6 @@ export class ClientFrontend {
     this.#unused.review(nowNs, this.ingress);
   }
 
-  /** See `OpenClients.sendPendingEvents`. */
   sendPendingEvents(): void {
     this.#open.sendPendingEvents();
   }
@@ -122,8 +119,8 @@ export class ClientFrontend {
     this.#relayed.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
-      // The ingress is closed only after the clients are removed, because closing it reports its images as lost. The
-      // sessions of any clients that were still known would be closed when this member leads again.
+      // Close the ingress after dropping the clients. Its images are reported as lost, which would close their
+      // sessions.
       this.ingress.close();
     }
   }

@@ -36,12 +36,9 @@ import {
 import { ResponseStream } from './response-stream.ts';
 
 const NO_SESSION = -1;
-/**
- * How many clients beyond the session limit may wait for a response. Further requests are dropped, because each waiting
- * client costs a publication.
- */
+/** How many clients beyond the session limit may wait for a rejection. Each costs a publication. */
 const REJECTED_CLIENTS_MAX = 64;
-/** Like `REJECTED_CLIENTS_MAX`, but for the clients of one identity, so that other identities still get responses. */
+/** Like `REJECTED_CLIENTS_MAX`, but per identity, so that other identities still get responses. */
 const REJECTED_CLIENTS_OF_PEER_MAX = 16;
 const MAX_DETAIL_LENGTH = 1000;
 const NOT_LOGGABLE: Rejection = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
@@ -55,7 +52,7 @@ export class ConnectingClients {
   readonly #onOpened: (client: ConnectingClient) => void;
   readonly #sessions: PeerQuotas;
   readonly #requests: PeerQuotas;
-  /** During `poll`: for each identity, how many of the clients visited so far wait for the media driver. */
+  /** During `poll`: the number of pending publications seen so far, per identity. */
   readonly #addingCounts = new Map<Identity, number>();
   #clients: ConnectingClient[] = [];
 
@@ -96,9 +93,8 @@ export class ConnectingClients {
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const known = this.#clients.find((client) => client.isDuplicate(request));
     if (known !== undefined) {
-      // A duplicate request shows that the client still waits, so its deadline is extended. The exception is a client
-      // that was challenged. It may have missed the challenge, and can get another one only after its deadline has
-      // passed.
+      // A duplicate request extends the deadline, unless the client was challenged. It may have missed the challenge,
+      // and gets a new one only after the deadline.
       known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
       return;
     }
@@ -133,7 +129,7 @@ export class ConnectingClients {
     client?.onChallengeResponse(response.correlationId, encodedCredentials, imageId);
   }
 
-  /** @returns how many clients got their response. */
+  /** Advances the connecting clients. @returns how many got their final response. */
   poll(nowNs: number): number {
     if (this.#clients.length === 0) {
       return 0;
@@ -151,7 +147,7 @@ export class ConnectingClients {
     }
   }
 
-  /** @returns whether the client got its final response. */
+  /** Advances one client. @returns whether it got its final response. */
   #advance(client: ConnectingClient, nowNs: number): boolean {
     const { counters } = this.#dependencies;
     const { stream } = client;
@@ -190,8 +186,7 @@ export class ConnectingClients {
   }
 
   /**
-   * Whether the next publication for this identity must wait for its earlier ones. The media driver runs commands in
-   * order, so the clients of other identities would otherwise wait behind all of them.
+   * Whether this identity has too many pending publications, which would delay other identities in the driver's queue.
    */
   #mustDefer(identity: Identity): boolean {
     const earlier = this.#clients.filter(
@@ -220,7 +215,7 @@ export class ConnectingClients {
   }
 
   /**
-   * Whether another identity has a session. If not, the time spent on this identity's requests delays no other client.
+   * Whether another identity has a session. If not, this identity's requests delay nobody, and are not rate limited.
    */
   #hasOthers(identity: Identity): boolean {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
@@ -278,7 +273,7 @@ export class ConnectingClients {
     return isSent;
   }
 
-  /** @returns whether the session is in the log. */
+  /** Opens the client's session. @returns whether it was appended to the log. */
   #open(client: ConnectingClient, encodedPrincipal: Uint8Array, nowMs: number): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;
     const { correlationId, request } = client;
@@ -314,11 +309,7 @@ export class ConnectingClients {
     return true;
   }
 
-  /**
-   * Closes the client's previous session, but never the session of another client.
-   *
-   * @returns whether there is a free session slot for the client.
-   */
+  /** Closes the client's own previous session, if any. @returns whether there is a free session slot. */
   #makeRoom(clientInfo: string, principal: Uint8Array): boolean {
     const { sessions } = this.#dependencies.state;
     const old = replacedSession(clientInfo, sessions);
@@ -364,7 +355,7 @@ export class ConnectingClients {
   }
 }
 
-/** @returns the same channel if it is malformed, or is too long to add the parameter. */
+/** Sets the minimum term length. Returns the channel unchanged if it is malformed or too long. */
 function withShortestTerm(responseChannel: string): string {
   try {
     const uri = ChannelUri.parse(responseChannel);
@@ -398,8 +389,7 @@ export interface ConnectRequest {
   readonly imageId: number;
   readonly identity: Identity;
   /**
-   * The session id of the image on which the request arrived. This id does not identify the sender: a publication may
-   * choose its own id, and a UDP and an IPC publication may have the same id.
+   * The session id of the request's image. It does not identify the sender, because publications can choose their ids.
    */
   readonly ingressSessionId?: number;
   readonly clientInfo: string;

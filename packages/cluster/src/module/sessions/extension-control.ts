@@ -51,8 +51,7 @@ export function extensionControl(
 }
 
 /**
- * Checks that a message begins with an SBE header of the extension's own schema. Members and clients would mistake any
- * other message for a message of the cluster's protocol.
+ * Checks that a message has an SBE header of a non-cluster schema, so that it can't be mistaken for a cluster message.
  */
 function checkSchema(message: Uint8Array): void {
   checkArgument('message', message, Expect.bytes);

@@ -11,7 +11,7 @@ import { AdmissionCaller, AdmissionSession } from './admission-accounts.ts';
 import { FairScheduler, type ServiceRoute, type WorkItem } from './fair-scheduler.ts';
 import type { IngressMessage } from './ingress-message.ts';
 
-/** How much work the leader admits ahead of its services. During an overload, a light call waits about this long. */
+/** The maximum admitted but unfinished work, in service time. Under overload, a cheap call waits about this long. */
 const AHEAD_NS = 100e6;
 const REVIEW_INTERVAL_NS = 1e9;
 const MAX_NAMED_CALLERS = 4;
@@ -23,7 +23,7 @@ export class FairAdmission {
   readonly #serviceLink: ServiceLink;
   readonly #sessions = new Map<number, AdmissionSession>();
   readonly #callers = new Map<string, AdmissionCaller>();
-  /** The log position and the last query that each service has finished, by service id. */
+  /** The last log position that each service has finished, by service id. `#queryIds` has the last query ids. */
   readonly #logPositions: number[];
   readonly #queryIds: number[];
   /** The callers that had to wait since the last review. */
@@ -54,12 +54,7 @@ export class FairAdmission {
     this.#hasRequested = false;
   }
 
-  /**
-   * Finds or opens the account of the session that sent a message.
-   *
-   * @returns undefined if a service reports no costs, which is true of Java services. Then all messages pass
-   * immediately.
-   */
+  /** Finds or opens the sender's account. @returns undefined if a service reports no costs, as Java services don't. */
   sessionOf({ clusterSessionId, image, relayedFor }: IngressMessage): AdmissionSession | undefined {
     let session = this.#sessions.get(clusterSessionId);
     if (session === undefined && this.#serviceLink.reportsCosts) {
@@ -84,7 +79,7 @@ export class FairAdmission {
   /**
    * Charges a session for a message that is in flight to the services.
    *
-   * @param place the log position after the message, or the id of the query.
+   * @param positionOrQueryId the log position after the message, or the id of the query.
    * @param canProbe whether `checkDelay` can see when this message reaches the services.
    */
   onAdmitted(session: AdmissionSession, load: WorkItem, route: ServiceRoute, place: number, canProbe: boolean): void {
@@ -95,7 +90,7 @@ export class FairAdmission {
     this.scheduler.onAdmitted(session, load, route, place);
   }
 
-  /** Checks whether the message that is being timed has reached the services. If so, it records the message's delay. */
+  /** Records the sampled message's delay once it has reached the services. */
   checkDelay(nowNs: number, releasedQueryId: number): void {
     const probe = this.#probe;
     if (probe === undefined) {
@@ -137,7 +132,7 @@ export class FairAdmission {
     return this.scheduler.throttled.size > 0;
   }
 
-  /** Once a second, it updates the counters, and removes the accounts that are no longer needed. */
+  /** Once a second, updates the counters and removes unused accounts. */
   review(nowNs: number, isOpen: (clusterSessionId: number) => boolean): void {
     if (nowNs < this.#reviewAtNs) {
       return;
@@ -162,8 +157,8 @@ export class FairAdmission {
   }
 
   /**
-   * Updates the counters of admission. The label of `throttledCallers` names the callers with the most work. It
-   * contains no numbers, because each new label would be a new metric series.
+   * Updates the counters. The `throttledCallers` label names the heaviest callers, without numbers, to limit metric
+   * series.
    */
   #updateCounters(): void {
     const { throttledCallers, admittedWork } = this.#dependencies.counters;

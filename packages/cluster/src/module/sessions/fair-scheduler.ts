@@ -14,47 +14,39 @@
 import { NS_PER_MS } from '@aeron/core/internal';
 
 /**
- * A caller may exceed its fair share by this much service time, so that callers with cheap calls do not alternate after
- * every call.
+ * The service time by which a caller may exceed its fair share, so that cheap callers don't alternate on every call.
  */
 const FAIR_SHARE_SLACK_NS = 2 * NS_PER_MS;
 /**
- * A caller gets little more than its slack in one pass over the ingress, and each waiting session makes a pass longer.
- * So the slack grows with the number of waiting sessions while the service is underutilised. Otherwise a caller with
- * hundreds of sessions would leave the service idle.
+ * While the service is underutilised, the slack grows by this much per waiting session. A caller gets about one slack
+ * per ingress pass, and many sessions make a pass slow, which would leave the service idle.
  */
 const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
 const MAX_SLACK_NS = 50 * NS_PER_MS;
 /** An account is overdue when it has waited this long without any in-flight work. */
 const OVERDUE_NS = 1000 * NS_PER_MS;
-/** The part of the service's time that aging may give to the overdue accounts of one queue together. */
+/** The fraction of the service's time that aging may grant to the overdue accounts of one queue. */
 const AGING_FRACTION = 0.25;
-/** That share accumulates for this long, so that several cheap messages can use it in one pass. */
+/** The aging budget accumulates for up to this long, so that several cheap messages can use it in one pass. */
 const AGING_BURST_NS = 200 * NS_PER_MS;
 /** The estimate for a session whose calls have not been measured yet. */
 const INITIAL_CALL_NS = 5 * NS_PER_MS;
 const INITIAL_WINDOW = 2;
 /**
- * The minimum number of calls that a session may have in flight once its calls have been timed, and likewise for a
- * caller. A service reports its progress only after several messages, so a smaller window would fill up and stall.
+ * The minimum in-flight window of a measured session, and of a caller. A service reports progress only after several
+ * messages, so a smaller window would stall.
  */
 const SESSION_WINDOW = 16;
 const CALLER_WINDOW = 32;
 /** A window shrinks when it was not used for this long. */
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
-/**
- * A window holds this much work, in service time, to keep a service busy. The work that is still passing through the
- * log is additional.
- */
+/** The service time that a window must hold to keep a service busy, excluding work still in transit through the log. */
 const BUSY_NS = 10 * NS_PER_MS;
-/**
- * A window holds enough work for this many times the measured delay. The measurement covers only the path to the
- * services. The return path and the wake-ups in both directions each add a similar delay.
- */
+/** A window covers this many times the measured one-way delay, to allow for the return path and both wake-ups. */
 const DELAYS_PER_WINDOW = 4;
 const PEAK_DECAY = 0.9;
 const MAX_DELAY_NS = 500 * NS_PER_MS;
-/** The time that is charged for a byte. It stands for network and disk, at 250 MB/s. */
+/** The service time charged per byte, which models network and disk at 250 MB/s. */
 const BYTE_NS = 4;
 const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
 
@@ -67,7 +59,7 @@ class Account {
   /** Calls that are admitted and not done, and their estimated time. */
   inFlightCount = 0;
   inFlightNs = 0;
-  /** The estimated time for the waiting message. For a caller, that is the message of its first waiting session. */
+  /** The estimated cost of the waiting message. For a caller, it is that of its first waiting session. */
   pendingNs = 0;
   /** The service time by which the account may exceed its fair share before its time slice ends. */
   slackNs = FAIR_SHARE_SLACK_NS;
@@ -75,15 +67,12 @@ class Account {
   overdueAtNs = Number.POSITIVE_INFINITY;
   /** Whether aging promoted the account for its next message. */
   isPromoted = false;
-  /** The highest value of `inFlightCount` that the account has reached, in this period and in the previous period. */
+  /** The peak `inFlightCount` of the current period. `#previousPeakCount` is that of the previous period. */
   #peakCount = 0;
   #previousPeakCount = 0;
   #periodEndNs = 0;
 
-  /**
-   * Returns the window that the account currently qualifies for. That is twice the highest number of unfinished calls
-   * that the account has recently had.
-   */
+  /** Returns the account's adaptive window: twice its recent peak of in-flight calls. */
   adaptiveWindow(nowNs: number, periodNs: number): number {
     if (nowNs >= this.#periodEndNs) {
       this.#previousPeakCount = nowNs < this.#periodEndNs + periodNs ? this.#peakCount : 0;
@@ -107,16 +96,14 @@ class Account {
   }
 }
 
-/** Schedules the callers, or among the sessions of one caller. */
+/** A fair queue of callers, or of the sessions of one caller. */
 class FairQueue {
   /** The virtual time of the queue. An account in the queue counts as having used at least this much service time. */
   clockNs = 0;
-  /** The lowest total time that any waiting account will have used after its next message. */
+  /** The minimum virtual finish time of the waiting accounts: their used time after their next message. */
   minFinishNs = Number.POSITIVE_INFINITY;
   #lowestNs = Number.POSITIVE_INFINITY;
-  /**
-   * Until this time, aging has used up its share. Each queue has a separate share, so no caller can use up another's.
-   */
+  /** The queue's aging budget is exhausted until this time. Each queue has its own budget. */
   #nextAgingAtNs = Number.NEGATIVE_INFINITY;
 
   clear(): void {
@@ -145,8 +132,8 @@ class FairQueue {
   }
 
   /**
-   * Promotes an overdue account, and discards the time that it used beyond its share. The other accounts keep their
-   * time slices, because a pass over many sessions is costly and must be able to admit many messages.
+   * Promotes an overdue account by forgiving the time that it used beyond its share. Other accounts keep their time
+   * slices, so that a costly pass can still admit many messages.
    */
   promoteIfOverdue(account: Account, nowNs: number): void {
     if (account.inFlightCount === 0) {
@@ -173,7 +160,7 @@ export class SessionAccount extends Account {
   readonly caller: CallerAccount;
   /** The average service time of the session's recent calls. */
   callNs: number;
-  /** The sum of the cost estimates (expected run times) of the session's calls that are in flight. */
+  /** The total estimated run time of the session's in-flight calls. */
   estimatedNs = 0;
   /** The last pass in which the session was throttled. */
   throttledPass = 0;
@@ -207,9 +194,7 @@ export class SessionAccount extends Account {
 /** A message or a query, with the values that admission needs. */
 export interface WorkItem {
   readonly callCount: number;
-  /**
-   * The sum of the cost estimates (expected run times) of the message's calls; 0 if the service reports no estimates.
-   */
+  /** The total estimated run time of the message's calls, or 0 if the service reports no estimates. */
   readonly estimatedNs: number;
   readonly length: number;
   /** Whether each call is a separate entry. Then `length` is the length of all these entries in the log. */
@@ -225,10 +210,7 @@ interface AdmittedItem extends WorkItem {
   next: AdmittedItem | undefined;
 }
 
-/**
- * Returns how many calls of a work item are done at a position. A service can report from within a batch. That counts
- * proportionally, so that the estimate rises immediately if the calls turn out to be costly.
- */
+/** Returns how many of an item's calls are done at a position. A position within a batch counts proportionally. */
 function doneCountOf({ callCount, isBatch, length, position: end }: AdmittedItem, position: number): number {
   if (position >= end) {
     return callCount;
@@ -254,16 +236,10 @@ export class FairScheduler {
   #inFlightBytes = 0;
   #nowNs = 0;
   #pass = 0;
-  /**
-   * How long a message takes to reach the services. It is added to the limit on in-flight work, because work that is
-   * still in transit does not keep the services busy.
-   */
+  /** The delay until a message reaches the services. It is added to the in-flight limit, to cover work in transit. */
   #delayNs = 0;
   #lastDelayNs = 0;
-  /**
-   * The highest recent value of `#delayNs`. A window must hold enough work for this long, or a service on a busy
-   * machine would run out of work.
-   */
+  /** The recent peak of `#delayNs`. A window must cover it, or a service on a busy machine would run out of work. */
   #peakDelayNs = 0;
 
   constructor(maxInFlightNs: number) {
@@ -280,10 +256,7 @@ export class FairScheduler {
     }
   }
 
-  /**
-   * Call it after a pass that admitted no message. A session that offered nothing in that pass no longer waits, so it
-   * is removed from the queue, where it would block others.
-   */
+  /** Removes the waiting sessions that offered nothing in this pass, so that they don't block others. */
   removeInactive(): void {
     for (const session of this.throttled) {
       if (session.throttledPass !== this.#pass) {
@@ -292,25 +265,18 @@ export class FairScheduler {
     }
   }
 
-  /**
-   * Returns the session's window, as a number of calls. The window sets two limits: how many of the session's calls may
-   * be admitted but unfinished when it adds a message, and how many calls that message may contain.
-   */
+  /** Returns the session's window: the limit on its in-flight calls, and on the calls in one message. */
   windowOf(session: SessionAccount): number {
     if (!session.isMeasured) {
       return INITIAL_WINDOW;
     }
-    // The window grows by the unfinished work of the other sessions. Otherwise this session would get less service time
-    // than they do.
+    // Add the other sessions' in-flight work, or this session would get less service time than they do.
     const usefulNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.inFlightNs - session.inFlightNs;
     const adaptive = session.adaptiveWindow(this.#nowNs, this.#periodNs());
     return Math.max(SESSION_WINDOW, Math.min(adaptive, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
   }
 
-  /**
-   * Returns how many more calls may share the time slice in which a session was just admitted. They fit into the
-   * remaining windows and capacity, and into the session's and the caller's time slice.
-   */
+  /** Returns how many more calls of a just-admitted session fit into its windows, its time slice and the capacity. */
   maxBatchSize(session: SessionAccount): number {
     const { caller } = session;
     const callerWindow = Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()));
@@ -320,10 +286,7 @@ export class FairScheduler {
     return Math.min(this.windowOf(session) - session.inFlightCount, callerWindow - caller.inFlightCount, fittingCount);
   }
 
-  /**
-   * Whether a waiting session must keep waiting, whatever its message costs. If so, its cost need not be estimated
-   * again.
-   */
+  /** Whether a waiting session must keep waiting regardless of its message's cost, which then needs no estimate. */
   staysThrottled(session: SessionAccount): boolean {
     const staysThrottled =
       this.throttled.size > 0 && this.throttled.has(session) && !(this.#hasRoom() && this.#isWithinWindows(session));
@@ -333,23 +296,18 @@ export class FairScheduler {
     return staysThrottled;
   }
 
-  /**
-   * Whether the session's message may go to the services now. If not, the session counts as waiting until `onAdmitted`.
-   */
+  /** Whether the session's message may be admitted now. If not, the session is throttled until `onAdmitted`. */
   mayAdmit(session: SessionAccount, { callCount, estimatedNs, length }: WorkItem): boolean {
     const { caller } = session;
     session.pendingNs = Math.max(callCount * session.callNs, estimatedNs) + length * BYTE_NS;
-    // A caller's time slice is sized for the message of its first waiting session. A promoted session's message can
-    // cost more and would never fit, so its cost is excluded from this check. The caller is still charged for it.
+    // Exclude a promoted session's cost from the caller check, because the caller's time slice is sized for its first
+    // waiting session and might never fit it. The caller is still charged.
     const isCallerEligible = this.#line.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
     const isSessionEligible = caller.line.isEligible(session, session.pendingNs) && isCallerEligible;
     return (isSessionEligible && this.#hasRoom() && this.#isWithinWindows(session)) || this.throttle(session);
   }
 
-  /**
-   * Marks the session as waiting. Call it if the session's message may be admitted, but the route to the services is
-   * back pressured.
-   */
+  /** Marks the session as waiting, for example because the route to the services is back pressured. */
   throttle(session: SessionAccount): false {
     session.throttledPass = this.#pass;
     this.throttled.add(session);
@@ -398,10 +356,7 @@ export class FairScheduler {
     }
   }
 
-  /**
-   * Records a measured delay. The lower of the last two measurements is used, so that one slow sync does not cause more
-   * work to be admitted.
-   */
+  /** Records a delay. It uses the minimum of the last two, so that one slow sync does not raise the in-flight limit. */
   onDelay(delayNs: number): void {
     this.#delayNs = Math.min(delayNs, this.#lastDelayNs, MAX_DELAY_NS);
     this.#lastDelayNs = delayNs;
@@ -486,8 +441,8 @@ export class FairScheduler {
   }
 
   /**
-   * Applies the session's new cost estimate to its calls that are admitted but not yet done. So a caller whose calls
-   * become costly is stopped immediately.
+   * Recomputes the cost of the session's in-flight calls, so that a caller whose calls become costly is throttled
+   * early.
    */
   #updateInFlightCost(session: SessionAccount): void {
     const changeNs =

@@ -6,14 +6,11 @@
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 
-/** Fewer uncommitted entries than this don't count as load, so nothing waits for them. */
+/** The minimum number of uncommitted entries for which the ingress waits. */
 const MIN_ENTRY_COUNT = 128;
-/** A batch of this length gains little from growing. The next one is replicated concurrently. */
+/** The ingress does not wait for a batch of this length or more, because a larger one would gain little. */
 const FULL_BATCH_LENGTH = 1024 ** 2;
-/**
- * The maximum wait. It exceeds the commit latency on a busy machine. With distant members or slow disks, several
- * batches are in flight at the same time.
- */
+/** The maximum wait. It exceeds a busy machine's commit latency; with higher latency, several batches are in flight. */
 const MAX_WAIT_NS = 25 * NS_PER_MS;
 
 interface AppendedLog {
@@ -27,13 +24,12 @@ export class GroupCommit {
   /** The end of the batch for whose commit the ingress waits; 0 if it does not wait. */
   #awaitedPosition = 0;
   /**
-   * Where the current batch begins, as a position and as a number of entries. A new batch begins whenever the commit
-   * passes that position, so a batch holds no committed entry.
+   * The start of the current batch, as a position and an entry count. It is reset when the commit position passes it.
    */
   #startPosition = 0;
   #startCount = 0;
 
-  /** Whether the leader leaves its ingress unread now. */
+  /** Whether the leader must postpone reading its ingress. */
   mustWait(nowNs: number, commitPosition: number, log: AppendedLog): boolean {
     if (commitPosition > this.#startPosition || commitPosition >= log.endPosition) {
       this.#startPosition = log.endPosition;

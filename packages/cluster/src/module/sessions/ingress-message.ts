@@ -18,7 +18,7 @@ export interface IngressMessage extends Payload {
   readonly relayedFor?: string;
 }
 
-/** @returns the log position after the entry; undefined if the log is back pressured. */
+/** Appends a message. @returns the log position after it, or undefined on back pressure. */
 export function appendToLog(
   { clusterClock, publisher, view }: SessionDependencies,
   clusterSessionId: number,

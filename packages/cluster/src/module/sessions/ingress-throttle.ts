@@ -6,9 +6,8 @@
  */
 
 /**
- * The leader waits for a voter only if that voter lags by more than this many bytes. In a log with small term buffers,
- * a voter falls out of the live log before it lags this far. For such a log, the leader could never wait long enough to
- * make a difference.
+ * The minimum lag for which the leader waits. With small term buffers a voter leaves the live log before it lags this
+ * far, which disables the throttle, because it could not wait long enough to help.
  */
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** The leader does not wait for a voter that has recorded nothing for this long. */
@@ -23,10 +22,7 @@ export class IngressThrottle {
   #position = -1;
   #movedNs = 0;
   #isWaiting = false;
-  /**
-   * Whether a voter has used up the waiting time, and so counts as permanently slow. The leader does not wait for it
-   * again until it has caught up.
-   */
+  /** Whether a voter used up the waiting budget. The leader then stops waiting until that voter has caught up. */
   #isDisabled = false;
 
   /**

@@ -40,10 +40,7 @@ import type { Readers } from './readers.ts';
 import type { RelayedClients } from './relayed-clients.ts';
 import type { UnusedStreams } from './unused-streams.ts';
 
-/**
- * A peer may exceed its limit on reassembly memory by one message of this length. The limit for all peers together
- * allows for that.
- */
+/** The extra reassembly memory for all peers together, because a peer may exceed its limit by one such message. */
 const MAX_BUFFER_BYTES = 32 * 1024 * 1024;
 const SUBJECT = 'ingress';
 const RETRY_DELAY_NS = 1_000_000_000;
@@ -67,7 +64,6 @@ export class Ingress {
   readonly #job: Job;
   #streams: IngressStream[] = [];
 
-  /** @param job the job that calls `poll`. */
   constructor(dependencies: ModuleDependencies, requests: ClientRequests, job: Job) {
     this.#dependencies = dependencies;
     this.#requests = requests;
@@ -100,7 +96,6 @@ export class Ingress {
     this.#job.wake();
   }
 
-  /** @returns the number of fragments read. */
   poll(nowNs: number): number {
     const { ingressFragmentLimit } = this.#dependencies.config;
     let count = this.#requests.beginPass(nowNs);
@@ -155,8 +150,7 @@ export class Ingress {
         this.#dependencies.readiness.clear(SUBJECT);
       }
     } catch (error) {
-      // The subscription is retried: the port may be in use only for a moment, and a leader without ingress serves no
-      // client.
+      // Retry the subscription, because the port may be in use only briefly.
       stream.pending = undefined;
       stream.retryAtNs = nowNs + RETRY_DELAY_NS;
       this.#dependencies.onError(toError(error));
@@ -203,10 +197,7 @@ interface RequestTargets {
 
 /** Handles each message from a client. */
 export class ClientRequests {
-  /**
-   * Whether the member has left one term and has not started the next. In this state, a member reads its ingress only
-   * if it is a standby. The standby then knows no leader to which it could redirect a client.
-   */
+  /** Whether the member is between terms. Only a standby reads its ingress then, and has no leader to redirect to. */
   isBetweenTerms = false;
   readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
@@ -224,9 +215,7 @@ export class ClientRequests {
   /** Whether a throttled image may still have unread messages. */
   #hasBacklog = false;
 
-  /**
-   * @param trySnapshot requests a snapshot as an operator would. It returns false if another request is still pending.
-   */
+  /** @param trySnapshot requests a snapshot, and returns false if another request is pending. */
   constructor(
     dependencies: ClientDependencies,
     { admission, changes, connecting, open, queries, readers, relayed, unused }: RequestTargets,
@@ -295,23 +284,13 @@ export class ClientRequests {
     } satisfies IngressHandlers);
   }
 
-  /**
-   * Starts a pass over the ingress, and offers the gateways' waiting messages for admission. Call it before the images
-   * are read.
-   *
-   * @returns how many of these messages were admitted.
-   */
+  /** Starts an ingress pass, and offers the gateways' queued messages. @returns how many were admitted. */
   beginPass(nowNs: number): number {
     this.#admission.beginPass(nowNs);
     return this.#relayed.busyLanes.size > 0 ? this.#relayed.pollLanes() : 0;
   }
 
-  /**
-   * Ends a pass over the ingress. Call it after the images were read.
-   *
-   * @returns whether a message is waiting. If so, the caller must keep polling the ingress, because the wait can end
-   * without a wake-up.
-   */
+  /** Ends an ingress pass. @returns whether a message is waiting, in which case the caller must keep polling. */
   endPass(fragmentCount: number): boolean {
     if (this.#hasBacklog && fragmentCount < this.#dependencies.config.ingressFragmentLimit) {
       this.#hasBacklog = this.#open.onIngressRead();
@@ -348,7 +327,7 @@ export class ClientRequests {
     this.#readers.open.onIngressLost(imageId);
   }
 
-  /** @returns ABORT if the message has to wait: then it is delivered again. */
+  /** Handles a session message. @returns ABORT if it must be redelivered. */
   #onSessionMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     const { platform, publisher, state, view } = this.#dependencies;
     const { leadershipTermId, clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
@@ -391,8 +370,7 @@ export class ClientRequests {
   }
 
   /**
-   * Rejects a message that is too large for the log. It closes the session, because the session's later messages would
-   * otherwise follow a gap.
+   * Rejects a message that is too large for the log, and closes its session, whose later messages would follow a gap.
    */
   #rejectTooLong(clusterSessionId: number, length: number): void {
     const { onError, publisher, state } = this.#dependencies;
@@ -433,10 +411,7 @@ export class ClientRequests {
     return false;
   }
 
-  /**
-   * Binds a session that an earlier leader opened to an ingress image. The first image whose sender may continue the
-   * session gets it.
-   */
+  /** Binds a session from an earlier leader to the first ingress image whose sender may continue it. */
   #tryBind(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
     const isFree = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;
@@ -505,10 +480,7 @@ export class ClientRequests {
     return role === 'member' ? undefined : this.#denialReason('MemberRequest', 'CHANGE_MEMBERS', principal, header);
   }
 
-  /**
-   * @param known the principal of the session, if this leader has it.
-   * @returns why the request is not authorised; undefined if it is.
-   */
+  /** Returns why the request is not authorised, or undefined if it is. */
   #denialReason(
     request: IngressRequestName,
     name: string,
@@ -518,8 +490,7 @@ export class ClientRequests {
     const { authenticator, authorisationService } = this.#dependencies;
     const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
     const principal = known ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
-    // An unknown principal is rejected. If it were passed as an empty one, it would evade a rule that forbids something
-    // to a specific principal.
+    // Reject an unknown principal, because passing an empty one would evade rules that deny specific principals.
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
       return 'The leader knows this session only from a snapshot, which has no principal: reconnect';
     }

@@ -40,9 +40,8 @@ const ALREADY_RESPONDED = {
 } as const;
 
 /**
- * Roughly how long a stream takes to detect that its sender has died. A client whose event loop is blocked gets extra
- * time only if the session timeout is at least this long. With a shorter timeout, the leader could not distinguish a
- * blocked client from a dead one.
+ * Roughly how long a stream takes to detect a dead sender. A blocked client gets extra time only if the session timeout
+ * is at least this long, because otherwise it can't be distinguished from a dead one.
  */
 const STREAM_TIMEOUT_NS = 10e9;
 
@@ -62,7 +61,7 @@ interface OpenClient {
    */
   imageId: number | undefined;
   readonly pendingEvent: PendingEvent;
-  /** The client as it was when it requested the session. Absent if the session was opened in an earlier term. */
+  /** The client's original connect request, for detecting retries. Absent for a session from an earlier term. */
   readonly opener?: Pick<ConnectingClient, 'isDuplicate'>;
 }
 
@@ -102,8 +101,8 @@ export class OpenClients {
   /** The ingress images in which a message was throttled since the last poll. */
   readonly #throttledImages = new Set<Image>();
   /**
-   * The throttled images whose sender was seen alive. For these images, an `activeTransportCount` of 0 means that the
-   * sender has died. For other images it proves nothing, because the count is also 0 for a new image and for IPC.
+   * The throttled images whose sender was seen alive. Only for these does an `activeTransportCount` of 0 mean that the
+   * sender died; it is also 0 for new and IPC images.
    */
   readonly #liveImages = new WeakSet<Image>();
   /** The images that have not been read to their end since they were first throttled. */
@@ -144,18 +143,17 @@ export class OpenClients {
   }
 
   /**
-   * Handles a connect request that has already opened a session. If the OK event was sent, it has either crossed the
-   * request or was lost. So it is followed by a CLOSED event that names no session. A client that has its session skips
-   * that event, and a client that still waits makes a new request. A second OK event would hide from such a client that
-   * it may also have missed the first messages of the services.
+   * Handles a retried connect request whose session is already open. If the OK event was sent, it was delayed or lost,
+   * so this sends a CLOSED event without a session id. A client that has its session ignores it; any other starts over.
+   * Resending OK would hide that the client may also have missed service messages.
    *
-   * @returns false if the request is a new one.
+   * @returns false if the request is not a retry.
    */
   tryRespondToRetry(request: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
     for (const [clusterSessionId, { opener, stream }] of this.#clients) {
       if (opener?.isDuplicate(request)) {
         if (!this.#pendingEvents.has(clusterSessionId)) {
-          // A failed send needs no retry, because a client that still waits retries.
+          // A failed send needs no retry, because the client resends its request.
           const event = { ...ALREADY_RESPONDED, correlationId: request.correlationId };
           stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
         }
@@ -203,10 +201,7 @@ export class OpenClients {
     }
   }
 
-  /**
-   * Records that the next message of an image has to wait. The keep-alives of all its sessions wait behind that
-   * message.
-   */
+  /** Records that an image is throttled, which also delays the keep-alives of all its sessions. */
   onThrottled(image: Image): void {
     this.#throttledImages.add(image);
     const backlog = this.#backlogs.get(image);
@@ -217,11 +212,7 @@ export class OpenClients {
     }
   }
 
-  /**
-   * Call it when each ingress image has been read to its end or throttled.
-   *
-   * @returns whether any image still has a backlog.
-   */
+  /** Call it once each ingress image is drained or throttled. @returns whether any still has a backlog. */
   onIngressRead(): boolean {
     for (const [image, backlog] of this.#backlogs) {
       if (!backlog.isHeld) {
@@ -232,7 +223,7 @@ export class OpenClients {
     return this.#backlogs.size > 0;
   }
 
-  /** A client still uses a closed session, so the close notice is sent again. */
+  /** Resends the close notice to a client that still uses a closed session. */
   onClosedSessionUsed(clusterSessionId: number, sender: Identity, nowMs: number): void {
     const session = this.#dependencies.state.sessions.former(clusterSessionId);
     const hasNotice = (): boolean =>
@@ -375,8 +366,8 @@ export class OpenClients {
   }
 
   /**
-   * Whether a client's keep-alive may be waiting unread in this image. Only a backlog that has lasted long counts.
-   * Short backlogs are frequent, so counting them would keep the session of a dead client open indefinitely.
+   * Whether a keep-alive may be stuck in this image's backlog. Short backlogs don't count, or a dead client's session
+   * could stay open indefinitely.
    */
   #mayDelayKeepAlives(image: Image, nowMs: number): boolean {
     const backlog = this.#backlogs.get(image);

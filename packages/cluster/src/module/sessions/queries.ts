@@ -15,10 +15,7 @@ import type { MemberLinks } from '../peers/member-links.ts';
 const QUERY_HEADER_LENGTH = SessionQueryFlyweight.computeLength(0);
 const NO_PAYLOAD = new Uint8Array(0);
 
-/**
- * A validation only asks the service whether the payload may enter the log. An early one does not wait for earlier
- * entries.
- */
+/** Why a query is sent. `validation` asks whether the payload may enter the log; `early` does so without waiting. */
 type Purpose = 'query' | 'validation' | 'early';
 
 interface ClientQuery {
@@ -45,10 +42,7 @@ interface QueryLinks {
 }
 
 export interface DiversionListener {
-  /**
-   * Called when a query will not reach the services as a query, because it was dropped or appended to the log like a
-   * message.
-   */
+  /** Called when a query is dropped or appended to the log, instead of being sent to the services. */
   onDiverted(queryId: number): void;
 }
 
@@ -66,7 +60,8 @@ export class Queries {
     this.#dependencies = dependencies;
     this.#links = links;
     this.rules = new ReadRules(settings, dependencies.view, (memberId, message) => {
-      // A validation can wait here while the cluster has a Java member, which does not know this message.
+      // Send no read heartbeat in a cluster with Java members, which don't know it. Validations can still be queued
+      // then.
       if (message.type !== 'ReadHeartbeat' || !links.hasJavaPeer()) {
         links.links.send(memberId, message);
       }
@@ -113,10 +108,7 @@ export class Queries {
     return queryId;
   }
 
-  /**
-   * Handles another member's message about reads. A standby's request for the read position is dropped if the queue is
-   * full, because the standby retries soon.
-   */
+  /** Handles a peer's read message. A read position request is dropped if the queue is full; the standby retries. */
   onMessage(message: ReadMessage | ReadPositionRequest): void {
     const { publisher, view } = this.#dependencies;
     if (message.type !== 'ReadPositionRequest') {
@@ -150,9 +142,9 @@ export class Queries {
   };
 
   /**
-   * Takes a waiting query out of the read barrier once a Java member has appeared. Such a member acknowledges no read
-   * heartbeat, so the query might never get its quorum. A validation continues without the quorum, because a client
-   * does not treat a rejection before the log as final if it also sent the request to another leader.
+   * Removes a query from the read barrier once a Java member appears, because it acknowledges no read heartbeats.
+   * Queries go through the log instead. Validations proceed without a quorum, which is safe because a client does not
+   * treat such a rejection as final if it also sent the request to another leader.
    */
   #divert(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;

@@ -20,7 +20,7 @@ import { ConnectingClients } from './connecting-clients.ts';
 import type { IngressMessage } from './ingress-message.ts';
 import { OpenClients } from './open-clients.ts';
 
-/** The maximum number of pending read position requests. The member sends one request in each heartbeat interval. */
+/** The maximum number of pending read position requests. One is sent per heartbeat interval. */
 const MAX_OPEN_ROUNDS = 64;
 
 export interface ReaderLinks {
@@ -42,10 +42,7 @@ export class Readers {
   readonly #rejected = new WeakSet<Image>();
   /** When each recent request for a read position was sent, by its round number. */
   readonly #sentAtMs = new Map<number, number>();
-  /**
-   * The number of the last request for a read position. It starts at a random value, so that a late response meant for
-   * an earlier process matches no request.
-   */
+  /** The last request's round number. It starts at random, so that late responses to an earlier process don't match. */
   #round = 0;
   #requestAtNs = Number.NEGATIVE_INFINITY;
   /**
@@ -65,8 +62,7 @@ export class Readers {
   }
 
   /**
-   * Starts to serve readers if this member may. Call it after each election. That is often enough, because every change
-   * of the member's role ends a term.
+   * Starts serving readers if this member is a standby. Call it after each election, as each role change causes one.
    */
   onElectionCompleted(): void {
     if (!this.isServing && this.#mayServe) {
@@ -95,8 +91,8 @@ export class Readers {
   }
 
   /**
-   * Tells the services which log position was current at which time. If the stream to the services is full, the message
-   * is dropped. That is safe: until the next such message, the services only overestimate the age of their state.
+   * Tells the services which log position was current at which time. Dropping this message on back pressure is safe,
+   * because the services then only overestimate their staleness.
    */
   onReadPosition({ round, logPosition }: ReadPosition): void {
     const timeMs = this.#sentAtMs.get(round);
@@ -114,7 +110,7 @@ export class Readers {
     return this.#sessions.isOpen(clusterSessionId);
   }
 
-  /** @returns false if the query has to wait. */
+  /** Handles a reader's message. @returns false if it must be redelivered. */
   onSessionMessage(incoming: IngressMessage, timestamp: number): boolean {
     const { clusterSessionId, image, buffer, offset, length } = incoming;
     const { platform, warn } = this.#dependencies;
@@ -135,7 +131,7 @@ export class Readers {
     return true;
   }
 
-  /** @returns whether the session is open, and belongs to the publication that sent on this image. */
+  /** Records activity. @returns whether the session is open and belongs to this image. */
   onActivity(clusterSessionId: number, image: Image): boolean {
     const nowMs = this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
     if (!this.#sessions.isOpen(clusterSessionId)) {
@@ -195,8 +191,7 @@ export class Readers {
     if (this.isServing && nowNs >= this.#requestAtNs && leaderMemberId >= 0) {
       const round = ++this.#round;
       this.#requestAtNs = nowNs + config.leaderHeartbeatIntervalNs;
-      // The time comes from `elapsedNs`, because the age of the state must include pauses of this process, and `nowNs`
-      // excludes them.
+      // Use `elapsedNs`, because staleness must include pauses of this process, which `nowNs` excludes.
       this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);
       const { memberId } = membership;
       this.#links.links.send(leaderMemberId, { type: 'ReadPositionRequest', leadershipTermId, round, memberId });

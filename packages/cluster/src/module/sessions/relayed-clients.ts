@@ -28,16 +28,10 @@ const MAX_SESSION_COUNT = 50_000;
 const MAX_CALLER_SESSION_COUNT = 20_000;
 /** The heap memory that a waiting message takes in addition to its bytes. */
 const WAITING_OVERHEAD_LENGTH = 1024;
-/**
- * A gateway is told to throttle a caller when the caller's waiting messages exceed `HIGH_WATER_BYTES`, and to resume it
- * when they fall to `LOW_WATER_BYTES`.
- */
+/** The high and low water marks of a caller's queued bytes, at which the gateway throttles and resumes the caller. */
 const HIGH_WATER_BYTES = 1024 ** 2;
 const LOW_WATER_BYTES = 512 * 1024;
-/**
- * A session is closed if its caller's waiting messages exceed this length. That happens only if the gateway is slow to
- * throttle the caller.
- */
+/** A session is closed if its caller's queued bytes exceed this, because the gateway failed to throttle it in time. */
 const MAX_CALLER_LENGTH = 32 * 1024 ** 2;
 /** The limit for all waiting messages together. Beyond it, messages stay in the streams of their gateways. */
 const MAX_WAITING_LENGTH = 128 * 1024 ** 2;
@@ -57,22 +51,19 @@ interface CallerQueue {
   isHeld: boolean;
 }
 
-/** The queue that one session's messages pass through between the stream of its gateway and admission. */
+/** The queue of one session's messages between its gateway's stream and admission. */
 export interface Lane {
   readonly gateway: Gateway;
   readonly caller: string;
-  /** The identity to which admission charges the messages of this lane. */
+  /** The identity to which admission charges these messages. */
   readonly identity: Identity;
   readonly waiting: { readonly incoming: IngressMessage; readonly isQuery: boolean }[];
 }
 
 export class RelayedClients implements SessionWatcher {
-  /**
-   * The lanes by session id: one for each session that a gateway requested in this term, and one for each gateway's own
-   * session.
-   */
+  /** The queues by session id: one per session that a gateway requested in this term, and one per gateway. */
   readonly lanes = new Map<number, Lane>();
-  /** The lanes in which a message waits. */
+  /** The non-empty queues. */
   readonly busyLanes = new Set<Lane>();
   readonly #dependencies: SessionDependencies;
   readonly #open: OpenClients;
@@ -122,11 +113,7 @@ export class RelayedClients implements SessionWatcher {
     return true;
   }
 
-  /**
-   * Offers a relayed message to admission, or queues it. Call it only on a leader that is appending.
-   *
-   * @returns false if the message must be delivered again.
-   */
+  /** Offers a relayed message to admission, or queues it. @returns false if it must be redelivered. */
   onMessage(lane: Lane, received: IngressMessage, isQuery: boolean): boolean {
     const incoming = { ...received, relayedFor: lane.identity };
     if (lane.waiting.length === 0 && this.#offer(incoming, isQuery)) {
@@ -195,7 +182,7 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  /** Drops all lanes, because the term has ended. The clients resend their pending messages to the next leader. */
+  /** Drops all queues at the end of a term. The clients resend their pending messages to the next leader. */
   clear(): void {
     this.lanes.clear();
     this.busyLanes.clear();
@@ -226,8 +213,7 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /**
-   * Whether the session belongs to a member. Undefined if the result depends on the session's principal, and this
-   * leader does not know the principal. That happens if the leader loaded the session from a snapshot.
+   * Whether the session belongs to a member. Undefined if that depends on a principal that a snapshot did not store.
    */
   #isMember(clusterSessionId: number, identity: Identity): boolean | undefined {
     const role = keyRoleOf(identity);
@@ -241,10 +227,7 @@ export class RelayedClients implements SessionWatcher {
     return principal && Buffer.from(principal).toString() === MEMBER_PRINCIPAL;
   }
 
-  /**
-   * Whether every peer that reaches the cluster counts as a member, because the cluster has no security keys or
-   * authenticator.
-   */
+  /** Whether every peer counts as a member, because the cluster has neither security keys nor an authenticator. */
   get #isOpenToAll(): boolean {
     const { aeron, authenticator } = this.#dependencies;
     return authenticator === ALLOW_ALL_AUTHENTICATOR && !isSecure(aeron);
@@ -269,7 +252,7 @@ export class RelayedClients implements SessionWatcher {
     return { code: RelayCode.FULL, text: `the cluster accepts no more connections through gateways: ${details}` };
   }
 
-  /** @returns the id of the new session; undefined if the log is back pressured. */
+  /** Opens a relayed session in the log. @returns its id, or undefined on back pressure. */
   #append(gateway: Gateway, connectionId: number, caller: string): number | undefined {
     const { clusterClock, platform, publisher, state, view } = this.#dependencies;
     if (!view.isAppending) {
@@ -319,7 +302,7 @@ export class RelayedClients implements SessionWatcher {
     return isQuery ? this.#admission.offerQuery(incoming) : this.#admission.offerMessage(incoming);
   }
 
-  /** Removes the first messages that wait in a lane. */
+  /** Removes the first `count` messages of a queue. */
   #dequeue(lane: Lane, count: number): void {
     const removed = lane.waiting.splice(0, count);
     this.#count(lane, -removed.reduce((sum, { incoming }) => sum + WAITING_OVERHEAD_LENGTH + incoming.length, 0));
@@ -328,12 +311,7 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  /**
-   * Adds `changeLength` to the number of bytes that the caller's waiting messages take. It also tells the gateway when
-   * to throttle or resume the caller.
-   *
-   * @returns the new number of bytes.
-   */
+  /** Adds to the caller's queued bytes, and tells the gateway to throttle or resume it. @returns the new total. */
   #count({ gateway, caller }: Lane, changeLength: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
     queue.length += changeLength;

@@ -15,7 +15,7 @@ const RETRY_DELAY_NS = 5e9;
 const KEEP_OPEN_CHANNEL =
   'aeron:udp?accepts-paths=true|control-mode=response|response-correlation-id=prototype|alias=reply-port';
 const STREAM_ID = 102;
-/** These parameters of `egressChannel` concern the socket. */
+/** The socket parameters that are copied from `egressChannel`. */
 const SOCKET_PARAMETERS = ['security', 'so-sndbuf', 'so-rcvbuf'];
 
 export class ReplyPort {

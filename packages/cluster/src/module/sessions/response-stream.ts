@@ -26,10 +26,11 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 const JOIN_DELAY_NS = 250_000_000;
 
 /**
- * The party that named the response channel. `client` is a client with a session, and `member` is a member on the
- * consensus channel. `inherited` is a client of an earlier leader, and its publication is added only at the first poll.
- * An object stands for a client that requests a session, or for a backup with the key of a replica, which is restricted
- * like a client. With `isDeferred`, its publication is also added only at the first poll.
+ * Who supplied the response channel:
+ *
+ * - `client`: a client with a session. `inherited`: a client of an earlier leader, connected at the first poll.
+ * - `member`: a member on the consensus channel.
+ * - an object: a connecting client, or a backup with a replica key. `isDeferred` connects at the first poll.
  */
 type ChannelRequester =
   | 'client'
@@ -42,16 +43,10 @@ type ChannelRequester =
  * `tags`, a client could take a UDP port or a socket of the member.
  */
 const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias', 'path-id'];
-/**
- * No requester may choose `RESERVED_PARAMETERS`, which set the security and the owner of the replies. A remote client
- * may not choose `MEMORY_PARAMETERS` either, because it could make the member hold memory with them.
- */
+/** No requester may set `RESERVED_PARAMETERS`, and no remote client `MEMORY_PARAMETERS`, which can pin memory. */
 const RESERVED_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
-/**
- * Nor may a remote client choose where the replies begin. The random term id is what proves that a status message comes
- * from the address that the client named.
- */
+/** No remote client may set these, because the random term id proves that status messages come from its address. */
 const POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'];
 
 const writer = new MessageWriter();
@@ -91,8 +86,7 @@ export class ResponseStream {
       const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
       this.channel = isRestricted && identity?.startsWith('address:') ? markKeyless(this.channel) : this.channel;
-      // The channel of a backup keeps the security level for members, and is not opened to clients. A backup's key is
-      // allowed to receive from members.
+      // A backup's channel keeps the members' security level, which a backup's key satisfies.
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
       const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
       const add = () => addConcurrentPublication(aeron, secured, streamId);
@@ -158,7 +152,6 @@ export class ResponseStream {
     }
   }
 
-  /** @returns whether the message was sent. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return writer.send(this.#publication, name, fields);
   }
