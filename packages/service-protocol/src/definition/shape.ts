@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The types that follow from a definition: what handlers get, and what clients can call. */
+/** The types derived from a service definition: the handlers' contexts, and the calls that clients can make. */
 import {
   AeronError,
   ConfigurationError,
@@ -20,7 +20,7 @@ export type Frozen<Value> = Value extends Uint8Array | Date | string | number | 
   ? Value
   : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
 
-/** The part of an index that a range covers, by the values of one field. */
+/** The bounds of an index range, on the values of one field. */
 export interface Bounds<Value> {
   /** Only greater values. */
   readonly gt?: Value | undefined;
@@ -43,7 +43,7 @@ export type IndexField<Row> = unknown extends Row
         : never;
     }[keyof Row & string];
 
-/** The types of the values of these fields. */
+/** The value types of the given index fields. */
 export type FieldValues<Row, Fields extends readonly string[]> = {
   readonly [At in keyof Fields]: (Fields[At] extends `-${infer Name}` ? Name : Fields[At]) extends infer Name extends
     keyof Row
@@ -148,7 +148,7 @@ function tableWith<Row, Key extends TableKey, Indexes>(
   };
 }
 
-/** @throws ConfigurationError unless the options are absent, or an object that has only known names. */
+/** Validates the options of a declaration. @throws ConfigurationError unless absent or an object with known keys. */
 export function rejectUnknownDeclaration(call: string, options: unknown, known: readonly string[]): void {
   const problem = optionsProblem(call, options, known);
   if (problem !== undefined) {
@@ -226,7 +226,7 @@ export interface CallerContext<S extends Shape> {
 
 /** The context of a query. */
 export interface QueryContext<S extends Shape> extends CallerContext<S> {
-  /** The checkpoint after the newest event. A client that passes it as `from` gets all events after this response. */
+  /** The checkpoint after the newest event. Pass it as `from` to read all events emitted after this query. */
   readonly checkpoint: string;
   /** Fails the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
@@ -238,9 +238,9 @@ export interface QueryContext<S extends Shape> extends CallerContext<S> {
  */
 export interface Context<S extends Shape> {
   readonly state: Tables<S['state']>;
-  /** As in `CallerContext`. It is empty in a timer and in a migration. */
+  /** The caller's principal or key name, as in `CallerContext`. Empty in a timer and in a migration. */
   readonly caller: string;
-  /** The cluster's time, in ms since 1970. */
+  /** The cluster time, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   /** Appends an event for consumers. Workers get the events of one `key` in order, and one at a time. */
   readonly emit: (...event: Named<S['events'], [options?: { readonly key?: string | undefined }]>) => void;
@@ -276,11 +276,11 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
    * number and byte array is one value. Beyond the limit, the call fails with INVALID_INPUT before its schema runs.
    */
   readonly maxInputValues: number;
-  /** The minimum time for which the service remembers an idempotency key; default 2 minutes. */
+  /** The minimum time for which the service retains an idempotency key; default 2 minutes. */
   readonly keyTtlMs: number;
   /**
-   * How long the service remembers an idempotency key if there is enough memory. Default: 1 hour, or `keyTtlMs` if you
-   * set that.
+   * The maximum time for which an idempotency key is retained, memory permitting. Default: `keyTtlMs` if set, else 1
+   * hour.
    */
   readonly keyMaxTtlMs: number;
   /** Events are deleted at this age; by default never. */
@@ -341,7 +341,7 @@ export type Schemas = Readonly<Record<string, Schema>>;
 /** The message type of each topic: values of a schema, or bytes. */
 export type TopicSchemas = Readonly<Record<string, Schema | 'bytes'>>;
 
-/** The declarations of a version, besides its handlers. */
+/** The declarations of a service version, other than its handlers. */
 export interface VersionOptions<State, Events, Errors, Topics = None> {
   /** A positive integer. Raise it whenever a handler, or anything that a handler calls, changes its behaviour. */
   readonly version: number;
@@ -358,7 +358,9 @@ export interface VersionOptions<State, Events, Errors, Topics = None> {
         ? Size
         : ServiceLimits[Name];
   };
-  /** Whether clients can create topics and publish to them, as at a topic server. Later versions inherit it. */
+  /**
+   * Whether clients can create topics and publish to them, as on a topic server. Later versions inherit this option.
+   */
   readonly topics?: boolean;
   /**
    * The topics to which handlers may `publish`, with their schemas. The topics exist as soon as this version is
@@ -374,18 +376,18 @@ export interface UpgradeOptions<MigrationContext> {
    * steps, and `maxWork` applies to each step. If it throws, nothing has changed, and this version is never activated.
    */
   readonly migrate?: (context: MigrationContext) => unknown;
-  /** With `manual`, the version waits for `client.activate`, so the members can be rolled back until then. */
+  /** With `manual`, the version is not activated until `client.activate`, so members can be rolled back until then. */
   readonly activation?: 'automatic' | 'manual';
 }
 
-// The interface that Valibot, Zod, ArkType and others share: version 1 of Standard Schema.
+// The maximum number of schema issues that an error message lists.
 
 const MAX_REPORTED_ISSUES = 3;
 /** An issue can quote a string from the input, which may be long. */
 const MAX_ISSUE_LENGTH = 300;
 /**
- * Each level multiplies a recursive union's issues by its number of options. A record schema can report an issue per
- * byte, and a schema that parses a string can report one per character.
+ * The limits for `isSmall`. They bound the number of issues, which can grow exponentially with the depth of a recursive
+ * union, and linearly with the size of a record or a parsed string.
  */
 const [SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_BYTES] = [64, 2, 2048];
 
@@ -419,12 +421,12 @@ export function isSchema(value: unknown): value is Schema {
   return typeof (value as Schema | undefined)?.['~standard']?.validate === 'function';
 }
 
-/** Whether a value is so small that a schema may collect all its issues. */
+/** Whether a value is small enough to validate without stopping at the first issue. */
 export function isSmall(value: unknown, maxDepth = SMALL_DEPTH): boolean {
   return valueCountOf(value, SMALL_VALUE_COUNT, maxDepth, SMALL_VALUE_COUNT / SMALL_BYTES) <= SMALL_VALUE_COUNT;
 }
 
-/** The methods by which Valibot and Zod take options. */
+/** The Valibot and Zod methods that accept validation options. */
 interface VendorSchema {
   readonly '~standard': Schema['~standard'] & { readonly vendor?: string };
   '~run'?(dataset: { value: unknown }, options: object): SchemaResult<unknown>;
@@ -448,8 +450,9 @@ function validateUntilFirstIssue(schema: VendorSchema, value: unknown): ReturnTy
 }
 
 /**
- * @param hasFewValues pass this if `value` observes its reads, because counting its values would read all of them.
- * @returns the output.
+ * Validates a value, and returns the schema's output.
+ *
+ * @param hasFewValues pass this if reads of `value` are tracked, because the default reads all of it.
  * @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`.
  */
 export function validate(schema: Schema, value: unknown, what: string, hasFewValues = isSmall(value)): unknown {

@@ -55,9 +55,7 @@ export function storedInputOf(schema: Schema, input: unknown, what: string, hasK
   }
 }
 
-/**
- * Whether the schema returns its own output unchanged. The schema is given a copy, because it may modify its argument.
- */
+/** Whether the schema returns its own output unchanged. It gets a copy, because it may mutate its argument. */
 function isStable(schema: Schema, plain: unknown): boolean {
   try {
     return isSame(plain, validate(schema, copier.copy(plain, 'value', MAX_VALUE_LENGTH), 'value'));
@@ -66,11 +64,7 @@ function isStable(schema: Schema, plain: unknown): boolean {
   }
 }
 
-/**
- * Compares two values deeply.
- *
- * @param plain a result of the copier, so it has no cycle and no property that is undefined.
- */
+/** Deep equality. `plain` must come from the copier, so that it has no cycles and no undefined properties. */
 export function isSame(plain: unknown, other: unknown): boolean {
   if (plain === other || typeof plain !== 'object' || plain === null) {
     return plain === other || Object.is(plain, other);

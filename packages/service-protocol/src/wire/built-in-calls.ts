@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A table with one row for each call that every typed service has. The rows decide how a call's fields and permissions
+ * The table of built-in calls, which every typed service supports. The rows decide how a call's fields and permissions
  * are checked, how it is validated, and what it does on a full disk. The client's types and `docs/reference/CALLS.md`
  * are derived from them too. See docs/internals/typed-services.md#rights-and-quotas.
  */
@@ -84,7 +84,7 @@ export const REQUIRED_PERMISSIONS = {
 
 export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
 
-/** Ties a permission to the fields that name its topic or consumer. A row without those fields does not compile. */
+/** Pairs a permission with the topic or consumer fields that it needs, so that a row without them does not compile. */
 type Subject =
   | { readonly permission: 'none' | 'member' | 'admin' }
   | { readonly permission: 'consume'; readonly fields: typeof OF_CONSUMER }
@@ -98,7 +98,7 @@ export type CallRow = Subject & {
    */
   readonly kind: 'command' | 'query' | 'request';
   readonly doc: string;
-  /** A call must have all of these, and no other. */
+  /** The call's fields. All are required, and no others are allowed. */
   readonly fields: Fields;
   readonly result: ResultCodec<unknown>;
   /**
@@ -107,8 +107,8 @@ export type CallRow = Subject & {
    */
   readonly grows: readonly Resource[];
   /**
-   * The fixed cost of the call in the units of `maxWork`, to which the cost of its bytes is added. It limits how many
-   * commands one log entry runs. Admission also charges each call for the time that it took.
+   * The fixed cost of the call in `maxWork` units; a per-byte cost is added. It limits how many commands one log entry
+   * runs. Admission control also charges each call for its execution time.
    */
   readonly work: number;
 };
@@ -147,10 +147,7 @@ const FAILURE = {
   error: stringUpTo(MAX_ERROR_LENGTH),
   next: orNull(either(WAIT, oneOf('never'))),
 };
-/**
- * The fields of a query whose list may be too long for one response. Each page continues after the name in `after`, and
- * an empty page ends the list.
- */
+/** The pagination fields of a query. A page starts after the name in `after`, and an empty page ends the list. */
 const PAGED = { after: stringUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
 const GRANT = {
   caller: NAME,

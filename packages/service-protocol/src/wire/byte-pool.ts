@@ -6,7 +6,7 @@
 import type { Bytes } from '@aeron/base/internal';
 import { BYTES } from './bytes.ts';
 
-/** Smaller byte arrays share their ArrayBuffers already, through Node's pool. */
+/** Smaller byte arrays already share ArrayBuffers through Node's buffer pool. */
 const MIN_POOLED_LENGTH = 4096;
 /** The maximum size of the free pool, for all clients of a thread together. */
 const MAX_FREE_LENGTH = 4 * 1024 ** 2;
@@ -15,13 +15,13 @@ const MAX_FREE_LENGTH = 4 * 1024 ** 2;
 const free = new Map<number, ArrayBufferLike[]>();
 let freeLength = 0;
 
-/** Rounds a length up by less than a quarter, so that similar lengths can use the same memory. */
+/** Rounds a length up to its size class, by less than 25 %, so that similar lengths can reuse a buffer. */
 function capacityOf(length: number): number {
   const step = 1 << (29 - Math.clz32(length));
   return Math.ceil(length / step) * step;
 }
 
-/** @returns bytes with arbitrary contents. They need not be recycled. */
+/** Allocates uninitialised bytes, from the pool if possible. Recycling them is optional. */
 export function allocateBytes(length: number): Bytes {
   if (length < MIN_POOLED_LENGTH) {
     return BYTES.allocUnsafe(length);
@@ -31,14 +31,14 @@ export function allocateBytes(length: number): Bytes {
   if (memory !== undefined) {
     freeLength -= capacity;
   } else if (freeLength + capacity > MAX_FREE_LENGTH) {
-    // The pool is full of lengths that are no longer requested.
+    // Empty the pool, because it is full of size classes that are no longer requested.
     free.clear();
     freeLength = 0;
   }
   return BYTES.from(memory ?? new ArrayBuffer(capacity), 0, length);
 }
 
-/** @param bytes a result of `allocateBytes`. Nothing may use it, or a view of it, afterwards. */
+/** Returns a result of `allocateBytes` to the pool. Neither it nor any view of it may be used afterwards. */
 export function recycleBytes(bytes: Bytes): void {
   if (bytes.length < MIN_POOLED_LENGTH) {
     return;
@@ -52,7 +52,7 @@ export function recycleBytes(bytes: Bytes): void {
   }
 }
 
-/** @returns a copy that can be recycled. */
+/** Copies the bytes into a buffer that `recycleBytes` accepts. */
 export function recyclableCopyOf(bytes: Uint8Array): Bytes {
   const copy = allocateBytes(bytes.length);
   copy.set(bytes);

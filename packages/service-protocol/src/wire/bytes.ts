@@ -11,7 +11,7 @@ interface BytesFactory {
   byteLength(text: string): number;
   /** @returns 0 if the bytes are equal. */
   compare(one: Uint8Array, other: Uint8Array): number;
-  /** @param length the sum of the lengths. */
+  /** @param length the total length of the parts. */
   concat(parts: readonly Uint8Array[], length?: number): Bytes;
   from(copied: string | Uint8Array): Bytes;
   from(viewed: ArrayBufferLike, offset: number, length: number): Bytes;
@@ -79,7 +79,7 @@ export const BROWSER_BYTES: BytesFactory = {
 
 export const BYTES: BytesFactory = globalThis.Buffer ?? BROWSER_BYTES;
 
-/** A view of the same memory. */
+/** Returns a `Bytes` view of the same memory, without copying. */
 export function bufferOf(bytes: Uint8Array): Bytes {
   return BYTES.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -49,9 +49,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
 /** A built-in error code, as opposed to one that a service declares. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;
 
-/**
- * Whether the code means that the service's own logic rejected a valid command. A sink then counts its message as done.
- */
+/** Whether the service's own logic rejected a valid command. A sink then treats its message as processed. */
 export function isRejectionByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }
@@ -78,10 +76,7 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   }
 }
 
-/**
- * Creates the response for a built-in error. No logic may depend on the message, which differs between versions of Node
- * and of libraries.
- */
+/** Creates the response for a built-in error. Never depend on its message, which varies by library version. */
 export function failure(code: CallErrorCode, message: string): Failure {
   return { code, message: message.slice(0, MAX_ERROR_MESSAGE_LENGTH).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }
@@ -95,11 +90,7 @@ export function failureMessage({ code, message }: Failure): string {
   return message || (known ?? `the service rejected the call with ${code}`);
 }
 
-/**
- * Returns the message of a thrown value.
- *
- * @param thrown any value, even one that can't be converted to a string.
- */
+/** Returns the message of any thrown value, even of a value that cannot be converted to a string. */
 export function errorMessageOf(thrown: unknown): string {
   try {
     return String((thrown as Error | undefined)?.message ?? thrown);

@@ -1,32 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The types and error strings for corrupt messages, which no member can read, and for the losses that an operator
- * accepts. See docs/internals/typed-services.md#topics.
+ * Types and error messages for corrupt messages that no member can read, and for data loss that an operator accepts.
+ * See docs/internals/typed-services.md#topics.
  */
 import { COUNT, type Field, mapOf } from './fields.ts';
 
-/**
- * A range of corrupt messages, from `firstOffset` up to but excluding `nextOffset`. It is the `data` of the error
- * MESSAGES_CORRUPT.
- */
+/** A range of corrupt messages, `[firstOffset, nextOffset)`. It is the `data` of a MESSAGES_CORRUPT error. */
 export interface CorruptMessages {
   readonly topic: string;
   readonly firstOffset: number;
   readonly nextOffset: number;
 }
 
-/**
- * A corrupt part of one of a topic's files, and the range of messages in it. The range is empty if the part is an
- * index.
- */
+/** A corrupt byte range of a topic's segment file, and the offsets of its messages (none if the bytes are an index). */
 export interface Loss {
   /**
-   * The offset of the file's first message, and the fingerprint of the cursor before it. The fingerprint tells topics
-   * of the same name apart.
+   * Identifies the segment: its first offset, and the cursor fingerprint there, which distinguishes topics with the
+   * same name.
    */
   readonly segmentOffset: number;
   readonly segmentFingerprint: number;
-  /** The range of bytes in that file. */
+  /** The byte range in the segment file. */
   readonly position: number;
   readonly end: number;
   readonly firstOffset: number;
@@ -36,21 +30,18 @@ export interface Loss {
 }
 
 export interface CorruptionReport extends Loss {
-  /**
-   * True if another member may still have a good copy: the search for one is still running, or has not reached all
-   * members.
-   */
+  /** True if another member may have an intact copy, because the search is in progress or did not reach all members. */
   readonly mayHaveCopy: boolean;
-  /** Why it was not repaired. */
+  /** The reason why the range was not repaired. */
   readonly problem: string;
 }
 
-/** One step of the verification of a topic. */
+/** The result of one step of a topic's verification. */
 export interface Verified {
   readonly corruption: readonly CorruptionReport[];
-  /** Where the next step starts. */
+  /** The offset at which the next step starts. */
   readonly nextOffset: number;
-  /** The range of messages that the topic has now. */
+  /** The topic's current offset range. */
   readonly firstOffset: number;
   readonly endOffset: number;
 }
@@ -65,7 +56,7 @@ export const LOSS: Field<Loss> = mapOf({
   fingerprint: COUNT,
 });
 
-/** Sorts the parts, and merges those that touch or overlap in the same file. */
+/** Sorts corrupt ranges, and merges adjacent or overlapping ranges of the same segment. */
 export function mergeLosses<Part extends Loss>(parts: readonly Part[]): Part[] {
   const joined: Part[] = [];
   for (const part of [...parts].sort((a, b) => a.segmentOffset - b.segmentOffset || a.position - b.position)) {
@@ -83,10 +74,7 @@ export function formatOffsets({ firstOffset, nextOffset }: Omit<CorruptMessages,
   return `offsets=${firstOffset}..${nextOffset - 1}`;
 }
 
-/**
- * Returns the advice for a corrupt topic. A name such as `$events` is quoted, so that a shell does not read it as a
- * variable.
- */
+/** Returns the repair advice for a topic. Quotes a name such as `$events` to prevent shell expansion. */
 export function corruptionAdvice(topic: string): string {
   const word = topic.startsWith('$') ? `'${topic}'` : topic;
   const repair = "on a member's machine: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR";

@@ -11,8 +11,8 @@ import { BYTES } from './bytes.ts';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 
 /**
- * The extension type of a bigint, which is encoded as ASCII decimal digits. A native MessagePack integer would not do:
- * it would be decoded as a number, or else every large number would be decoded as a bigint.
+ * The extension type for bigints, encoded as ASCII digits. A native MessagePack integer could not be distinguished from
+ * a number when decoding.
  */
 const BIGINT_TYPE = 0;
 
@@ -23,7 +23,7 @@ const ARRAY_16 = 0xdc;
 const [UINT_8, UINT_16, UINT_32, UINT_64] = [0xcc, 0xcd, 0xce, 0xcf];
 /** The maximum length of a list header that `PackedWriter` writes. */
 const LIST_HEADER_LENGTH = 3;
-/** The maximum length of the start of a response, which is the array marker and the id. */
+/** The maximum length of a response header: the array marker and the id. */
 export const RESPONSE_HEADER_LENGTH = 10;
 const WRITER_LENGTH = 64 * 1024;
 
@@ -42,22 +42,20 @@ extensionCodec.register({
 const encoder = new Encoder({ extensionCodec });
 const outcomeEncoder = new Encoder({ extensionCodec });
 /**
- * The cache of map keys is off. For a key that is not valid UTF-8, the cache would return whatever this member has
- * decoded earlier, so members could diverge.
+ * Disables the map key cache. For a key that is invalid UTF-8, its result depends on what this member decoded earlier,
+ * so members could diverge.
  */
 const decoder = new Decoder({ extensionCodec, keyDecoder: null });
 const snapshotDecoder = new Decoder({ extensionCodec });
 
-/** @returns bytes that are valid until the next call. */
+/** Encodes a value into a shared buffer, which is valid until the next call. */
 export function encode(value: unknown): Uint8Array {
   return encoder.encodeSharedRef(value);
 }
 
 /**
- * Encodes a value that ends with an empty byte array, as if that array held the joined parts of `trailingBytes`. So the
- * parts are copied only once.
- *
- * @returns bytes that can be recycled.
+ * Encodes a value that ends with an empty byte array, and substitutes the concatenated `trailingBytes` for that array.
+ * This copies them only once. The result can be recycled.
  */
 export function encodeWithTrailingBytes(value: unknown, trailingBytes: readonly Uint8Array[]): Bytes {
   const head = encode(value);
@@ -77,7 +75,6 @@ export function encodeWithTrailingBytes(value: unknown, trailingBytes: readonly 
   return bytes;
 }
 
-/** Writes an integer into `count` bytes. */
 function putBigEndian(bytes: Uint8Array, offset: number, count: number, value: number): void {
   for (let i = count - 1, rest = value; i >= 0; i--, rest = Math.floor(rest / 256)) {
     bytes[offset + i] = rest;
@@ -85,14 +82,14 @@ function putBigEndian(bytes: Uint8Array, offset: number, count: number, value: n
 }
 
 /**
- * Like `encode`, but with a separate buffer. User code can run while an encoded outcome is still needed. If that code
- * calls a client, the client uses `encode`, which would overwrite the outcome if both used one buffer.
+ * Like `encode`, but with a separate buffer, because user code may call a client, and thus `encode`, while an encoded
+ * outcome is still in use.
  */
 export function encodeOutcome(fields: readonly unknown[]): Uint8Array {
   return outcomeEncoder.encodeSharedRef(fields);
 }
 
-/** Bytes in the result are views of `bytes`. @returns undefined unless `bytes` is exactly one value. */
+/** Decodes exactly one value, or returns undefined. Byte arrays in the result are views of `bytes`. */
 export function decode(bytes: Uint8Array): unknown {
   try {
     return isComplete(bytes) ? decoder.decode(bytes) : undefined;
@@ -101,7 +98,7 @@ export function decode(bytes: Uint8Array): unknown {
   }
 }
 
-/** Decodes the values of a snapshot. They need no check, because the archive has already verified the bytes. */
+/** Decodes the values of a snapshot without checking them, because the archive already verified the bytes. */
 export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
   return snapshotDecoder.decodeMulti(bytes);
 }
@@ -131,11 +128,7 @@ export class PackedWriter {
     }
   }
 
-  /**
-   * Reserves space for the header of a list. At least one item must be added afterwards.
-   *
-   * @returns the position at which the list's items begin.
-   */
+  /** Reserves space for a list header, and returns the position of the first item. The list must not stay empty. */
   beginList(): number {
     this.length += LIST_HEADER_LENGTH;
     return this.length;
