@@ -18,11 +18,10 @@ import { archiveThreadModule } from './archive-setup.ts';
 export interface RunningArchive {
   readonly server: RunningServer;
   readonly archiveId: bigint;
-  /** Only INVOKER mode has one. */
+  /** Set only in INVOKER mode. */
   readonly invoker?: AgentInvoker;
 }
 
-/** The data with which the archive's thread is started. */
 export interface ArchiveThreadData {
   readonly config: ArchiveConfig;
 }

@@ -14,7 +14,7 @@ export function rethrowUnlessBadSector(error: unknown): void {
   }
 }
 
-/** Fills the target, with zeros for bad sectors. @returns the length read, which is less only at the file's end. */
+/** Reads into `target`, with zeros for bad sectors. @returns the length read, which is short only at end of file. */
 export function readAroundBadSectors(file: OpenFile, position: number, target: Uint8Array): number {
   try {
     return file.read(position, target, 0, target.length);
@@ -50,7 +50,7 @@ export function writeOverBadSectors(file: OpenFile, position: number, bytes: Uin
       throw error;
     }
   }
-  // Write whole pages. To write a part of a page, the operating system would first read the page, and fail.
+  // Write whole pages, because a partial page write makes the operating system read the bad page first.
   const start = position - (position % PAGE_LENGTH);
   const pages = new Uint8Array(Math.ceil(end / PAGE_LENGTH) * PAGE_LENGTH - start);
   readAroundBadSectors(file, start, pages.subarray(0, position - start));

@@ -24,16 +24,12 @@ import {
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { ownerOf } from './recording-owner.ts';
 
-/** The location, the initial length and the sync level of the catalog. */
 export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalogCapacity' | 'catalogFileSyncLevel'>;
 
 /** Called with the old and the new length of the catalog file, in bytes. */
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
-/**
- * When a change is forced to disk: as the sync level says (`configured`), immediately (`always`), by `pollDurable`
- * (`later`), or only along with another change (`never`).
- */
+/** When a change is synced: per the sync level, immediately, by `pollDurable`, or only along with a later change. */
 export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
 /** The maximum length of the file, because Java Aeron's offsets into the catalog are int32. */
@@ -48,9 +44,7 @@ export class CatalogFile {
   #file: OpenFile;
   #content: AtomicBuffer;
   readonly #onResize: OnCatalogResize | undefined;
-  /**
-   * The number of the last change. It starts at 1, which stands for whatever the previous archive has left unsynced.
-   */
+  /** The sequence number of the last change. The initial 1 covers whatever the previous run left unsynced. */
   #changeCount = 1;
   #durableCount = 0;
   #background: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
@@ -65,8 +59,8 @@ export class CatalogFile {
     this.#config = config;
     this.#path = `${config.archiveDirectoryName}/${CATALOG_FILE_NAME}`;
     if (files.kind(this.#path) === 'none') {
-      // Sync the parent directories before creating the file. Later starts skip this step once the file exists, so in
-      // the other order a failed sync would never be retried.
+      // Sync the parent directories first. Later startups skip this once the file exists, so a failed sync would
+      // otherwise never be retried.
       syncParentDirectories(files, config.archiveDirectoryName);
     }
     this.#file = files.open(this.#path, 'open-or-create');
@@ -94,8 +88,8 @@ export class CatalogFile {
   /**
    * Writes the header of a new catalog, or checks the header of an existing one.
    *
-   * @param isOwnVersion whether other files show that the directory has our version. If so, an unexpected header counts
-   * as corruption, and is written again.
+   * @param isOwnVersion whether other files show that the directory uses this implementation's format. If so, an
+   * unexpected header counts as corruption, and is rewritten.
    * @throws ArchiveError if an incompatible version wrote the catalog.
    */
   initialiseHeader(isOwnVersion: boolean): void {
@@ -117,11 +111,7 @@ export class CatalogFile {
     }
   }
 
-  /**
-   * Changes a range in memory, then in the file.
-   *
-   * @throws Error of the file system. Then the content is as before.
-   */
+  /** Changes a range in memory, then in the file. If the file system throws, the change is rolled back. */
   change(
     offset: number,
     length: number,
@@ -145,10 +135,7 @@ export class CatalogFile {
     }
   }
 
-  /**
-   * Blocks until the changes are on the disk, whatever the sync level. This guarantee does not cover changes that were
-   * made with the `CatalogSync` value `never`.
-   */
+  /** Blocks until all changes are synced, whatever the sync level. Changes made with `never` are not covered. */
   makeDurable(): void {
     if (this.#durableCount < this.#changeCount) {
       this.#syncContent();
@@ -157,16 +144,12 @@ export class CatalogFile {
     }
   }
 
-  /** The number of the last change. */
   get changeCount(): number {
     return this.#changeCount;
   }
 
   /**
-   * Syncs in the background.
-   *
-   * @returns whether all changes up to the number `changeCount` are on the disk.
-   * @throws Error of the disk.
+   * Syncs in the background. @returns whether the changes up to `changeCount` are durable. @throws if a sync failed.
    */
   pollDurable(changeCount: number): boolean {
     const background = this.#background;
@@ -191,7 +174,7 @@ export class CatalogFile {
     return this.#durableCount >= changeCount;
   }
 
-  /** Writes the file again if it differs from the copy in memory. @returns whether it did. */
+  /** Rewrites the file if it differs from the copy in memory. @returns whether it was rewritten. */
   restore(): boolean {
     const isIntact =
       this.#file.linkCount() > 0 && Buffer.compare(this.#files.read(this.#path), this.#content.bytes) === 0;
@@ -202,7 +185,7 @@ export class CatalogFile {
     return !isIntact;
   }
 
-  /** Makes the file long enough for `length` bytes. @throws AeronError INSUFFICIENT_CAPACITY if it can't be. */
+  /** Grows the file to hold `length` bytes. @throws AeronError INSUFFICIENT_CAPACITY beyond the maximum. */
   ensureCapacity(length: number): void {
     const { capacity } = this.#content;
     const newCapacity = this.capacityFor(length);
@@ -215,12 +198,7 @@ export class CatalogFile {
     }
   }
 
-  /**
-   * Computes a file length that can hold `length` bytes. The current length is increased by 50% repeatedly, until it is
-   * enough.
-   *
-   * @throws AeronError INSUFFICIENT_CAPACITY if `length` exceeds the maximum length of the file.
-   */
+  /** Computes the capacity for `length` bytes, growing in steps of 50%. @throws AeronError INSUFFICIENT_CAPACITY. */
   capacityFor(length: number): number {
     if (length > MAX_CAPACITY) {
       throw new AeronError('INSUFFICIENT_CAPACITY', `catalog is full, max capacity reached: ${MAX_CAPACITY}`);
@@ -232,10 +210,7 @@ export class CatalogFile {
     return capacity;
   }
 
-  /**
-   * Replaces the whole content of the file. Call `syncDirectory` afterwards. If a crash interrupts the replacement, the
-   * file has either the old or the new content.
-   */
+  /** Atomically replaces the content of the file. Call `syncDirectory` afterwards. */
   replace(content: AtomicBuffer): void {
     const newPath = writeReplacement(this.#files, this.#path, content.bytes);
     const file = this.#files.open(newPath, 'read-write');
@@ -276,7 +251,7 @@ export class CatalogFile {
     }
   }
 
-  /** Makes sure that a power failure does not bring back the file that was replaced. */
+  /** Syncs the directory, so that a file replacement survives a power failure. */
   syncDirectory(): void {
     this.#files.syncDirectory(this.#config.archiveDirectoryName);
   }
@@ -295,7 +270,7 @@ export class CatalogFile {
     try {
       this.#file.write(offset, this.#content.bytes, offset, length);
     } catch {
-      // The disk accepts no writes at all. Ignore this error, because the caller throws the error that came first.
+      // The rollback failed too. The caller throws the original error.
     }
   }
 
@@ -326,16 +301,15 @@ export class CatalogFile {
   }
 }
 
-// Finds the recordings that clients may see. A search for a stream scans that stream only, and decodes no entry of the
-// catalog.
+// An in-memory index of the VALID recordings. A search by stream scans only that stream, and decodes no entries.
 
 /** Selects recordings. A field that is left out matches all of them. */
 export interface CatalogFilter {
-  /** The first id of interest; need not exist. */
+  /** The minimum recording id, which need not exist. */
   readonly fromRecordingId?: number;
   readonly streamId?: number;
   readonly sessionId?: number;
-  /** A part of the original channel. */
+  /** A substring of the original channel. */
   readonly channelFragment?: string;
   /** Selects by stream and owner, without reading the entry. */
   readonly isVisible?: (recording: { readonly streamId: number; readonly owner: string | undefined }) => boolean;
@@ -357,7 +331,7 @@ export class CatalogIndex {
     return findById(this.#all, recordingId) !== undefined;
   }
 
-  /** The recording must not be in the index. */
+  /** Adds a recording that is not yet in the index. */
   add(recording: Indexed & Pick<RecordingDescriptor, 'sourceIdentity'>): void {
     const { recordingId, streamId, sessionId, originalChannel } = recording;
     const row = { recordingId, streamId, sessionId, originalChannel, owner: ownerOf(recording) };
@@ -368,7 +342,6 @@ export class CatalogIndex {
     }
   }
 
-  /** No-op if absent. */
   remove(recordingId: number): void {
     const row = findById(this.#all, recordingId);
     if (row === undefined) {
@@ -383,7 +356,7 @@ export class CatalogIndex {
     }
   }
 
-  /** The lowest id that matches. */
+  /** The lowest matching recording id. */
   first(filter: CatalogFilter): number | undefined {
     const rows = this.#rowsOf(filter.streamId);
     let index = indexFrom(rows, filter.fromRecordingId ?? 0);
@@ -393,7 +366,7 @@ export class CatalogIndex {
     return rows[index]?.recordingId;
   }
 
-  /** The highest id that matches. */
+  /** The highest matching recording id. */
   last(filter: CatalogFilter): number | undefined {
     return this.#rowsOf(filter.streamId).findLast((row) => matches(row, filter))?.recordingId;
   }

@@ -26,33 +26,28 @@ import { AtomicBuffer, MESSAGE_HEADER_LENGTH } from '@aeron/core/internal';
 import { descriptorProblem, type RecordingDescriptor } from './recording-descriptor.ts';
 
 export const CATALOG_FILE_NAME = 'archive.catalog';
-/** The one format version that covers the catalog, the segment files and the mark file. */
+/** The format version shared by the catalog, the segment files and the mark file. */
 export const ARCHIVE_FILES_VERSION: number = composeVersion(3, 1, 0);
-/** Bytes in front of the first entry. */
 export const CATALOG_HEADER_LENGTH = 32;
-/** Bytes in front of the descriptor of an entry. */
 export const ENTRY_HEADER_LENGTH = 32;
 /** The length of an entry is a multiple of this many bytes. */
 export const ENTRY_ALIGNMENT = 64;
 /** Up to version 2, the header and each entry took this many bytes, and the header did not state an alignment. */
 const OLD_ENTRY_LENGTH = 1024;
-/**
- * The highest valid recording id. A higher id can only come from corruption. The limit leaves headroom, so that the ids
- * assigned after it are still exact JavaScript numbers.
- */
+/** The highest valid recording id; anything higher is corruption. It leaves headroom below MAX_SAFE_INTEGER. */
 export const MAX_RECORDING_ID: number = 2 ** 52;
 const STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));
 
-/** The location of a recording's description in the file. */
+/** The location of a recording's descriptor in the file. */
 export interface CatalogEntry {
   readonly recordingId: number;
   /** Offset of the entry header in the file. */
   readonly offset: number;
   /** The length of the entry in bytes, including its header and padding. */
   readonly length: number;
-  /** The reason why the description is invalid. Such a recording can't be used. */
+  /** Why the descriptor is invalid, which makes the recording unusable. */
   readonly problem: string | undefined;
-  /** The file's change count at the last change of this entry. Changes are counted from the opening of the file. */
+  /** The value of `CatalogFile.changeCount` after the last change of this entry. */
   readonly changeCount?: number;
 }
 
@@ -65,9 +60,8 @@ export interface CatalogProblem {
   readonly reason: string;
 }
 
-/** The content of a catalog file. */
 export interface CatalogScan {
-  /** The recordings in all states, by id. */
+  /** The entries in all states, sorted by recording id. */
   readonly entries: CatalogEntry[];
   readonly problems: readonly CatalogProblem[];
 }
@@ -140,10 +134,7 @@ export function scanCatalog(content: AtomicBuffer): CatalogScan {
   return { entries, problems: [...findProblems(entries), ...findGaps(content, start, entries)] };
 }
 
-/**
- * Converts the content of a catalog of version 2 or older to the layout of version 3. The version number in the header
- * is not changed.
- */
+/** Converts a catalog of version 2 or older to the layout of version 3, but keeps the old version number. */
 export function convertOldCatalog(old: AtomicBuffer): AtomicBuffer {
   const { entries } = scanCatalog(old);
   const lengths = entries.map(({ offset }) => entryLength(readEntry(old, offset), ENTRY_ALIGNMENT));
@@ -189,10 +180,7 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
   return gaps;
 }
 
-/**
- * Leaves out the entries whose id is corrupt. Ids increase from entry to entry, so an id that breaks this order is
- * corrupt. If an id is too high, only that entry is left out, and not all the entries after it.
- */
+/** Drops entries whose id breaks the ascending order. A too-high id drops only its own entry, not the later ones. */
 function sortedById(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;
   return entries.filter(({ recordingId }, index) => {

@@ -10,8 +10,8 @@ import type { RecoveryMark } from './recovery-mark.ts';
 
 /**
  * Decides when a change of an entry must be synced. A change that removes segment files from a recording, or adds files
- * to it, must be on the disk immediately. Otherwise a power failure could bring back a description whose files are
- * gone, and recovery would truncate the recording there.
+ * to it, must be on the disk immediately. Otherwise a power failure could bring back a descriptor whose files are gone,
+ * and recovery would truncate the recording there.
  */
 export function chooseSyncMode(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
   const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
@@ -29,7 +29,7 @@ export function checkDescriptor(descriptor: RecordingDescriptor): void {
 }
 
 /**
- * Computes the new recovery mark of a recording whose catalog entry is about to be rewritten.
+ * Computes the new `RecoveryMark` of a recording whose catalog entry is about to be rewritten.
  * @param oldStopPosition the stop position before the change; 0 for a new recording.
  */
 export function nextMark(
@@ -44,14 +44,13 @@ export function nextMark(
   if (oldStopPosition === NULL_POSITION || (boot === 0 && mark === undefined)) {
     return mark;
   }
-  // The recording becomes active. Data that a Java archive has recorded earlier counts as durable, because the Java
-  // archive assumes the same.
+  // The recording becomes active. Data that a Java archive recorded earlier counts as durable, as Java assumes.
   return { durablePosition: mark?.durablePosition ?? Math.max(startPosition, oldStopPosition), boot, generation: 0 };
 }
 
 /**
- * Ends the last epoch when a recording becomes active again. Otherwise the sync marker of that epoch would count after
- * a crash, although a truncation may have removed its frames.
+ * Returns the epoch spans after a change. Extending a recording closes its last epoch. Otherwise recovery would still
+ * trust that epoch's sync marker, although a truncation may have removed its frames.
  */
 export function nextSpans(
   { spans, generation }: CommitRecord,
@@ -62,10 +61,7 @@ export function nextSpans(
   return isExtended ? mergeSpans(spans, stopPosition, [spanOf(stopPosition, generation + 1)]) : spans;
 }
 
-/**
- * Returns the corruption that is left after a recording's start or stop position has changed. Corruption is gone once
- * the recording is truncated before it, or starts after it.
- */
+/** Returns the corruption that still lies within the recording after its start or stop position has changed. */
 export function remainingCorruption(
   corruption: Corruption | undefined,
   { startPosition = 0, stopPosition = NULL_POSITION }: Partial<RecordingDescriptor>,

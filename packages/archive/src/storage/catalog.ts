@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The list of all recordings, in a file that Java Aeron reads and writes as well. Each change is written to the file
- * before the method returns. If the file system fails, the method throws and nothing has changed. Only `stop` takes
- * effect even then. The start or stop of a recording does not wait for a sync: see `pollDurable`.
+ * before the method returns. If the file system fails, the method throws and nothing has changed. The exception is
+ * `stop`, which still takes effect in memory. The start or stop of a recording does not wait for a sync: see
+ * `pollDurable`.
  *
  * Used by the archive's conductor, or by a tool while no archive runs.
  *
@@ -73,7 +74,7 @@ export type RecordingChanges = Partial<Omit<RecordingDescriptor, 'recordingId'>>
 
 export interface CatalogDependencies {
   readonly files: Files;
-  /** If given, each description is stored with a checksum that this function computes. */
+  /** If given, each descriptor is stored with a checksum that this function computes. */
   readonly checksum?: Checksum | undefined;
   /** Changes when the machine restarts. If given, recovery after a crash is exact; see recovery.ts. */
   readonly bootId?: string | undefined;
@@ -90,7 +91,7 @@ export class Catalog {
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
   readonly #boot: number;
-  /** The recordings in all states, by id. */
+  /** The entries in all states, sorted by recording id. */
   #entries: CatalogEntry[];
   readonly #index = new CatalogIndex();
   /** The stop positions and stop timestamps that could not be written to the file, by recording id. */
@@ -125,7 +126,7 @@ export class Catalog {
     }
   }
 
-  /** All entries, also those that clients don't see. */
+  /** All entries, including those that are hidden from clients. */
   get entries(): readonly CatalogEntry[] {
     return this.#entries;
   }
@@ -135,7 +136,7 @@ export class Catalog {
     return this.#file.header.nextRecordingId;
   }
 
-  /** Makes sure that no new recording gets an id below this one. */
+  /** Raises the next recording id. A lower value is ignored. */
   set nextRecordingId(recordingId: number) {
     if (recordingId > this.nextRecordingId) {
       const apply = (): void => {
@@ -171,11 +172,7 @@ export class Catalog {
     return recordingId === undefined ? undefined : this.describe(recordingId);
   }
 
-  /**
-   * Adds a recording. It is active unless `recording` has a stop position.
-   *
-   * @throws ArchiveError if the description is invalid.
-   */
+  /** Adds a recording, which is active unless it has a stop position. @throws ArchiveError if it is invalid. */
   add(recording: NewRecording): RecordingDescriptor {
     const descriptor = { ...DEFAULT_FIELDS, ...recording, recordingId: this.nextRecordingId };
     checkDescriptor(descriptor);
@@ -187,25 +184,17 @@ export class Catalog {
     return descriptor;
   }
 
-  /**
-   * Changes the description of a recording in any state.
-   *
-   * @throws ArchiveError UNKNOWN_RECORDING if there is no such recording, or GENERIC if the changed description is
-   * invalid.
-   */
+  /** Updates a recording in any state. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if the result is invalid. */
   update(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
     return this.#update(recordingId, changes, undefined);
   }
 
-  /**
-   * As `update`, but it starts no sync. Clients see the change immediately, and a power failure may undo it until
-   * `awaitDurable` completes.
-   */
+  /** Like `update`, but starts no sync. A power failure may undo the change until `awaitDurable` completes. */
   updateWithoutSync(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
     return this.#update(recordingId, changes, 'later');
   }
 
-  /** Ends when the entry is on the disk, without blocking the thread. If a sync fails, the entry stays as it is. */
+  /** Waits without blocking until the entry is synced. A failed sync does not roll the entry back. */
   *awaitDurable(recordingId: number): Task<void> {
     yield* until('SYNC_CATALOG', () => this.pollDurable(recordingId) || undefined);
     if ((this.describe(recordingId)?.state ?? RecordingState.DELETED) === RecordingState.DELETED) {
@@ -235,10 +224,7 @@ export class Catalog {
     return descriptor;
   }
 
-  /**
-   * Writes the entry and the commit record of a recording, which is protected from then on. An entry that is missing or
-   * corrupt is rewritten.
-   */
+  /** Writes a recording's entry and commit record, which makes it protected. Replaces a missing or corrupt entry. */
   putProtected(commitRecord: CommitRecord, sync: CatalogSync): void {
     const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
@@ -251,7 +237,7 @@ export class Catalog {
   }
 
   /**
-   * Ends an active recording.
+   * Stops an active recording.
    *
    * @throws Error of the file system. The recording counts as stopped nevertheless. Its stop position then reaches the
    * file with the next update, or through the repair at the next start.
@@ -307,12 +293,7 @@ export class Catalog {
     }
   }
 
-  /**
-   * Syncs the entry and its commit record in the background.
-   *
-   * @returns whether that is done.
-   * @throws Error of the disk.
-   */
+  /** Syncs the entry and its commit record in the background. @returns true once done. @throws if a sync failed. */
   pollDurable(recordingId: number): boolean {
     const isCommitRecordDurable = this.commitRecords.pollDurable(recordingId);
     return this.#file.pollDurable(this.#entryOf(recordingId)?.changeCount ?? 1) && isCommitRecordDurable;
@@ -323,7 +304,7 @@ export class Catalog {
     this.#file.change(0, endOfEntries(this.#entries), () => undefined, 'always');
   }
 
-  /** Writes the file again if it was corrupted since it was opened. @returns whether the file was corrupted. */
+  /** Rewrites the file if it was corrupted while open. @returns whether it was corrupt. */
   restoreFile(): boolean {
     return this.#file.restore();
   }
@@ -336,16 +317,13 @@ export class Catalog {
     }
   }
 
-  /**
-   * Whether the catalog has many entries, and at least half of them are DELETED. Compacting only then keeps the catalog
-   * from growing indefinitely, while compaction stays rare.
-   */
+  /** Whether the catalog is large and at least half of its entries are DELETED. */
   get needsCompaction(): boolean {
     const { length } = this.#entries;
     return length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2;
   }
 
-  /** Removes DELETED entries. Their ids are not reused. @returns how many there were. */
+  /** Removes DELETED entries. Their ids are not reused. @returns the number removed. */
   compact(): number {
     const remaining = this.#undeleted();
     const removedCount = this.#entries.length - remaining.length;
@@ -383,10 +361,7 @@ export class Catalog {
     }
   }
 
-  /**
-   * Returns a recording's entry with enough space for `descriptor`. If the entry is missing or too short, the file is
-   * rewritten first.
-   */
+  /** Returns the recording's entry. If it is missing or too small for `descriptor`, rewrites the file first. */
   #entryWithCapacity(descriptor: RecordingDescriptor): CatalogEntry {
     const { recordingId } = descriptor;
     const entry = this.#entryOf(recordingId);

@@ -7,8 +7,8 @@
  * | format header twice | sync marker twice  | unused | record | record | …
  * ```
  *
- * The recorder writes the sync marker in place, and the catalog appends the records. Both are lines with a checksum and
- * JSON. The last intact record counts.
+ * The recorder overwrites the sync marker (the synced position) in place, and the catalog appends the records. Each is
+ * a line with a checksum and JSON. The last intact record is the current one.
  */
 import {
   AtomicBuffer,
@@ -27,16 +27,10 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 /** A disk writes this many bytes atomically. */
 export const SECTOR_LENGTH = 512;
-/**
- * The offset of the first commit record. The records begin in a new disk block, so that writing a sync marker never
- * touches them.
- */
+/** The offset of the first commit record: a new disk block, so that writing a sync marker never touches a record. */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
-/**
- * A reused buffer for the checksums of short lines. Each commit needs the checksum of a sync marker, and creating an
- * AtomicBuffer would cost more than computing that checksum.
- */
+/** A reused buffer for checksums of short lines. Allocating one per commit would cost more than the checksum. */
 const shortBuffer = AtomicBuffer.allocate(128);
 const encoder = new TextEncoder();
 
@@ -52,20 +46,14 @@ export interface SyncMarker {
 export interface Corruption {
   /** The position of the first frame that is known to be corrupt. */
   readonly position: number;
-  /**
-   * The state of the recording's end. `intact`: the end is not affected. `corrupt`: the last frames are affected.
-   * `unknown`: data beyond the stop position may have been acknowledged.
-   */
+  /** Whether the recording's end is affected. `unknown`: data beyond the stop position may have been acknowledged. */
   readonly end: 'intact' | 'corrupt' | 'unknown';
   readonly reason: string;
 }
 
 /** A second copy of a recording's catalog entry, plus the fields for which the catalog has no space. */
 export interface CommitRecord {
-  /**
-   * Counts the changes of the entry. When a change starts or extends the recording, its generation becomes the epoch of
-   * the new frames.
-   */
+  /** The entry's version number. The version that starts or extends the recording becomes the new frames' epoch. */
   readonly generation: number;
   readonly descriptor: RecordingDescriptor;
   readonly durablePosition: number;
@@ -129,10 +117,7 @@ export function listCommitFiles(files: Files, directory: string): number[] {
     .map((name) => Number.parseInt(name, 10));
 }
 
-/**
- * Encodes a commit record as one line. The line also begins with a line break, which separates it from a half-written
- * line before it.
- */
+/** Encodes a commit record as one line. A leading line break separates it from any torn line before it. */
 export function encodeCommitRecord(record: CommitRecord): Uint8Array {
   const json = JSON.stringify(RECORD.encode(record), (_key, each) =>
     typeof each === 'bigint' ? { bigint: String(each) } : each,
@@ -145,7 +130,7 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
  * that one flipped bit does not destroy it.
  */
 export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncMarker): Uint8Array {
-  // This is the JSON of `SYNC_MARKER`. It is written out, because each commit needs it.
+  // Inlines the JSON encoding of `SYNC_MARKER` for speed, because this runs on every commit.
   const line = encodeLine(`{"position":${position},"epoch":${epoch},"boot":${boot}}`);
   head.set(FORMAT_HEADERS);
   const start = FORMAT_HEADERS.length;
@@ -154,7 +139,7 @@ export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncM
 }
 
 /**
- * Reads the commit file of a recording. A corrupt format header does no harm, because each line has its own checksum.
+ * Reads the commit file of a recording. A corrupt format header is tolerated, because each line has its own checksum.
  * @throws AeronError FORMAT_TOO_NEW.
  */
 export function readCommitFile(files: Files, directory: string, recordingId: number): CommitFileContent {

@@ -31,7 +31,7 @@ export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDesc
   return commitRecordOf(catalog, descriptor).generation === 0 && position > descriptor.startPosition;
 }
 
-/** Marks a recording as corrupt, permanently. */
+/** Durably marks a recording as corrupt. The sync runs in the background. */
 export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, found: Corruption): void {
   const record = commitRecordOf(catalog, descriptor);
   const corrupt = { ...record, corruption: mergeCorruption(record.corruption, found) };

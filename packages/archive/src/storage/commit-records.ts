@@ -11,10 +11,7 @@ import {
   readCommitFile,
 } from './commit-file.ts';
 
-/**
- * If a commit file is longer than this many bytes when its recording stops, it is replaced by a new file that holds
- * only the latest record.
- */
+/** A commit file larger than this is compacted to its latest record when its recording stops. */
 const MAX_FILE_LENGTH = 256 * 1024;
 
 export class CommitRecords {
@@ -45,10 +42,7 @@ export class CommitRecords {
     this.#durable.add(record);
   }
 
-  /**
-   * Updates a commit record after the catalog has changed. Write errors are not thrown, because the catalog's change
-   * has already happened and does not depend on this copy.
-   */
+  /** Updates a commit record after a catalog change. Write errors are ignored, since the catalog change stands. */
   put(record: CommitRecord, waitsForDisk: boolean): void {
     const { recordingId, state } = record.descriptor;
     this.#records.set(recordingId, record);
@@ -108,11 +102,7 @@ export class CommitRecords {
     return syncs.every(({ state }) => state === 'done');
   }
 
-  /**
-   * Writes the current record to the commit file if it is missing there.
-   * @returns true if the record had been written before, so the file was corrupted. False if nothing was missing, or if
-   * the earlier write had failed.
-   */
+  /** Rewrites the current record if the commit file lacks it. @returns true only if an earlier write was lost. */
   restoreFile(recordingId: number): boolean {
     const record = this.get(recordingId);
     const found = record && readCommitFile(this.#files, this.#directory, recordingId).record;
@@ -155,10 +145,7 @@ export class CommitRecords {
   }
 }
 
-/**
- * The content of a new commit file. It has a sync marker from the beginning, so that a starting archive can treat a
- * missing sync marker as a loss.
- */
+/** Builds a new commit file. It starts with a sync marker, so that recovery can treat a missing one as data loss. */
 function newFile(line: Uint8Array): Uint8Array {
   const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
   return Buffer.concat([head, line]);

@@ -21,7 +21,7 @@ export const PAGE_LENGTH = 4096;
 
 const READ_LENGTH = 1024 * 1024;
 
-/** Info about a recording that its frames must agree with. */
+/** The recording's fields against which frame headers are validated. */
 export type FrameInfo = Pick<
   RecordingDescriptor,
   'recordingId' | 'startPosition' | 'segmentFileLength' | 'termBufferLength' | 'initialTermId' | 'streamId'
@@ -37,10 +37,7 @@ export class FrameCursor {
   /** The length of the frame in bytes, including its header, and not aligned. */
   frameLength = 0;
   isPadding = false;
-  /**
-   * Whether the whole frame was written. False if a write was interrupted, or did not reach the disk. Undefined if the
-   * file system does not report holes. In that case, a part with only zeros hints at a missing write.
-   */
+  /** Whether the whole frame reached the file. Undefined if the file system does not report holes reliably. */
   isWritten: boolean | undefined;
   /** The reason why the walk ended, if it found data that is not a frame of this recording. */
   problem: string | undefined;
@@ -50,8 +47,8 @@ export class FrameCursor {
   /** Whether frames are read in bulk. If false, the walk is slow, but reaches every frame before a bad sector. */
   readsAhead = true;
   /**
-   * Set this if the recording may grow during the walk. The cursor then queries the next hole before each read.
-   * Otherwise it lists a segment's holes once, which is safer: on ext4, a read can make a lost page look written.
+   * Set this if the recording may grow during the walk: the cursor then queries the next hole before each read.
+   * Otherwise it lists a segment's holes once, which is safer because on ext4 a read can make a lost page look written.
    */
   mayGrow = false;
   /** Set this after a power failure. `isWritten` is then true only if the file system's holes are exact. */
@@ -66,10 +63,7 @@ export class FrameCursor {
   #knowsHoles = false;
   #trustsHoles = false;
 
-  /**
-   * @param position the position at which the first frame starts.
-   * @param buffer the buffer to read into, from `createFrameBuffer`. The caller can reuse it after the walk.
-   */
+  /** Starts at the frame at `position`. Pass a `buffer` from `createFrameBuffer` to reuse it across walks. */
   constructor(store: SegmentStore, info: FrameInfo, position: number, buffer: AtomicBuffer = createFrameBuffer()) {
     this.buffer = buffer;
     this.#info = info;
@@ -108,9 +102,8 @@ export class FrameCursor {
   }
 
   /**
-   * Whether the frame's bytes in some page are all zeros, which is how a lost write reads. The page with the frame's
-   * header is not checked. A file system that reports holes loses only whole pages. There, zeros at the end of a
-   * message count only if no frame follows in that page.
+   * Whether the frame has an all-zero page after its first page, which indicates a lost write. If the file system
+   * reports holes, only whole pages can be lost, so the rest of the frame's last page must be zero too.
    */
   hasZeroPage(): boolean {
     const firstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
@@ -158,7 +151,7 @@ export function createFrameBuffer(): AtomicBuffer {
   return AtomicBuffer.allocate(READ_LENGTH);
 }
 
-/** @returns the reason why no frame of the recording begins at this position; undefined if one does. */
+/** Checks that a frame of the recording starts at this position. @returns the problem, or undefined. */
 export function frameProblem(store: SegmentStore, info: FrameInfo, position: number): string | undefined {
   const frame = new FrameCursor(store, info, position);
   frame.mayGrow = true; // only one header matters, so the holes of the whole segment need not be listed

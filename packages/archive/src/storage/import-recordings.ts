@@ -10,9 +10,7 @@ import { SegmentStore } from './segment-store.ts';
 import type { StoredFrame } from './stored-recordings.ts';
 
 const BLOCK_LENGTH = 1024 * 1024;
-/**
- * The initial length of the catalog in bytes. When the archive starts, it extends the file to its configured capacity.
- */
+/** The initial catalog size in bytes. The archive extends the file to its configured capacity at startup. */
 const CATALOG_CAPACITY = 4096;
 const FIRST_EPOCH = 1;
 

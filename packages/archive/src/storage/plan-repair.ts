@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides what remains of a recording after a crash, from the details that recording-end.ts has gathered. It touches no
- * file. The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
- * `CORRUPTION_ROWS` that applies adds to the recorded corruption. See docs/internals/archive.md#repair-at-the-start.
+ * Decides what remains of a recording after a crash, from the facts that recording-end.ts has gathered. It touches no
+ * file. The first matching rule of `END_ROWS` decides where the recording ends. For a protected recording, each
+ * matching rule of `CORRUPTION_ROWS` adds to the recorded corruption. See
+ * docs/internals/archive.md#repair-at-the-start.
  *
  * Everything before the durable position was synced, so each fault there is corruption. A fault after that position
  * counts as a harmless torn tail only if it looks like an unfinished write. Any other fault is corruption too, because
@@ -17,20 +18,14 @@ import type { CommonInfo, ProtectedInfo, RecordingInspection, UnprotectedInfo } 
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
-/**
- * The longest unsynced tail, in bytes, that recovery rewrites and syncs itself. A longer tail is synced later in the
- * background, unless a sync is known to have failed.
- */
+/** The largest unsynced tail that recovery rewrites and syncs. A larger one is synced later, unless a sync failed. */
 const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
 /** The generation of a new recording whose commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
 
 const wasActive = ({ descriptor }: CommonInfo): boolean => descriptor.stopPosition === NULL_POSITION;
 
-/**
- * The rules that decide where a recording ends. Each rule returns the stop position, or undefined if the rule does not
- * apply to the recording.
- */
+/** The rules for where a recording ends. Each returns the stop position, or undefined if it does not apply. */
 const END_ROWS = {
   ACTIVE: (info) => (wasActive(info) ? info.intactPosition : undefined),
   // The catalog reached the disk before the last frames did.
@@ -43,7 +38,7 @@ const END_ROWS = {
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
 } satisfies Record<string, (info: RecordingInspection) => number | undefined>;
 
-/** Each row finds one kind of corruption. For corruption at the same position, the earlier row gives the reason. */
+/** Each rule detects one kind of corruption. At equal positions, the earlier rule supplies the reason. */
 const CORRUPTION_ROWS = {
   FILES_OUTDATED: ({ laterFramePosition: position }) =>
     position === undefined
@@ -84,16 +79,13 @@ export interface ProtectedPlan extends End {
   readonly corruption: Corruption | undefined;
 }
 
-/**
- * Plans the repair of a recording without protection. Such a recording can't store a corruption report, so it is
- * truncated before the first fault that was found.
- */
+/** Plans the repair of an unprotected recording. It can't record corruption, so it is truncated at the first fault. */
 export function planUnprotectedRepair(info: UnprotectedInfo): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
   const { stopPosition } = end;
-  // Assert that synced data is kept, but only if the machine may have gone down. After a mere kill, the search covers
-  // the whole last segment file. It may then find corruption in synced data, and truncating there is intended.
+  // Assert that synced data is kept, but only if the machine may have crashed. After a process crash the scan covers
+  // the whole last segment, and deliberately truncates at corruption even in synced data.
   if (mark !== undefined && mayHaveMissingBlocks) {
     assertNoDataLoss(info, end, mark.durablePosition);
   }
@@ -153,8 +145,8 @@ function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: End, durableP
 
 function planSync({ descriptor, mark, boot }: UnprotectedInfo, stopPosition: number) {
   if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
-    // Nothing needs a rewrite, because there is no mark or the mark is from an earlier boot. In the second case the
-    // data was read back from the disk, so it is durable.
+    // No rewrite is needed without a recovery mark. Nor is it after a reboot, because then the data was read from the
+    // disk and is durable.
     return { rewritePosition: undefined, isDurable: mark !== undefined };
   }
   const from = Math.max(descriptor.startPosition, mark.durablePosition);

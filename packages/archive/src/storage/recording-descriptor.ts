@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A recording as the catalog describes it, and the rules that a description must meet before anything trusts it. */
+/** The descriptor of a recording in the catalog, and its validation. */
 
 import { FRAME_ALIGNMENT, isTermLength, MAX_UDP_PAYLOAD_LENGTH } from '@aeron/codecs/internal';
 import type { RecordingDescriptorFields, RecordingState } from '@aeron/codecs/internal-archive';
@@ -9,7 +9,7 @@ export const NULL_POSITION = -1;
 /** Stop timestamp of a recording that is active. */
 export const NULL_TIMESTAMP = -1;
 
-/** An entry of the catalog. A copy: it does not change when the recording does. */
+/** A snapshot of a catalog entry. Later changes to the recording don't affect it. */
 export interface RecordingDescriptor extends RecordingDescriptorFields {
   /** Only VALID recordings are visible to clients. DELETED entries stay until the catalog is compacted. */
   readonly state: RecordingState;
@@ -18,7 +18,6 @@ export interface RecordingDescriptor extends RecordingDescriptorFields {
 /** Fields that a new recording does not have yet. */
 type OptionalFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'stopPosition' | 'stopTimestamp';
 
-/** Info about a recording that is to be added. */
 export interface NewRecording extends Omit<RecordingDescriptorFields, OptionalFields> {
   /** If this is left out, the recording is active. */
   readonly stopPosition?: number;
@@ -28,7 +27,7 @@ export interface NewRecording extends Omit<RecordingDescriptorFields, OptionalFi
 
 const SEGMENT_MAX_LENGTH = 1024 * 1024 * 1024;
 
-/** @returns the reason why the description is invalid, or undefined. */
+/** @returns the reason why the descriptor is invalid, or undefined. */
 export function descriptorProblem(descriptor: RecordingDescriptorFields): string | undefined {
   const { startPosition, stopPosition, termBufferLength, segmentFileLength, mtuLength } = descriptor;
   if (!isTermLength(termBufferLength)) {

@@ -17,7 +17,7 @@ import { FAILED_SYNC_BOOT, type RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
-/** The number of epochs after the last known epoch whose frames recovery still recognises. */
+/** How many epochs beyond the last known epoch recovery tries when it verifies a frame. */
 export const LATER_EPOCHS = 4096;
 
 let frameBuffer: AtomicBuffer | undefined;
@@ -42,11 +42,10 @@ export interface UnprotectedInfo extends CommonInfo {
   readonly fault: string | undefined;
 }
 
-/** What the catalog and the commit file say about a protected recording. */
+/** The state of a protected recording's catalog entry and commit file at startup. */
 export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
   /** Whether it is certain that no data beyond the durable position was ever acknowledged. */
   readonly isDurablePositionExact: boolean;
-  /** The state of the sync marker in the commit file. */
   readonly syncMarker: 'intact' | 'blank' | 'corrupt';
   /** The generation in the commit file before it was restored. */
   readonly commitFileGeneration: number;
@@ -62,10 +61,7 @@ export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecor
   readonly tail: VerifiedRange;
   /** Whether an unfinished write explains the fault at which the tail ends. */
   readonly isTailTorn: boolean;
-  /**
-   * The position of a frame that follows the end of the recording, although neither the catalog nor the commit file
-   * knows it. Such a frame shows that these files are outdated.
-   */
+  /** The position of a frame found beyond the recorded end. It shows that the catalog and commit file are outdated. */
   readonly laterFramePosition: number | undefined;
   /** The first segment file that should hold acknowledged data, but is missing or too short. */
   readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
@@ -87,8 +83,8 @@ export function inspectUnprotected(
     (mayHaveMissingBlocks && mark.durablePosition < descriptor.stopPosition)
   ) {
     const from = mayHaveMissingBlocks ? mark.durablePosition : lastSegmentPosition;
-    // An earlier reader, such as a failed start or a backup, may have cached lost pages, which then look written. After
-    // a failed sync the cache must stay, because it may hold the only copy of the data.
+    // Drop the page cache: after an earlier read, such as a backup, lost pages would look written. Keep it after a
+    // failed sync, because it may hold the only copy of the data.
     if (mayHaveMissingBlocks && mark.boot !== FAILED_SYNC_BOOT) {
       store.dropCache(descriptor, Math.max(descriptor.startPosition, from));
     }
@@ -139,10 +135,7 @@ function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritt
   );
 }
 
-/**
- * Whether the segment file at `position` is still shorter than its full length, or holds a frame there that is left
- * over from a truncation.
- */
+/** Whether the segment file is shorter than its full length, or has a frame at `position` from before a truncation. */
 function hasStaleData(store: SegmentStore, record: CommitRecord, position: number): boolean {
   const base = segmentBasePosition(record.descriptor, position);
   const length = store.lengthOf(record.descriptor.recordingId, base) ?? 0;
@@ -160,10 +153,7 @@ function hasEpoch(
   return verifyFrames(store, descriptor, spans, position, position + 1).lastEpoch !== NO_EPOCH;
 }
 
-/**
- * Finds the first acknowledged segment file that is missing or too short. It checks the lengths of the files, so files
- * of sufficient length are not read.
- */
+/** Finds the first segment with acknowledged data that is missing or too short. Other segments are not read. */
 function findShortSegment(
   store: SegmentStore,
   { descriptor, spans, durablePosition }: CommitRecord,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The details that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that
+ * The recovery mark holds the state that recovery needs after a crash. It is stored in bytes of the catalog entry that
  * Java Aeron leaves unused:
  *
  * ```
@@ -8,10 +8,10 @@
  *   | check | durable position | boot   | generation |
  * ```
  *
- * The check is a checksum of the mark, and of the ids of the request that extended the recording last. It does not
- * match if Java Aeron has extended the recording since, or if a power failure has left only one half of an entry. After
- * a mismatch, no data of the recording is known to be on the disk. For a protected recording, which has a generation,
- * the check covers the whole entry.
+ * `check` is a checksum of the mark and of the ids of the last request that extended the recording. It does not match
+ * if Java Aeron has extended the recording since, or if a power failure has torn the entry. After a mismatch, no data
+ * of the recording is known to be on the disk. For a protected recording, which has a generation, the check covers the
+ * whole entry.
  */
 import { RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core/internal';
@@ -33,25 +33,20 @@ export const FAILED_SYNC_BOOT = 2;
 export interface RecoveryMark {
   /** All data before this position is certainly on the disk. */
   readonly durablePosition: number;
-  /**
-   * Identifies the boot of the machine during which the data after `durablePosition` was written; see `bootTag`. 0 if
-   * unknown.
-   */
+  /** The `bootTag` of the boot during which the data after `durablePosition` was written; 0 if unknown. */
   readonly boot: number;
   /** See `CommitRecord`. 0 unless the recording is protected. */
   readonly generation: number;
 }
 
-/** Hashes the id of a boot of the machine to a 32-bit number. Returns 0 if the id is unknown. */
+/** Hashes the machine's boot id to a 32-bit number. Returns 0 if the id is unknown. */
 export function bootTag(bootId: string | undefined): number {
   const bytes = new AtomicBuffer(Buffer.from(bootId ?? ''));
   return bytes.capacity === 0 ? 0 : crc32c(bytes, 0, bytes.capacity);
 }
 
 /**
- * Reads the recovery mark of a catalog entry. If the mark's check value does not match the entry, the returned mark has
- * `boot` 0 and `durablePosition` 0.
- *
+ * Reads an entry's recovery mark. If its checksum does not match, `boot` and `durablePosition` are 0.
  * @returns undefined if the entry has no mark, because only Java Aeron has written the recording.
  */
 export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry): RecoveryMark | undefined {
@@ -67,7 +62,7 @@ export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry
     : { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
 }
 
-/** Writes the mark. The rest of the entry must be written first, because the mark's check covers it. */
+/** Writes the mark. The rest of the entry must be written first, because the mark's checksum covers it. */
 export function writeRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry, mark: RecoveryMark): void {
   content.putInt64Unaligned(offset + DURABLE_POSITION_OFFSET, mark.durablePosition);
   content.putInt32(offset + BOOT_OFFSET, mark.boot || UNKNOWN_BOOT);

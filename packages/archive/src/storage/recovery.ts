@@ -36,7 +36,6 @@ import type { FoundCommitFile } from './restore-catalog.ts';
 import { SegmentStore } from './segment-store.ts';
 import { isResourceExhausted, verifyFrames } from './verify-frames.ts';
 
-/** The number of attempts to repair a recording. */
 const ATTEMPTS = 2;
 
 /** The repair of one recording. */
@@ -45,7 +44,7 @@ export interface RecordingRepair {
   /** -1 if the recording was active. */
   readonly oldStopPosition: number;
   readonly stopPosition: number;
-  /** The reason why the recording ends there. Undefined if no incomplete data was found. */
+  /** Why data was truncated. Undefined if no incomplete data was found. */
   readonly loss: string | undefined;
 }
 
@@ -98,10 +97,7 @@ class Recovery {
     this.#boot = bootTag(dependencies.bootId);
   }
 
-  /**
-   * Repairs one recording, and retries after an error. If both attempts fail, the recording is hidden from clients
-   * until the archive starts again. The second attempt keeps a single transient error from having that effect.
-   */
+  /** Repairs one recording, retrying once. If both attempts fail, hides the recording until the next startup. */
   repair(
     descriptor: RecordingDescriptor,
     segments: readonly number[],
@@ -134,7 +130,7 @@ class Recovery {
     const mark = this.#catalog.recoveryMark(recordingId);
     const known = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
     const { checksum, config } = this.#dependencies;
-    // Above sync level 0, clients learn that data is on the disk before the catalog does.
+    // With a sync level above 0, data may be acknowledged as durable before the catalog records that.
     const info = inspectUnprotected(this.#store, known, checksum, (config.fileSyncLevel ?? 0) > 0);
     const { stopPosition, rewritePosition, isDurable, mayHaveTrailingData } = planUnprotectedRepair(info);
     this.#checkTruncation(descriptor, { position: info.intactPosition, corruption: info.fault });
@@ -174,8 +170,7 @@ class Recovery {
       position: corruption?.position ?? stopPosition,
       corruption: corruption?.reason,
     });
-    // Find where the intact part of the unsynced tail ends. `corruption` does not tell, because it names only the first
-    // fault, and the tail may have another one, such as a missing file.
+    // Find the end of the intact unsynced data. `corruption` gives only the first fault, and there may be another.
     const intactEnd =
       corruption === undefined
         ? stopPosition
@@ -200,20 +195,16 @@ class Recovery {
       this.#catalog.putProtected(stopped, 'always');
       return;
     }
-    // If the end is unknown, the recording may have used later epochs than its files list. So the generation skips
-    // ahead, and no epoch is used twice. The corruption is stored before the stop, because the next start might not
-    // find the corruption again in a stopped recording.
+    // If the end is unknown, the recording may have used later epochs than its files list. Skip the generation ahead,
+    // so that no epoch is reused. The corruption is stored before the stop, because the next start might not find the
+    // corruption again in a stopped recording.
     const generation = record.generation + (corruption.end === 'unknown' ? LATER_EPOCHS : 0);
     const corrupt = { ...stopped, generation, corruption: mergeCorruption(record.corruption, corruption) };
     this.#catalog.commitRecords.store({ ...corrupt, generation: generation + 1 });
     this.#catalog.putProtected(corrupt, 'always');
   }
 
-  /**
-   * Refuses, in strict mode, to repair a recording that is corrupt or would be truncated. Call it before the recording
-   * is changed.
-   * @throws ArchiveError if the repair is rejected.
-   */
+  /** In strict mode, rejects the repair of a corrupt or truncated recording. Call it before any change. */
   #checkTruncation({ recordingId, stopPosition }: RecordingDescriptor, { position, corruption }: IntactEnd): void {
     if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {
       const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'its end is missing'}`;

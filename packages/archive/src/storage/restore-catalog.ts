@@ -17,19 +17,13 @@ import type { RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { isResourceExhausted, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
-/**
- * The fields that change when a recording is extended. A difference in only one of them does not prove an extension,
- * because a flipped bit could cause it too.
- */
+/** The fields that an extension changes. Two must differ to prove an extension, since one could be a flipped bit. */
 const EXTENSION_FIELDS = ['controlSessionId', 'correlationId', 'sessionId', 'stopTimestamp'] as const;
 const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 
 /** A commit file as it was found, before it was restored. */
 export interface FoundCommitFile extends CommitFileContent {
-  /**
-   * The catalog and the commit file each hold a copy of the recording's entry. If both copies are intact but describe
-   * different extensions of the recording, this is the copy that was not chosen. Otherwise it is undefined.
-   */
+  /** If the catalog and the commit file are intact but describe different extensions: the copy that was not chosen. */
   readonly superseded?: RecordingDescriptor | undefined;
 }
 
@@ -71,8 +65,8 @@ function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | unde
 }
 
 /**
- * Whether two descriptions come from the same start or extension of a recording. The correlation id alone is not
- * enough: correlation ids restart with each media driver, and one request can extend a recording with several images.
+ * Whether two descriptors come from the same start or extension of a recording. The correlation id alone is not enough:
+ * correlation ids restart with each media driver, and one request can extend a recording with several images.
  */
 function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): boolean {
   return (
@@ -83,9 +77,9 @@ function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): 
 }
 
 /**
- * If the catalog and the commit file describe different extensions, the copy of the entry with the higher generation
- * wins. This function returns the other copy, because it may still be the newer one. Ids and generations restart in an
- * empty directory, so a file from before the loss of a disk can have the higher generation.
+ * Returns the lower-generation copy of the entry if the catalog and the commit file describe different extensions. That
+ * copy is not used, but may still be the newer one. Ids and generations restart in an empty directory, so a file from
+ * before the loss of a disk can have the higher generation.
  */
 function supersededCopy(
   catalog: Catalog,
@@ -100,10 +94,7 @@ function supersededCopy(
   return mark.generation > record.generation ? record.descriptor : entry;
 }
 
-/**
- * Returns the commit record. If the recorder acknowledged a later position since the record was written, the durable
- * position in the result is raised to that position.
- */
+/** Returns the commit record, with its durable position raised to the sync marker of the same epoch. */
 function confirmedRecord({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && syncMarker !== undefined && syncMarker.epoch === record.spans.at(-1)?.maxEpoch
@@ -111,10 +102,7 @@ function confirmedRecord({ record, syncMarker }: CommitFileContent): CommitRecor
     : record;
 }
 
-/**
- * Makes the catalog entry and the commit record of one recording agree.
- * @returns a description of what was done, for the operator; undefined if there is nothing to report.
- */
+/** Reconciles a recording's catalog entry and commit record. @returns a message to log, if any. */
 function restoreEntry(
   catalog: Catalog,
   store: SegmentStore,
@@ -150,8 +138,8 @@ function restoreEntry(
 }
 
 /**
- * Rebuilds a commit record from the catalog entry. If epochs are missing, it is not known where they begin, so the
- * record accepts any of them for each frame.
+ * Rebuilds a commit record from the catalog entry. The start of a lost epoch is unknown, so each frame may have any of
+ * the lost epochs.
  */
 function recordFromCatalog(
   descriptor: RecordingDescriptor,
@@ -159,8 +147,8 @@ function recordFromCatalog(
   old: CommitRecord | undefined,
 ): CommitRecord {
   const same = isSameExtension(descriptor, old) ? old : undefined;
-  // Keep the epochs unchanged if possible, because the stored sync marker counts only while its epoch matches the last
-  // span. The sync marker is needed again if this start of the archive is interrupted.
+  // Keep the epoch spans if possible, because the sync marker is valid only while its epoch matches the last span. The
+  // marker is needed again if this startup is interrupted.
   const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
   const spans = hasAllEpochs
     ? same.spans
@@ -175,10 +163,7 @@ function recordFromCatalog(
   };
 }
 
-/**
- * Invalidates a recording for which neither the catalog entry nor the commit record can be trusted. The segment files
- * stay, and the id is never reused.
- */
+/** Invalidates a recording without a trustworthy entry or commit record. Its files stay, and its id is not reused. */
 function invalidateRecording(
   catalog: Catalog,
   recordingId: number,
@@ -207,8 +192,7 @@ function invalidateRecording(
  * @returns the record unchanged if the files can't be read. The recovery, a replay or the scrub then reports the error.
  */
 function rebuildEpochs(store: SegmentStore, record: CommitRecord, knownGeneration: number): CommitRecord {
-  // Retry after a read error, because this is the only chance: the next start will find a current commit file, and skip
-  // this step.
+  // Retry read errors now: the next startup will find a current commit file and skip this step.
   for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
     try {
       return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
@@ -246,10 +230,7 @@ function endPositionOf({ descriptor: { stopPosition } }: CommitRecord): number {
   return stopPosition === NULL_POSITION ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
-/**
- * Yields the ranges of consecutive frames that share an epoch. It stops at the first frame that is corrupt or has no
- * frame checksum.
- */
+/** Yields the ranges of consecutive frames with one epoch, up to the first frame that is corrupt or has no checksum. */
 function* epochRanges(
   store: SegmentStore,
   { descriptor, spans }: CommitRecord,
@@ -268,8 +249,8 @@ function* epochRanges(
 }
 
 /**
- * Handles a catalog entry that fails its check. The cause is either corruption or a change by Java Aeron. To tell them
- * apart, a change is accepted only if the segment files show it too.
+ * Handles a catalog entry whose checksum does not match. The cause is either corruption or a change by Java Aeron. To
+ * tell them apart, a change is accepted only if the segment files show it too.
  *
  * @returns the record, with the accepted changes of the entry.
  */
@@ -330,10 +311,7 @@ function isExtended(
   return !hidesFrames && (startPosition === stopPosition || frameAt(store, entry, startPosition).problem === undefined);
 }
 
-/**
- * Updates the record of a recording that Java Aeron has extended. Java Aeron may have truncated the recording first, so
- * the new frames may begin at any position.
- */
+/** Updates the record of a recording that Java Aeron has extended, possibly after truncating it to any position. */
 function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
   const stopPosition = entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides what an archive no longer keeps, by age, size and number of recordings. Pure functions: the caller deletes.
+ * Decides which data to delete, by age, size and number of recordings. Pure functions: the caller deletes.
  *
- * The oldest data goes first. A recording that is active always keeps its last segment.
+ * The oldest data is deleted first. An active recording always keeps its last segment.
  */
 
 import { segmentBasePosition } from '../common/segment-files.ts';
@@ -18,7 +18,6 @@ export interface RetentionLimits {
   readonly maxCount?: number | undefined;
 }
 
-/** A segment file of a recording. */
 export interface RetainedSegment {
   readonly basePosition: number;
   /** When the file was last written, on the same clock as the `nowMs` of `planRetention`. */
@@ -95,10 +94,7 @@ export function planRetention(
   });
 }
 
-/**
- * The oldest stopped recordings, as many as exceed `maxCount`. Active recordings are never chosen. The order comes from
- * the times of the segments, because a step of the wall clock puts the stop timestamps in a wrong order.
- */
+/** The oldest stopped recordings in excess of `maxCount`. Sorted by segment times, which resist wall-clock jumps. */
 function excessRecordings(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
   const excess = Math.max(0, recordings.length - maxCount);
   const writtenMs = ({ segments }: RetainedRecording): number => segments.at(-1)?.modifiedMs ?? Number.MIN_SAFE_INTEGER;

@@ -41,7 +41,7 @@ export class SegmentStore {
     return listSegments(this.files.list(this.directory));
   }
 
-  /** @returns whether the file existed. */
+  /** Deletes a segment file. @returns whether it existed. */
   remove(recordingId: number, basePosition: number): boolean {
     const exists = this.has(recordingId, basePosition);
     if (exists) {
@@ -50,10 +50,7 @@ export class SegmentStore {
     return exists;
   }
 
-  /**
-   * Zeroes a segment from `position` to the end of its file, and syncs the change.
-   * @returns whether any data was there.
-   */
+  /** Zeroes a segment from `position` to its end, and syncs it. @returns whether any data was there. */
   clearTail(recording: RecordingGeometry, position: number): boolean {
     const { recordingId, segmentFileLength } = recording;
     const base = segmentBasePosition(recording, position);
@@ -64,7 +61,9 @@ export class SegmentStore {
     );
   }
 
-  /** Deletes the segments that a truncation at `position` has emptied, also after a gap. Detached segments stay. */
+  /**
+   * Deletes all segments that a truncation at `position` emptied, even beyond a missing one. Detached segments stay.
+   */
   removeTruncated(recording: RecordingGeometry, position: number): void {
     const { recordingId, startPosition } = recording;
     const from = position === startPosition ? segmentBasePosition(recording, position) : position;
@@ -75,7 +74,7 @@ export class SegmentStore {
     }
   }
 
-  /** Blocks until the disk has neither the tail nor the deleted segments of a truncation at `position`. */
+  /** Makes a truncation at `position` durable: clears and syncs the segment's tail, then syncs the directory. */
   finishTruncation(recording: RecordingGeometry, position: number): void {
     const { recordingId, startPosition } = recording;
     const base = segmentBasePosition(recording, position);
@@ -94,7 +93,7 @@ export class SegmentStore {
     }
   }
 
-  /** Removes the segments that follow the one that holds `position`, durably. The last one goes first. */
+  /** Durably deletes the segments after the one that holds `position`, in reverse order. */
   removeFollowing(recording: RecordingGeometry, position: number): void {
     const { recordingId, segmentFileLength } = recording;
     const bases: number[] = [];
@@ -164,7 +163,7 @@ function hasDataAfter(file: OpenFile, offset: number): boolean {
   return false;
 }
 
-/** Compares whole words, because a tail can be as long as a segment. `bytes` must begin at a multiple of 4. */
+/** Whether all bytes are zero. Compares 32-bit words for speed, so `bytes` must be 4-byte aligned. */
 function isZero(bytes: Uint8Array): boolean {
   const words = new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length >> 2);
   for (let i = 0; i < words.length; i++) {
@@ -240,10 +239,7 @@ export class SegmentReader {
     return true;
   }
 
-  /**
-   * The stream position of the next hole (a part that was never written) in the open segment, at or after `position`.
-   * Returns the end of the segment if there is no hole, and undefined if the file system does not report holes.
-   */
+  /** The position of the next hole, or the end of the open segment. Undefined if the file system reports no holes. */
   nextHole(position: number): number | undefined {
     const offset = this.#file?.nextHole(position - this.#basePosition);
     return offset === undefined ? undefined : this.#basePosition + offset;
@@ -255,8 +251,8 @@ export class SegmentReader {
   }
 
   /**
-   * Like `nextHole`, but uses a list that the first call for a segment makes, so that later reads can't hide a hole;
-   * see `dataRanges`. The position must not decrease between calls.
+   * Like `nextHole`, but lists the segment's holes on the first call, so that later reads can't hide them (see
+   * `dataRanges`). The position must not decrease between calls.
    */
   nextListedHole(position: number): number | undefined {
     const offset = position - this.#basePosition;
@@ -270,11 +266,7 @@ export class SegmentReader {
     return this.#basePosition + (range?.end ?? offset);
   }
 
-  /**
-   * Reads from the open segment, which must hold `position`.
-   *
-   * @returns bytes read; fewer than `length` at the end of the segment.
-   */
+  /** Reads from the open segment, which must hold `position`. @returns the number of bytes read. */
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     return this.#file?.read(position - this.#basePosition, target, targetOffset, length) ?? 0;
   }

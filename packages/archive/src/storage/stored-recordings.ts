@@ -18,10 +18,7 @@ import { FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { SegmentStore } from './segment-store.ts';
 
-/**
- * The maximum length of a frame, in bytes, that is searched for a flipped bit. The time of the search grows with the
- * square of the length.
- */
+/** The maximum frame length for single-bit error correction, whose cost is quadratic in the length. */
 const MAX_CORRECTED_LENGTH = 16 * 1024;
 
 /** A message that was read from a recording. Its bytes are valid until the next message is read. */
@@ -33,10 +30,7 @@ export interface StoredMessage {
   readonly position: number;
 }
 
-/**
- * A frame that was read from a recording. Its bytes are valid until the next frame is read. For a padding frame, the
- * buffer holds only the header.
- */
+/** A frame of a recording, valid until the next frame is read. For padding, the buffer holds only the header. */
 export type StoredFrame = Readonly<
   Pick<FrameCursor, 'buffer' | 'offset' | 'frameLength' | 'isPadding' | 'position' | 'endPosition'>
 >;
@@ -56,14 +50,11 @@ export interface StoredRecording {
 export interface ArchivedRecording extends StoredRecording, RecordingDescriptor {
   readonly startPosition: number;
   readonly stopPosition: number;
-  /**
-   * Like `messages`, but yields frames. If `onCorrected` is given, a frame with a single wrong bit is corrected with
-   * the help of its checksum, and yielded too.
-   */
+  /** Like `messages`, but yields frames. If `onCorrected` is given, single-bit errors are corrected by checksum. */
   frames(from: number, to: number, onCorrected?: (position: number) => void): Generator<StoredFrame>;
 }
 
-/** @returns the recordings by their ids; undefined if the directory is not that of an archive. */
+/** Reads the recordings of an archive directory, by id. @returns undefined if the directory has no catalog. */
 export function storedRecordings(files: Files, directory: string): Map<number, ArchivedRecording> | undefined {
   const path = `${directory}/${CATALOG_FILE_NAME}`;
   if (files.kind(path) !== 'file') {
@@ -119,10 +110,7 @@ function* readFrames(
   }
 }
 
-/**
- * Calls `frame.next()`. After a bad sector it retries without reading ahead, so that the intact frames before that
- * sector are not lost.
- */
+/** Calls `frame.next()`. After a bad sector, retries without read-ahead to reach the intact frames before it. */
 function advance(frame: FrameCursor): boolean {
   try {
     return frame.next();

@@ -31,16 +31,12 @@ const POSITION_OFFSET = 8;
 /** A safety margin, because the modification time of a file may be a little earlier than its last write. */
 const FILE_TIME_ERROR_MS = 1000;
 
-/**
- * The maximum length in bytes of the index entries in one response to another archive. A response of this length fits
- * into one message even at the minimum term length.
- */
+/** The maximum bytes of index entries per response. This fits in one message at the minimum term length. */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
 const FORMAT_HEADER = encodeFormatHeaders(FORMATS.timeIndex);
 const entry = AtomicBuffer.allocate(ENTRY_LENGTH);
 
-/** Name of the file. */
 export function timeIndexFileName(recordingId: number): string {
   return `${recordingId}.time`;
 }
@@ -60,10 +56,7 @@ export class TimeIndexWriter {
   }
 
   /**
-   * Adds an entry if the recording has grown since the last entry.
-   *
-   * @returns whether an entry was added.
-   * @throws Error of the file system.
+   * Adds an entry if the recording has grown. @returns whether an entry was added. @throws Error of the file system.
    */
   recordPosition(position: number, epochMs: number): boolean {
     if (position <= this.#position) {
@@ -100,7 +93,7 @@ export function positionAtTime(
   return Math.min(Math.max(position, recording.startPosition), endPosition);
 }
 
-/** Reads the next index entries whose positions are greater than `position`, as the bytes that the file holds. */
+/** Reads the next batch of raw index entries whose positions are greater than `position`. */
 export function readTimes({ files, directory }: SegmentStore, recordingId: number, position: number): Uint8Array {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
   if (files.kind(path) !== 'file') {
@@ -173,10 +166,7 @@ export function positionInIndex(
     : 0;
 }
 
-/**
- * Estimates the position from the modification times of the segment files. A segment that was last written before the
- * given time holds no later data.
- */
+/** Estimates the position at a time: the end of the last segment file that was modified before that time. */
 function positionBySegments(store: SegmentStore, recording: SearchRange, epochMs: number): number {
   const { recordingId, segmentFileLength } = recording;
   const basePositions = store.list().get(recordingId) ?? [];
@@ -186,10 +176,8 @@ function positionBySegments(store: SegmentStore, recording: SearchRange, epochMs
 }
 
 /**
- * Searches for the last entry for which a condition holds. A file without an intact format header counts as empty.
- *
- * @returns `position`, the position in that entry, or 0 if there is no such entry; and `end`, the file offset of the
- * next entry, or 0 if the file has no format header.
+ * Binary-searches for the last entry that satisfies `holds`. A file without an intact header counts as empty.
+ * @returns the entry's `position` (0 if none), and `end`, the file offset after it (0 if there is no header).
  */
 function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) => boolean) {
   const length = file.length();

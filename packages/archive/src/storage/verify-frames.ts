@@ -12,10 +12,10 @@ import type { FrameInfo } from './frame-cursor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
 
-/** A read is abandoned after this many consecutive failures. */
+/** The maximum number of attempts for one read. */
 export const READ_ATTEMPTS = 3;
 
-/** The longest frame, with the rest of its last sector. */
+/** The maximum frame length, plus one sector. */
 const FRAME_BUFFER_BYTES = 64 * 1024 + SECTOR_LENGTH;
 const buffer = AtomicBuffer.allocate(4 * FRAME_BUFFER_BYTES);
 
@@ -24,7 +24,7 @@ export interface VerifiedRange {
   readonly position: number;
   /** The fault at that position; undefined if the whole range is intact. */
   readonly problem: string | undefined;
-  /** Whether the problem looks like an unfinished write, which leaves sectors that are still zero. */
+  /** Whether the fault looks like a torn write, which leaves all-zero sectors. */
   readonly isUnwritten: boolean;
   /** The epoch of the last frame that has a frame checksum. */
   readonly lastEpoch: number;
@@ -67,16 +67,12 @@ export function isResourceExhausted(error: unknown): boolean {
   return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as { readonly code?: string }).code ?? '');
 }
 
-/** The nearest position at or before this one where a frame is sure to begin. */
+/** The nearest guaranteed frame boundary at or before `position`: the start of its term or of the recording. */
 export function termStartOf({ startPosition, termBufferLength }: FrameInfo, position: number): number {
   return Math.max(startPosition, position - (position % termBufferLength));
 }
 
-/**
- * Verifies the frames that one read yields.
- *
- * @returns the number of stream bytes that are intact, or the fault if the first frame has one.
- */
+/** Reads one block and verifies its frames. @returns the length of the intact frames, or the first frame's fault. */
 function verifyBlock(
   reader: SegmentReader,
   verifier: FrameVerifier,

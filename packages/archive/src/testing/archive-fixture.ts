@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: a media driver and an archive in one simulated world. The test lets time pass. */
+/** For tests: a media driver and an archive in one simulated world. The test advances the simulated time. */
 
 import { Aeron } from '@aeron/client';
 import { NS_PER_MS, threadWatches } from '@aeron/core/internal';
@@ -17,12 +17,11 @@ import { Archive } from '../server/archive.ts';
 import type { ArchiveOptions } from '../server/archive-options.ts';
 
 const HOST = 'archive-host';
-/** The directory of the media driver. */
 export const AERON_DIRECTORY = '/dev/shm/aeron-archive-stage';
 export const ARCHIVE_DIRECTORY = '/data/archive';
 const DEFAULT_LIMIT_MS = 60_000;
 
-/** Something that is invoked each millisecond. */
+/** An agent that is invoked on each tick. */
 export interface Invoked {
   invoke(): number;
 }
@@ -87,7 +86,7 @@ export class ArchiveFixture {
     return this.#archive;
   }
 
-  /** @param options these are merged into the options with which the archive was started before. */
+  /** Starts the archive. @param options merged into the options of the previous start. */
   async startArchive(options: ArchiveOptions = {}): Promise<void> {
     this.#platform = this.platform();
     this.host.disk.faults.clear();
@@ -100,10 +99,7 @@ export class ArchiveFixture {
     }
   }
 
-  /**
-   * Starts a second archive beside the same media driver. Clients reach it over `localControlStreamId` or
-   * `controlChannel`.
-   */
+  /** Starts a second archive on the same media driver, reachable by `localControlStreamId` or `controlChannel`. */
   startOtherArchive(options: ArchiveOptions): Promise<Archive> {
     return this.#launch(this.platform(), { archiveDirectoryName: `${ARCHIVE_DIRECTORY}-other`, ...options });
   }
@@ -181,12 +177,12 @@ export class ArchiveFixture {
     return aeron;
   }
 
-  /** Adds an agent that is invoked whenever time passes. */
+  /** Adds an agent that is invoked on each tick. */
   invoke(another: Invoked): void {
     this.#invoked.add(another);
   }
 
-  /** Lets time pass until the promise settles. @returns what it resolved to. */
+  /** Advances the simulated time until the promise settles. @returns its result. */
   async settle<T>(promise: Promise<T>, limitMs = DEFAULT_LIMIT_MS): Promise<T> {
     let isSettled = false;
     const onSettled = (): void => {
@@ -197,7 +193,7 @@ export class ArchiveFixture {
     return promise;
   }
 
-  /** Lets time pass until the condition holds. @param stepMs long steps let much time pass quickly. */
+  /** Advances the simulated time in steps of `stepMs` until the condition holds. */
   async until(condition: () => boolean, limitMs = DEFAULT_LIMIT_MS, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; !condition(); elapsedMs += stepMs) {
       if (elapsedMs > limitMs) {
@@ -216,7 +212,7 @@ export class ArchiveFixture {
     }
   }
 
-  /** Shows that nothing happens for a while: lets time pass, and calls `check` after each step. */
+  /** Advances the simulated time by `durationMs`, and calls `check` after each step. */
   async throughout(durationMs: number, check: () => void, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
       await this.tick(stepMs);
@@ -224,12 +220,7 @@ export class ArchiveFixture {
     }
   }
 
-  /**
-   * Lets a fixed time pass. Use it only if that time is the subject of the test, such as a timeout or the length of a
-   * fault. To wait for an outcome, use `until`.
-   *
-   * @param stepMs the length of each step. Long steps let much time pass quickly.
-   */
+  /** Advances the simulated time. Use it only to test a duration, such as a timeout; otherwise use `until`. */
   async advance(durationMs: number, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
       await this.tick(stepMs);

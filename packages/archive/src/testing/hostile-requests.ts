@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: requests of every kind that no honest client would send, made from the message tables. */
+/** For tests: random, malicious requests of every type, generated from the SBE schema. */
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core';
 import type { SeededRandom } from '@aeron/core/internal-testing';
@@ -29,7 +29,7 @@ const TEXTS = [
   'aeron:ipc?=|=|\0',
 ];
 
-/** A request whose fields are well formed and make no sense. */
+/** A well-formed request with random field values. */
 export function randomRequest(random: SeededRandom, controlSessionId: number): AtomicBuffer {
   const { Flyweight } = ARCHIVE_SCHEMA.messages[random.pick(NAMES)];
   const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);

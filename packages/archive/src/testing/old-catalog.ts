@@ -5,10 +5,7 @@ const HEADER_LENGTH = 32;
 const OLD_ENTRY_LENGTH = 1024;
 const VERSION_2 = 2 << 16;
 
-/**
- * Converts a catalog to the old format. There, each entry starts at a multiple of 1024 bytes, and the header holds only
- * the version and that entry length.
- */
+/** In the old format, entries are 1024 bytes each, and the header holds only the version and that entry length. */
 export function oldCatalog(content: Uint8Array): Uint8Array {
   const current = new DataView(content.buffer, content.byteOffset, content.byteLength);
   const entries: Uint8Array[] = [];

@@ -28,7 +28,7 @@ export class ProtectedFixture {
     }
   }
 
-  /** @param meanwhile called while no archive runs. */
+  /** Ends the archive in the given way, and restarts it. @param meanwhile called while the archive is down. */
   async restart(end: 'stop' | 'kill' | 'lost' | 'random', meanwhile?: () => void): Promise<void> {
     const { stage } = this;
     if (end === 'stop') {

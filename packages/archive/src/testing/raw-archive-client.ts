@@ -40,7 +40,6 @@ const RESPONSES = [
 const PROTOCOL_VERSION = 0x10c00;
 const FRAGMENT_LIMIT = 100;
 
-/** A message of the archive. */
 export interface ReceivedMessage<Name extends MessageName = MessageName> {
   readonly name: Name;
   readonly fields: FieldsOf<Name>;
@@ -64,7 +63,7 @@ export interface RawClientOptions {
 
 export class RawArchiveClient {
   readonly aeron: Aeron;
-  /** Oldest first. */
+  /** The messages received from the archive, oldest first. */
   readonly received: ReceivedMessage[] = [];
   controlSessionId = -1;
   readonly #stage: ArchiveFixture;
@@ -169,12 +168,12 @@ export class RawArchiveClient {
     return message;
   }
 
-  /** Sends a request and waits for its response, whatever that says. */
+  /** Sends a request and waits for its response, which may be an error. */
   request<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>>): Promise<ControlResponseFields> {
     return this.responseTo(this.send(name, fields));
   }
 
-  /** @returns the result of a request that must succeed. */
+  /** Sends a request that must succeed. @returns its result. */
   async ask<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>> = {}): Promise<number> {
     const response = await this.request(name, fields);
     expectOk(response);

@@ -19,7 +19,7 @@ export interface RecordedStream {
   readonly positions: readonly number[];
 }
 
-/** The message with this number. Lengths vary. */
+/** Generates the test message for an index. Lengths vary. */
 function messageAt(index: number): string {
   return `message ${index} ${'x'.repeat((index * 37) % 700)}`;
 }

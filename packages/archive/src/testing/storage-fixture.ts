@@ -28,7 +28,6 @@ export type StageOptions = Partial<
     >
 >;
 
-/** The catalog's details about a recording. */
 export type TestRecording = Pick<
   RecordingDescriptor,
   'recordingId' | 'startPosition' | 'segmentFileLength' | 'termBufferLength' | 'initialTermId' | 'streamId'

@@ -73,7 +73,7 @@ export interface TestStreamOptions {
 /** A frame as publisher and subscriber see it. */
 export interface SentFrame {
   readonly position: number;
-  /** Bytes of the term that it takes up. */
+  /** The frame's aligned length in the term. */
   readonly length: number;
   readonly isPadding: boolean;
   readonly flags: number;
@@ -174,7 +174,7 @@ export class TestStream {
     putEndOfStreamPosition(this.#buffers.metadata, this.position);
   }
 
-  /** Takes all frames that a subscriber finds. */
+  /** Reads all available frames as the subscriber, and advances its position. */
   consume(): readonly SentFrame[] {
     const { counterId } = this.subscriberPosition;
     const frames = this.#framesFrom(this.#counters.getCounterValue(counterId));
@@ -207,7 +207,7 @@ export class TestStream {
       return [];
     }
     while (append() < 0) {
-      // The term was full. It is padded now, and the next one takes the message.
+      // The term was full and is now padded. Retry in the next term.
     }
     this.#messageCount++;
     return this.#framesFrom(start);

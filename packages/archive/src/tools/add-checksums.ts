@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `checksum`: computes the checksums of frames and descriptions, and stores them. */
+/** `checksum`: computes the checksums of frames and descriptors, and stores them. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import type { OpenFile, Progress } from '@aeron/core/internal';
 import { checkOptions, Expect } from '@aeron/core/internal';
@@ -19,7 +19,7 @@ import {
 
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
-  /** A string is read as in the setting `recordChecksum`. */
+  /** A checksum function, or a name as in the setting `recordChecksum`. */
   readonly checksum: string | Checksum;
   /** The recording to process. If this is left out, all recordings are processed. */
   readonly recordingId?: number | undefined;
@@ -28,7 +28,7 @@ export interface AddChecksumsOptions {
 }
 
 /**
- * Computes the checksums of frames and descriptions, and stores them. The archive must be stopped.
+ * Computes the checksums of frames and descriptors, and stores them. The archive must be stopped.
  *
  * @throws as `verify`.
  */

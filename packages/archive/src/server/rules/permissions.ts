@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides, without I/O, which permissions a client has in an archive because of its security key. An authorisation
- * service can only remove permissions, and only a grant adds them. See docs/internals/archive.md#rights.
+ * Derives a client's permissions in an archive from its security key, without I/O. An authorisation service can only
+ * remove permissions, and only a grant adds them. See docs/internals/archive.md#rights.
  */
 
 import type { AuthorisationSubject } from '@aeron/client/low-level';
@@ -32,8 +32,7 @@ const SHARING_PARAMETERS = ['tags', 'response-correlation-id'];
 
 export class Permissions {
   /**
-   * The name under which the client owns recordings. It is undefined if the client may do everything. That holds for a
-   * member, for a local client, and for every client of an archive that runs without security keys.
+   * The owner name for the client's recordings. Undefined if unrestricted: members, local clients, or no security keys.
    */
   readonly name: string | undefined;
   readonly #identity: Identity;
@@ -54,15 +53,12 @@ export class Permissions {
     return this.name === undefined;
   }
 
-  /** Whether the client uses the media driver of the archive. Only then may it name a directory of that machine. */
+  /** Whether the client shares the archive's media driver. Only local clients may refer to directories on this host. */
   get isLocal(): boolean {
     return this.#identity.startsWith('local:');
   }
 
-  /**
-   * Whether the client may read every recording. Only such a client may bound a replay by a counter of the archive's
-   * machine.
-   */
+  /** Whether the client may read every recording. Bounded replays also require this permission. */
   get readsAll(): boolean {
     return this.isUnlimited || this.#isReplica;
   }
@@ -79,10 +75,7 @@ export class Permissions {
     (this.mayRecord && owned.owner === this.name) ||
     this.#grants.some((grant) => grant.mayChange && covers(grant, owned));
 
-  /**
-   * Whether the client may stop a replay that `starter` started. Clients without security keys are told apart by their
-   * addresses.
-   */
+  /** Whether the client may stop a replay that `starter` started. Anonymous clients are identified by address. */
   mayStopFor(starter: Identity | undefined): boolean {
     return this.isUnlimited || starter === this.#identity;
   }
@@ -114,8 +107,7 @@ export class Permissions {
           : 'this client cannot make the archive use an unencrypted channel',
       );
     }
-    // Set the channel's security to match the client. A replica gets `members`, because its subscriptions use that
-    // value and would reject a publication with `clients`.
+    // Match the client's security level. A replica's subscriptions use `members`, and would reject `clients`.
     uri.put('security', isKeyless ? 'off' : this.#isReplica ? 'members' : 'clients');
   }
 

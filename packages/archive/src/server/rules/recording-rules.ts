@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Pure functions that check the recording ids in a client's request, and check whether a stream can continue a
- * recording.
- */
+/** Checks the recording ids in a request, and whether a stream can extend a recording. Pure functions. */
 
 import type { Image } from '@aeron/client';
 import { ArchiveError } from '../../common/archive-error.ts';
@@ -26,11 +23,9 @@ export function requireRecording(catalog: Pick<Catalog, 'find'>, recordingId: nu
   return recording;
 }
 
-// Checks whether a stream continues a recording. Pure function.
-
 type StreamInfo = Pick<Image, 'joinPosition' | 'initialTermId' | 'termBufferLength' | 'mtuLength'>;
 
-/** For each field of the stream, the field of the recording that it must equal. */
+/** Maps each image field to the recording field that it must equal. */
 const RECORDED_NAMES: Readonly<Record<keyof StreamInfo, keyof RecordingDescriptor>> = {
   joinPosition: 'stopPosition',
   initialTermId: 'initialTermId',
@@ -38,10 +33,7 @@ const RECORDED_NAMES: Readonly<Record<keyof StreamInfo, keyof RecordingDescripto
   mtuLength: 'mtuLength',
 };
 
-/**
- * @throws ArchiveError ACTIVE_RECORDING, or INVALID_EXTENSION that names every difference and says how to add the
- * publication.
- */
+/** Checks that the image can extend the recording. @throws ArchiveError ACTIVE_RECORDING or INVALID_EXTENSION. */
 export function checkExtension(recording: RecordingDescriptor, image: StreamInfo): void {
   const { recordingId } = recording;
   if (recording.stopPosition === NULL_POSITION) {

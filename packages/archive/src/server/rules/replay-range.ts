@@ -7,13 +7,13 @@ import { FROM_START, REPLAY_ALL_AND_STOP } from '../../client/control/replay-par
 import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
-/** End of a replay that follows a live recording until it stops. */
+/** The replay limit for following a live recording until it stops. */
 const NO_LIMIT = 2 ** 63;
 
 export interface ReplayRequestRange {
   /** FROM_START, or the start of a frame. */
   readonly position: number;
-  /** Bytes, REPLAY_ALL_AND_FOLLOW or REPLAY_ALL_AND_STOP. */
+  /** A length in bytes, REPLAY_ALL_AND_FOLLOW or REPLAY_ALL_AND_STOP. */
   readonly length: number;
   /** The maximum size of one read. If it is 0 or less, the archive's own setting applies. */
   readonly fileIoMaxLength?: number;
@@ -47,9 +47,8 @@ export function replayRange(
     const text = withFields`is less than recording start position=${startPosition} for recording ${recordingId}`;
     throw new ArchiveError('INVALID_POSITION', withFields`${requested} ${text}`);
   }
-  // A replay may start at the end of a live recording, because more data may come. It may not start at the end of a
-  // stopped recording. The value FROM_START always passes this check, so it is the only way to replay an empty stopped
-  // recording.
+  // A replay may start at the end of a live recording, but not at the end of a stopped one. FROM_START always passes
+  // this check, so it is the only way to replay an empty stopped recording.
   const isAtOrAfterStop = stopPosition !== NULL_POSITION && position >= stopPosition;
   if (!isAtOrAfterStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
     throw new ArchiveError('GENERIC', withFields`fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);

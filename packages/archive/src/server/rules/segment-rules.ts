@@ -7,7 +7,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
-/** Fields that must be equal before segments can move between two recordings, and their names in error messages. */
+/** The fields that must match for a segment migration, mapped to their names in error messages. */
 const SHARED_INFO = {
   segmentFileLength: 'SegmentFileLength',
   termBufferLength: 'TermBufferLength',
@@ -16,12 +16,7 @@ const SHARED_INFO = {
   mtuLength: 'MtuLength',
 } as const;
 
-/**
- * Checks that a recording has stopped.
- *
- * @param action the action to name in the error.
- * @throws ArchiveError ACTIVE_RECORDING.
- */
+/** @throws ArchiveError ACTIVE_RECORDING, naming `action`, unless the recording has stopped. */
 export function checkStopped({ recordingId, stopPosition }: RecordingDescriptor, action: 'truncate' | 'purge'): void {
   if (stopPosition === NULL_POSITION) {
     throw new ArchiveError(
@@ -70,7 +65,7 @@ export function checkNewStart(recording: RecordingDescriptor, newStartPosition: 
  * Checks that segments can move between two recordings. One recording must begin where the other ends, and that
  * position must be a segment boundary in both.
  *
- * @throws ArchiveError that says what does not fit.
+ * @throws ArchiveError that describes the mismatch.
  */
 export function checkMigration(source: RecordingDescriptor, destination: RecordingDescriptor): void {
   if (source.stopPosition === NULL_POSITION) {
