@@ -145,7 +145,7 @@ function watched(subject: HealthTarget, heartbeatNs: BigInt64Array): HealthTarge
   };
 }
 
-/** The time including pauses, because a stuck main thread can look like a pause of the process. */
+/** The monotonic time including process pauses, because a stuck main thread can look like such a pause. */
 function elapsedNs(): number {
   const { clock } = nodePlatform();
   return clock.elapsedNs?.() ?? clock.nanoTime();

@@ -19,7 +19,7 @@ export interface Health {
   readonly isHealthy: boolean;
   readonly isReady: boolean;
   readonly problem?: string;
-  /** Low disk space. It does not affect readiness, because clients must reach the server to delete data. */
+  /** Set if disk space is low. The server stays ready, because clients must reach it to delete data. */
   readonly warning?: string;
 }
 
@@ -27,17 +27,17 @@ export function unhealthy(problem: string): Health {
   return { isHealthy: false, isReady: false, problem };
 }
 
-/** A restart does not help a server whose disk hangs, so problems leave it healthy. */
+/** Marks `health` as not ready if there are problems. It stays healthy: a restart does not fix a hung disk. */
 export function withProblems<State extends Health>(health: State, problems: readonly string[]): State {
   const problem = [...problems, health.problem ?? []].flat().join('; ');
   return problems.length === 0 ? health : { ...health, isReady: false, problem };
 }
 
-/** What runs on the driver: an archive, a member of a cluster, or nothing. */
+/** The monitored process: an archive, a cluster member, or only a driver. */
 export interface HealthTarget<State extends Health = Health> {
-  /** The directories in which the subject stores data. Directories that do not exist are ignored. */
+  /** The directories in which the target stores data. Directories that do not exist are ignored. */
   readonly directories: readonly string[];
-  /** Called only while the driver runs. */
+  /** Evaluates the target's health. Called only while the driver is running. */
   healthOf(counters: CountersReader, nowMs: number): State | Health;
   /**
    * Returns the subject's own metric lines. They replace the driver's metrics of the same names.
@@ -77,7 +77,7 @@ export class HealthReader<State extends Health = Health> {
     }
   }
 
-  /** In the text format of Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   async metrics(): Promise<string> {
     const health = this.read();
     const counters = health.isHealthy && this.#cnc !== undefined ? countersOf(this.#cnc) : undefined;
@@ -182,7 +182,7 @@ export function familyLines(name: string, type: string, help: string, lines: rea
   return lines.length === 0 ? [] : [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...lines];
 }
 
-/** @param values one value, or several with labels. Undefined gives no lines. */
+/** Formats a gauge with one value, or several labelled values. Returns no lines if `values` is undefined. */
 export function gaugeLines(
   name: string,
   help: string,

@@ -182,7 +182,7 @@ class ResponseProvider {
     this.#source = source;
   }
 
-  /** @param path undefined if the request is invalid. */
+  /** Sends the response for `path`, which is undefined if the request is invalid. */
   find(path: string | undefined, socket: Socket, send: (response: HttpResponse) => void): void {
     const probe = PROBES.get(path ?? '');
     if (probe !== undefined) {

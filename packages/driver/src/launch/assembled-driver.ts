@@ -50,7 +50,6 @@ import { allocateDatagramTransportCounter, allocateLimitCounters, SystemCounters
 
 const SHARED_THREAD_NAME = 'aeron-md-shd';
 
-/** Parameters of a driver. */
 export interface DriverSetup {
   readonly platform: Platform;
   readonly config: DriverConfig;

@@ -39,6 +39,8 @@ interface Stream {
 }
 
 /**
+ * Waits until all published data is delivered.
+ *
  * @param hasEnded whether the driver has stopped in the meantime.
  * @returns an error for each stream that was not delivered in time.
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of `MediaDriver.launch`: the settings, and the options that are code. */
+/** The options of `MediaDriver.launch`: the settings, plus callbacks and other injected dependencies. */
 
 import { driverEvents, missingAgentNotices } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
@@ -38,7 +38,7 @@ import type { DriverHooks, DriverSuppliers, TerminationValidator } from '../shar
 import type { DriverDiagnostics } from '../status/driver-diagnostics.ts';
 import { driverThreadModule } from './driver-thread-module.ts';
 
-/** The options that are code, not data. */
+/** The options that are not settings: callbacks and other injected dependencies. */
 export interface DriverDependencies {
   /**
    * Called for errors that were not reported to a client. All errors are also counted and recorded in the error log.
@@ -99,7 +99,6 @@ const SUPPLIERS: OptionKinds<DriverSuppliers> = {
 /** All options of a driver. */
 export type MediaDriverOptions = DriverOptions & DriverDependencies;
 
-/** The resolved options. */
 export interface LaunchConfig {
   readonly config: DriverConfig;
   /** Warnings about settings that were adjusted or skipped. */
@@ -108,7 +107,7 @@ export interface LaunchConfig {
   readonly dependencies: DriverDependencies;
 }
 
-/** @throws ConfigurationError, which names all invalid settings. */
+/** Resolves the launch options. @throws ConfigurationError, which names all invalid settings. */
 export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
   const { settings, dependencies: given } = splitOptions(options, driverSettings, DEPENDENCIES);
   checkOptions('suppliers', given.suppliers, SUPPLIERS);
@@ -169,7 +168,7 @@ function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies
   return nodePlatform(isHost ? cooperativePlatformOptions(config) : platformOptions(config));
 }
 
-/** Rejects options that are code if another thread would need them, because code can't be sent to a thread. */
+/** Rejects options that contain functions if another thread would need them: functions can't be sent to a thread. */
 function checkTransferable(config: DriverConfig, dependencies: DriverDependencies): void {
   const { threadingMode } = config;
   const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
@@ -185,7 +184,7 @@ function checkTransferable(config: DriverConfig, dependencies: DriverDependencie
   }
 }
 
-/** @param close closes the driver. By default, a termination request calls it. */
+/** Creates the driver's callbacks. @param close closes the driver. By default, a termination request calls it. */
 export function createHooks(
   { config, dependencies, platform }: LaunchConfig,
   diagnostics: DriverDiagnostics,

@@ -255,7 +255,7 @@ async function startIn(
   }
 }
 
-/** @throws the signal's reason, after the driver has closed. */
+/** If the signal is aborted, closes the driver and then throws the signal's reason. */
 async function closeIfAborted(driver: MediaDriver, signal: AbortSignal | undefined): Promise<void> {
   if (signal?.aborted) {
     await driver.close();

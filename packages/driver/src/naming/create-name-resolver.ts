@@ -32,8 +32,10 @@ export interface NameResolverConfig
 export type NameResolverSupplier = (hosts: NameResolver) => NameResolver & Partial<NameResolverAgent>;
 
 /**
+ * Creates the name resolver.
+ *
  * @param counterIds from `allocateResolverCounters` with the same settings.
- * @param supplier replaces the resolver of the settings.
+ * @param supplier overrides the resolver that the settings select.
  * @throws AeronError INVALID_URI for a malformed interface; ConfigurationError for a malformed table.
  */
 export function createNameResolver(
