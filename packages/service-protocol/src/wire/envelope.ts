@@ -15,17 +15,17 @@ import { PLAIN_NAME, TOPIC_NAME } from './topic-values.ts';
 import { isTraceparent } from './tracing.ts';
 
 export const PROTOCOL_VERSION = 1;
-/** The maximum length of an input, result or event. It fits the 512 KiB messages of a development cluster. */
+/** The maximum length of an input, result or event, chosen to fit a development cluster's 512 KiB messages. */
 export const MAX_VALUE_LENGTH = 500_000;
 /** The maximum length of a list of commands or responses. It fits one message at the minimum term length. */
 export const MAX_LIST_LENGTH = 8000;
-/** A longer message is not decoded. The 4096 bytes beyond the maximum value length are for a command's other fields. */
+/** The maximum length of a message that is decoded. The extra 4096 bytes are for a command's other fields. */
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** An upper bound for the number of commands in a list of `MAX_LIST_LENGTH` bytes. */
 export const MAX_LIST_COUNT = 1000;
 /**
- * The `data` of a rejection that was decided before the command reached the log. The service does not remember such a
- * rejection, so another copy of the command may still run.
+ * The `data` of a rejection issued before the command was logged. Such a rejection is not stored, so a duplicate of the
+ * command may still run.
  */
 export const NOT_LOGGED = 'not-logged';
 
@@ -48,14 +48,14 @@ export interface Hello {
 export interface HandlerCall {
   readonly id: number;
   readonly name: string;
-  /** The span of the caller, as in W3C Trace Context. */
+  /** The caller's span, as a W3C Trace Context `traceparent`. */
   readonly traceparent: string | undefined;
   readonly input: unknown;
 }
 
 /**
- * Marks a command that a sink sends for a message. The command then also moves the sink's consumer past that message.
- * See docs/internals/typed-services.md#consumers.
+ * The consumer offset update that a sink attaches to a command. The command also advances the sink's consumer past the
+ * source message. See docs/internals/typed-services.md#consumers.
  */
 export interface SinkStep {
   readonly topic: string;
@@ -72,7 +72,7 @@ export interface Command extends HandlerCall {
   readonly secret: number;
   readonly oldestPendingId: number;
   readonly idempotencyKey: string | null;
-  /** A sink's step is sent in place of the idempotency key, because it is another way to run a command only once. */
+  /** Sent instead of the idempotency key, because a sink's offset check also deduplicates the command. */
   readonly step?: SinkStep | undefined;
 }
 
@@ -114,23 +114,21 @@ export interface Announcement {
 export interface Announce {
   readonly type: typeof ANNOUNCE;
   readonly announcement: Announcement;
-  /**
-   * Proves that the sender is a member. Only members know the secret, because it is in the log but never in a response.
-   */
+  /** Proves that the sender is a member. The secret is in the log but never in a response, so only members know it. */
   readonly secret: string;
 }
 
 export type Request = Hello | Command | Query | Status | Announce | Activate | SetLimit;
 
 /**
- * The message that starts a new cluster at the service version that the leader's code has. The service itself sends
- * this message, so no client can forge it.
+ * The message that sets a new cluster's service version to the leader's. The service sends it, so clients cannot forge
+ * it.
  */
 export interface FirstVersion {
   readonly version: number;
   readonly schemaHash: string;
   readonly secret: string;
-  /** The heap, the disk and the storage reserve of the leader. The default limits are derived from them. */
+  /** The leader's heap size, disk size and storage reserve, from which the default limits are derived. */
   readonly heapBytes: number;
   readonly diskBytes: number;
   readonly reserveBytes: number;
@@ -159,15 +157,15 @@ export interface StandbyOutcome {
 
 /** The status that a typed service reports. */
 export interface ServiceStatus {
-  /** The version whose rules apply. */
+  /** The active service version. */
   readonly version: number;
   /** The members that run the code of the next version. That version can be activated once all voters run its code. */
   readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
   /** The last version whose migration failed; 0 if there is none. */
   readonly failedVersion: number;
-  /** The level of the built-in rules. It rises when all voters run a release that has a higher one. */
+  /** The version of the built-in replicated behaviour. It rises when all voters support a higher level. */
   readonly featureLevel: number;
-  /** Whether an operator keeps the feature level from rising, with `admin.holdFeatureLevel`. */
+  /** Whether an operator pinned the feature level with `admin.holdFeatureLevel`. */
   readonly isFeatureLevelHeld: boolean;
   /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
   readonly checkpoint: string;
@@ -198,8 +196,7 @@ const KEY_OR_STEP = field(
 const INPUT = field('any value, or none', () => true);
 
 /**
- * For each request type, the fields that follow the type. A request with an extra field is rejected, because that field
- * could carry arbitrary bytes into the log.
+ * The fields of each request type. Extra fields are rejected, because they could carry arbitrary bytes into the log.
  */
 const FIELDS = new Map<unknown, readonly Field[]>([
   [COMMAND, [COUNT, COUNT, COUNT, COUNT, KEY_OR_STEP, CALL_NAME, INPUT]],
@@ -251,15 +248,14 @@ type RequestFields =
   | readonly [type: typeof ACTIVATE, id: number, version: number]
   | readonly [type: typeof SET_LIMIT, id: number, name: string, limitBytes: number | null];
 
-/** @returns undefined if the message is not a well-formed request. */
+/** Decodes a request. Returns undefined if the message is malformed. */
 export function decodeRequest(message: unknown): Request | undefined {
   if (!isRequest(message)) {
     return undefined;
   }
   switch (message[0]) {
     case COMMAND: {
-      // Object destructuring is used because, unlike an array pattern, it needs no iterator. This code runs for every
-      // command on every member.
+      // Object destructuring avoids the iterator of an array pattern. This runs for every command on every member.
       const { 1: id, 2: clientId, 3: secret, 4: oldestPendingId, 5: once, 6: called, 7: input } = message;
       const idempotencyKey = typeof once === 'string' ? once : null;
       const step = typeof once === 'string' || once === null ? undefined : once;
@@ -315,13 +311,9 @@ export function requestFields(request: Request): RequestFields {
   }
 }
 
-/**
- * Replaces the field `oldestPendingId` of an encoded command, and returns the parts of the new command.
- *
- * @param value the new value, encoded in MessagePack.
- */
+/** Returns the parts of an encoded command, with `oldestPendingId` replaced by the MessagePack-encoded `value`. */
 export function withOldestPendingId(command: Uint8Array, value: Uint8Array): Uint8Array[] {
-  const start = skipPackedValues(command, 1, command.length, 4); // type, id, clientId and secret
+  const start = skipPackedValues(command, 1, command.length, 4); // skips type, id, clientId and secret
   return [command.subarray(0, start), value, command.subarray(skipPackedValues(command, start, command.length, 1))];
 }
 
@@ -329,12 +321,12 @@ function callNameOf({ name, traceparent }: HandlerCall): CallName {
   return traceparent === undefined ? name : [name, traceparent];
 }
 
-/** The id for the response to any message, even to one that does not follow the envelope. */
+/** Returns the id to use in the response to a message, or null if a malformed message has none. */
 export function responseIdOf(message: unknown): number | null {
   return Array.isArray(message) && COUNT.accepts(message[1]) ? message[1] : null;
 }
 
-/** @param fields the array of an announcement, from a request that has been checked or from a snapshot. */
+/** Decodes an announcement from a validated request or from a snapshot. */
 export function decodeAnnouncement(fields: unknown): Announcement {
   const [, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel] =
     fields as AnnouncementFields;
@@ -346,7 +338,7 @@ export function announcementFields(announcement: Announcement): AnnouncementFiel
   return [ANNOUNCE, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel];
 }
 
-/** @returns undefined for any other message. */
+/** Decodes a response. Returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
   const [version, schemaHash, secret, heapBytes, diskBytes, reserveBytes, featureLevel = 0] = Array.isArray(message)
     ? message
@@ -371,7 +363,7 @@ export function firstVersionFields({
   return [version, schemaHash, secret, heapBytes, diskBytes, reserveBytes, featureLevel];
 }
 
-/** @returns undefined for any other message. */
+/** Decodes a response. Returns undefined for any other message. */
 export function decodeResponse(message: unknown): CallResponse | undefined {
   const isResponse = Array.isArray(message) && (message[1] === null || typeof message[1] === 'string');
   return isResponse ? { id: message[0], outcome: decodeOutcome(message, 1) } : undefined;
@@ -381,7 +373,7 @@ export function responseFields(id: number | null, outcome: Outcome): unknown[] {
   return [id, ...outcomeFields(outcome)];
 }
 
-/** @param start the index of the code. */
+/** Decodes an outcome. `start` is the index of its error code in `fields`. */
 export function decodeOutcome(fields: readonly unknown[], start = 0): Outcome {
   const code = fields[start] as string | null;
   const value = fields[start + 1];
@@ -411,8 +403,7 @@ export function isList(message: unknown): message is readonly unknown[] {
 }
 
 /**
- * Appends `value` to the fields, unless it is undefined. MessagePack can't encode undefined, so an optional value comes
- * last, where it can be left out.
+ * Appends `value` unless it is undefined. MessagePack has no undefined, so optional values come last and are omitted.
  */
 export function endingWith<const Fields extends unknown[], Value>(
   fields: Fields,

@@ -15,7 +15,7 @@ export interface Field<Value = unknown> {
   /** Describes what is expected, for errors and for the reference page. */
   readonly doc: string;
   readonly accepts: (value: unknown) => value is Value;
-  /** For the OpenAPI document of a gateway. */
+  /** The JSON Schema for a gateway's OpenAPI document. */
   readonly schema: JsonSchema;
 }
 
@@ -32,8 +32,8 @@ function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /**
- * Returns why a call must reject its options, or returns undefined if all are known. If a misspelled option were
- * ignored, a command could run twice, an index could accept duplicates, or a topic could lack its limit.
+ * Returns an error message if the options have an unknown key. Ignoring a misspelled option could run a command twice,
+ * or drop a unique constraint or a topic limit.
  */
 export function optionsProblem(call: string, options: unknown, known: readonly string[]): MessageText | undefined {
   if (options === undefined) {
@@ -48,7 +48,7 @@ export function optionsProblem(call: string, options: unknown, known: readonly s
     : withFields`${call} has no such option: option=${unknown}. It has ${known.join(', ')}`;
 }
 
-/** @param accepts must return true only for values of the type `Value`. */
+/** Creates a field type. `accepts` must return true only for values of type `Value`. */
 export function field<Value>(doc: string, accepts: (value: unknown) => boolean, schema: JsonSchema = {}): Field<Value> {
   return { doc, schema, accepts: accepts as Field<Value>['accepts'] };
 }
@@ -138,7 +138,7 @@ function objectSchemaOf(fields: Fields, required: readonly string[]): JsonSchema
   return { type: 'object', properties, required, additionalProperties: false };
 }
 
-/** @returns a sentence about the first field that is unknown, missing or invalid; undefined if the input is valid. */
+/** Validates an input. Returns an error message for the first unknown, missing or invalid field, or undefined. */
 export function fieldProblemOf(fields: Fields, input: unknown): string | undefined {
   if (!isMap(input)) {
     return `the input must be a map: input=${formatValue(input)}`;

@@ -9,10 +9,7 @@ export const MAX_DEPTH = 64;
 /** The maximum length of a value's header in MessagePack. */
 const HEADER_LENGTH = 9;
 export const MAX_BIGINT_DIGITS = 1000;
-/**
- * Matches strings that the encoding would change: the decoder drops a leading byte order mark, and the encoder replaces
- * lone surrogates.
- */
+/** Matches strings that do not survive encoding: those with a leading byte order mark or a lone surrogate. */
 const LOSSY_STRING = /^\ufeff|\p{Cs}/u;
 const BEYOND_ASCII = /[\x80-\uffff]/;
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
@@ -22,52 +19,37 @@ const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
  */
 const MAX_LOOP_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
-/** Added to the hash, so that 0, an empty string and an empty object differ. */
+/** Type tags that are mixed into the hash, so that 0, an empty string and an empty object hash differently. */
 const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9, date: 10 };
 const float = new DataView(new ArrayBuffer(8));
-/**
- * Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row.
- */
+/** Interns recent short strings by hash, so that rows share one copy of a name or a status. */
 const internedStrings = Array<string>(16_384).fill('');
 const MAX_SHARED_LENGTH = 64;
 
-/**
- * What V8 needs for a value besides its contents, in bytes. `heap.slow.test.ts` compares the sums with the real heap.
- */
+/** V8's memory overhead per value, in bytes. `heap.slow.test.ts` compares the estimates with the real heap. */
 const HEAP = {
   text: 24,
   number: 16,
   array: 48,
   item: 8,
   record: 56,
-  /**
-   * A property needs only a slot if other rows have the same property name, but its own hidden class if the name is
-   * unique. This estimate lies between the two costs.
-   */
+  /** An average: a property costs one slot if other rows share its name, but a hidden class if the name is unique. */
   property: 40,
   bytes: 256,
   date: 112,
 } as const;
-/**
- * V8 copies a substring that is shorter than this. It stores a longer substring as a reference, which keeps the whole
- * original string alive.
- */
+/** The minimum length at which V8 stores a substring as a slice, which keeps the whole original string alive. */
 const MIN_SLICE_LENGTH = 13;
-/**
- * V8 stores properties with integer names in an array, unless that would leave a gap of this many unused elements or
- * more.
- */
+/** V8 stores integer-named properties in an array, unless that leaves a gap of at least this many elements. */
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 
-/**
- * Whether the value is a Date. `instanceof` is avoided, because under a test runner each realm has its own Date class.
- */
+/** Whether the value is a Date. Avoids `instanceof`, because each realm of a test runner has its own Date class. */
 export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }
 
-/** Estimates how many array slots an object has for its properties with integer names, after it gets one more name. */
+/** Estimates the capacity of V8's array for an object's integer-named properties, after `name` is added. */
 export function indexCapacityAfter(capacity: number, name: string): number {
   const first = name.charCodeAt(0);
   const gap = first >= DIGIT_0 && first <= DIGIT_9 ? Number(name) - capacity : -1;
@@ -97,24 +79,18 @@ function detached(text: string): string {
  */
 type Purpose = 'state' | 'handler' | 'result' | 'request';
 
-/** Continues a CRC-32. Only members compute hashes, so they supply this function, which browsers do not have. */
+/** Updates a CRC-32. It is injected because browsers have none, and only members compute hashes. */
 type ContinueCrc32 = (checksum: number, data: Uint8Array | string) => number;
 
 /** Copies values for one purpose. The public fields describe the value that was copied last. */
 export class FrozenCopier {
   /** Upper bound of the encoded length. */
   length = 0;
-  /** An estimate of what the copy takes in the heap. It is the same on all members. */
+  /** The estimated heap size of the copy. The estimate is identical on all members. */
   heapBytes = 0;
-  /**
-   * The hash of the value. It does not depend on the order of properties. It covers long strings and bytes only for the
-   * purposes `state` and `result`.
-   */
+  /** The value's hash, independent of property order. Only `state` and `result` copies hash long strings and bytes. */
   hash = 0;
-  /**
-   * Whether the value contains bytes or dates. Those can't be frozen, so such a value must be copied before user code
-   * gets it.
-   */
+  /** Whether the value contains bytes or dates, which cannot be frozen. If so, user code must get a fresh copy. */
   isMutable = false;
   #maxLength = 0;
   #what = '';
@@ -132,7 +108,7 @@ export class FrozenCopier {
   }
 
   /**
-   * Properties that are undefined are left out, and -0 becomes 0.
+   * Returns a deep copy. Undefined properties are omitted, and -0 becomes 0.
    *
    * @param what names the value in errors.
    * @throws AeronError INVALID_ARGUMENT.
@@ -205,7 +181,7 @@ export class FrozenCopier {
       }
       return this.#isTransient ? value : new Uint8Array(value);
     }
-    // A comparison with Object.prototype is not enough, because under a test runner each realm has its own.
+    // Comparing with Object.prototype is not enough, because each realm of a test runner has its own.
     const prototype = Object.getPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
       if (!isDate(value)) {
@@ -266,7 +242,7 @@ export class FrozenCopier {
       return value | 0;
     }
     this.heapBytes += HEAP.number;
-    const canonical = Number.isNaN(value) ? Number.NaN : value; // CPUs differ in the bits of a NaN
+    const canonical = Number.isNaN(value) ? Number.NaN : value; // canonicalised because NaN bit patterns differ between CPUs
     float.setFloat64(0, canonical);
     this.hash = mixHashWord(mixHashWord(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
     return canonical;

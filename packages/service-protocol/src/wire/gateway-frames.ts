@@ -14,7 +14,7 @@ import { decode, encode } from './encoding.ts';
 import { MAX_MESSAGE_LENGTH } from './envelope.ts';
 import { COUNT, type Fields, FLAG, orNull, stringUpTo, type ValuesOf } from './fields.ts';
 
-/** The WebSocket subprotocol. Its version number rises only for a protocol change that an older peer can't ignore. */
+/** The WebSocket subprotocol. Its version changes only for backward-incompatible protocol changes. */
 export const GATEWAY_PROTOCOL = 'aeron.v1';
 export const MAX_FRAME_LENGTH = 1 + MAX_MESSAGE_LENGTH;
 export const MAX_TOKEN_LENGTH = 8192;
@@ -25,7 +25,7 @@ export const DROPPED_UPGRADE =
 export const MESSAGE_FRAME = 1;
 export const QUERY_FRAME = 2;
 export const RESPONSE_FRAME = 3;
-/** Carries leading bytes of the next response. Only a client that has sent `split` gets such frames. */
+/** A frame with a leading part of the next response. Only clients that sent `split` receive such frames. */
 export const PART_FRAME = 4;
 
 const STRING = stringUpTo(4096);
@@ -35,19 +35,12 @@ const STRING = stringUpTo(4096);
  * know.
  */
 const CONTROL_FRAMES = {
-  /**
-   * The client's first frame. The client sends it again to renew its token, and the new token must name the same
-   * caller.
-   */
+  /** The client's first frame. It is sent again to renew the token, which must identify the same caller. */
   open: { kind: 16, fields: { token: orNull(stringUpTo(MAX_TOKEN_LENGTH)) } },
-  /**
-   * The gateway has accepted a token. `expiresInMs` is how long the token stays valid, or null if the gateway needs no
-   * token.
-   */
+  /** The gateway accepted the token. `expiresInMs` is its remaining lifetime, or null if no token is required. */
   accepted: { kind: 17, fields: { caller: STRING, expiresInMs: orNull(COUNT) } },
   /**
-   * A round started, which means that the gateway reached a leader. The client responds with `begin`, and then resends
-   * all pending requests.
+   * The gateway reached a leader and started a round. The client replies with `begin`, and resends pending requests.
    */
   ready: {
     kind: 18,
@@ -59,8 +52,8 @@ const CONTROL_FRAMES = {
   /** The client requests a heartbeat. Browsers have no access to WebSocket pings. */
   ping: { kind: 21, fields: {} },
   /**
-   * The response to `ping`. The gateway also sends it once a second while pings can't reach it, because it is not
-   * reading from the client, or is still receiving a large frame.
+   * The response to `ping`. Also sent once a second while the gateway cannot see pings, because it paused reading or is
+   * receiving a large frame.
    */
   pong: { kind: 22, fields: {} },
   /** The gateway rejects the client, and sends nothing after this frame. `code` is the code of a `CallError`. */
@@ -74,7 +67,7 @@ const CONTROL_FRAMES = {
 
 type Rows = typeof CONTROL_FRAMES;
 
-/** The reasons for rejecting a token that an issuer outage or a key rotation can cause. */
+/** The token rejection reasons that may be transient, because of an issuer outage or a key rotation. */
 export type TransientReason = 'expired' | 'unknown-key';
 
 export type ControlFrame = {
@@ -82,7 +75,6 @@ export type ControlFrame = {
     (Type extends 'rejected' ? { readonly reason?: TransientReason } : unknown);
 }[keyof Rows];
 
-/** @returns a new array. */
 export function encodeFrame(kind: number, payload: Uint8Array): Uint8Array {
   const frame = new Uint8Array(1 + payload.length);
   frame[0] = kind;
@@ -94,7 +86,7 @@ export function encodeControlFrame({ type, ...fields }: ControlFrame): Uint8Arra
   return encodeFrame(CONTROL_FRAMES[type].kind, encode(fields));
 }
 
-/** @returns undefined for another kind of frame, and for a malformed one. */
+/** Decodes a control frame. Returns undefined if the frame is malformed or of another kind. */
 export function decodeControlFrame(frame: Uint8Array): ControlFrame | undefined {
   const [type, row] = Object.entries(CONTROL_FRAMES).find(([, { kind }]) => kind === frame[0]) ?? [];
   if (row === undefined || frame.length > 2 * MAX_TOKEN_LENGTH) {

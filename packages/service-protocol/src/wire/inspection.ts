@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The details that an operator gets about a consumer that makes no progress. They never include the values of messages.
- * See docs/internals/typed-services.md#consumers.
+ * The types that `inspect` returns for a stuck consumer. They never include message values. See
+ * docs/internals/typed-services.md#consumers.
  */
 
 export const MAX_INSPECTED_MESSAGES = 20;
@@ -9,7 +9,7 @@ export const MAX_INSPECTED_INSTANCES = 100;
 /** The maximum length of the message that explains why an instance of a single consumer stopped. */
 export const MAX_ERROR_SUFFIX_LENGTH = 300;
 
-/** A loop or a worker that runs under the name of a consumer. */
+/** One instance of a named consumer: a `consume` loop or a worker. */
 export interface InstanceInfo {
   /** The id to pass to `evict`. */
   readonly id: number;
@@ -18,18 +18,18 @@ export interface InstanceInfo {
   readonly pid: number;
   /** The number of a worker's in-flight messages. Null for the instance of a single consumer. */
   readonly inFlightCount: number | null;
-  /** False for a worker whose session has ended. It keeps its messages until their deadline, because it may return. */
+  /** False if the worker's session closed. It keeps its messages until their deadline, because it may reconnect. */
   readonly isConnected: boolean;
 }
 
-/** A message that a consumer has not finished. */
+/** A message that a consumer has not acknowledged yet. */
 export interface WaitingMessage {
   readonly offset: number;
-  /** Whether it is a redriven dead letter. Then the offset is that of the dead letter. */
+  /** Whether the message is a redriven dead letter. If so, `offset` is its offset in the dead-letter topic. */
   readonly isRedriven: boolean;
   /**
-   * The time of the message. Both the time and the key are null if the message is deleted or corrupt, or if large
-   * messages before it have used up the bytes that one inspection may read.
+   * The message's timestamp. It and `key` are null if the message is deleted or corrupt, or if the inspection reached
+   * its read limit first.
    */
   readonly timeMs: number | null;
   readonly key: string | null;
@@ -48,19 +48,16 @@ export interface WaitingMessage {
   readonly lastError: string | null;
   /** When the message is due. Null unless it waits for a retry or for its scheduled time. */
   readonly nextAttemptMs: number | null;
-  /** The id of the instance that holds it. */
+  /** The id of the instance that is processing the message. */
   readonly instance: number | null;
 }
 
 /** The result of `inspect`. */
 export interface Inspection {
-  /** The time of the response by the cluster's clock, which the other times use too. */
+  /** The cluster time of the response. The other timestamps use the same clock. */
   readonly nowMs: number;
-  /** At most 100. Those that hold the listed messages come first. */
+  /** Up to 100 instances, starting with those that hold the listed messages. */
   readonly instances: readonly InstanceInfo[];
-  /**
-   * The oldest unfinished messages, at most 20. Messages that are delayed or wait for an earlier one are listed only if
-   * the limit allows.
-   */
+  /** Up to 20 of the oldest unacknowledged messages. `delayed` and `behind` messages have the lowest priority. */
   readonly messages: readonly WaitingMessage[];
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of the messages of a topic. A producer writes them, the members store them as they are, and a consumer
- * reads them. All numbers are little-endian.
+ * The binary format of topic messages. Producers encode records, members store them unchanged, and consumers decode
+ * them. All numbers are little-endian.
  *
  * ```text
  * record:  u32 length of wait and value, + 2^31 for MessagePack, + 2^30 for a delay, + 2^29 for a time |
@@ -15,10 +15,7 @@ import { allocateBytes } from './byte-pool.ts';
 import { BYTES } from './bytes.ts';
 
 const PREFIX_LENGTH = 8;
-/**
- * The maximum length of a record. Even with the additional headers of a dead letter, such a record fits into the
- * largest response.
- */
+/** The maximum record length. It leaves space for a dead letter's extra headers within the largest response. */
 export const MAX_RECORD_LENGTH = 480 * 1024;
 export const MAX_KEY_LENGTH = 255;
 export const MAX_HEADERS_LENGTH = 16 * 1024;
@@ -70,7 +67,7 @@ function recordLengthOf({ key, id, headers, value, delayMs, atMs }: RecordFields
   return PREFIX_LENGTH + textLength + headersLengthOf(headers) + waitLength + value.length;
 }
 
-/** The parts must be within their limits, and the target must have space. @returns the position after the record. */
+/** Writes a record and returns its end position. The caller must have checked the field lengths and the capacity. */
 function writeRecord(target: Bytes, start: number, parts: RecordFields): number {
   const { key, id, headers, value, isPacked, delayMs, atMs } = parts;
   const wait = delayMs ?? atMs;
@@ -95,7 +92,7 @@ function writeRecord(target: Bytes, start: number, parts: RecordFields): number 
   return position + value.length;
 }
 
-/** @returns bytes that can be recycled. */
+/** Encodes a record into a buffer that `recycleBytes` accepts. */
 export function encodeRecord(parts: RecordFields): Bytes {
   const record = allocateBytes(recordLengthOf(parts));
   writeRecord(record, 0, parts);
@@ -187,11 +184,7 @@ export function decodeRecord(records: Bytes, start: number): DecodedRecord {
   };
 }
 
-/**
- * Returns the time at which a delayed or scheduled message becomes due for workers, or undefined for any other message.
- *
- * @param timeMs the time at which the message was stored.
- */
+/** Returns the due time of a delayed or scheduled message that was stored at `timeMs`, or undefined for others. */
 export function dueMsOf({ delayMs, atMs }: RecordFields, timeMs: number): number | undefined {
   return delayMs === undefined ? atMs : timeMs + delayMs;
 }
@@ -239,10 +232,7 @@ export function isPackedAt(records: Uint8Array, start: number): boolean {
   return (records[start + 3] as number) >= 0x80;
 }
 
-/**
- * Returns a view of the bytes of the record's id. Ids are compared as bytes, because different bytes can decode to the
- * same string.
- */
+/** Returns a view of the record's id. Ids are compared as bytes, because different bytes can decode to one string. */
 export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefined {
   const length = records[start + 7] as number;
   return length === 0
@@ -250,10 +240,7 @@ export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefi
     : new Uint8Array(records.buffer, records.byteOffset + idStartOf(records, start), length);
 }
 
-/**
- * Returns a positive hash of the record's key, or NO_KEY. A hash collision is harmless: the messages of the two keys
- * merely wait for each other.
- */
+/** Returns a positive hash of the record's key, or NO_KEY. A collision only serialises the two keys' messages. */
 export function keyHashOf(records: Uint8Array, start: number): number {
   const end = idStartOf(records, start);
   return end === start + PREFIX_LENGTH ? NO_KEY : hashOfKey(records, start + PREFIX_LENGTH, end);

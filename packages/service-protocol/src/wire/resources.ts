@@ -11,12 +11,9 @@ export interface ResourceRow {
   readonly owner: string;
   /** A number for a fixed limit. For a limit that can be set, a string that describes its default. */
   readonly limit: number | string;
-  /** The end of a sentence that begins with "At the limit,". */
+  /** The behaviour at the limit, phrased to follow "At the limit,". */
   readonly atLimit: string;
-  /**
-   * Whether calls that use more of this resource are rejected while the disk is full. The other resources are in
-   * memory, or fit into the disk reserve.
-   */
+  /** Whether a full disk rejects calls that use this resource. False if it is in memory or fits the storage reserve. */
   readonly needsFreeDisk: boolean;
 }
 

@@ -6,7 +6,7 @@
 import type { PublishResult, ReadResult } from './topic-values.ts';
 
 export interface ResultCodec<Value> {
-  /** Describes the form on the wire, for the reference page. */
+  /** The description of the wire format, for the reference page. */
   readonly doc: string;
   pack(result: Value): unknown;
   unpack(fields: unknown): Value;

@@ -12,24 +12,24 @@ export const TOPIC_NAME_RULE =
   '1 to 100 letters, digits, dots, hyphens and underscores, starting with a letter or digit';
 export const MIN_TOPIC_LENGTH = 1024 ** 2;
 export const MIN_AGE_MS = 1000;
-/** The maximum duration, which is 100 years. With this limit, a deadline still fits into 64 bits of nanoseconds. */
+/** The maximum duration: 100 years, so that a deadline in nanoseconds fits into 64 bits. */
 export const MAX_DURATION_MS = 100 * 365 * 86_400_000;
 export const MAX_ACCESS_COUNT = 32;
 export const MAX_FILTER_COUNT = 64;
-/** In an ACL or a grant, this stands for every caller that has a name. */
+/** The wildcard in an ACL or a grant. It matches every caller that is not anonymous. */
 export const EVERY_CALLER = '*';
 
-/** What a caller can do with a topic that exists. */
+/** The actions that a caller can perform on an existing topic. */
 export const TOPIC_ACTIONS = ['publish', 'read', 'consume', 'share', 'manage'] as const;
 export const TOPIC_PERMISSIONS = ['create', ...TOPIC_ACTIONS] as const;
 
 /**
- * `consume` covers the caller's own named consumers, and needs `read` too. `share` extends that to the consumers of
- * other callers. `manage` changes and deletes the topic.
+ * An action on a topic. `consume` allows using the caller's own named consumers, and also requires `read`. `share`
+ * allows using other callers' consumers. `manage` allows configuring and deleting the topic.
  */
 export type TopicAction = (typeof TOPIC_ACTIONS)[number];
 
-/** What an operator can grant. */
+/** A permission that an operator can grant. */
 export type TopicPermission = TopicAction | 'create';
 
 /**
@@ -55,17 +55,11 @@ export interface CallerInfo {
    */
   readonly topicCount: number;
   readonly consumerCount: number;
-  /**
-   * The bytes that the caller has published to any topic, and that are still stored. They count towards its quota of
-   * `topicDiskBytes`.
-   */
+  /** The stored bytes that the caller published, across all topics. They count towards its `topicDiskBytes` quota. */
   readonly topicBytes: number;
   /** The bytes that count towards the caller's quota of `deadLetterDiskBytes`. */
   readonly deadLetterBytes: number;
-  /**
-   * The memory for messages that the caller's workers have not finished, in bytes. It counts towards the caller's quota
-   * of that memory.
-   */
+  /** The memory for the unacknowledged messages of the caller's workers, in bytes. It counts towards a quota. */
   readonly inFlightBytes: number;
 }
 
@@ -85,29 +79,26 @@ export type TopicEncoding = (typeof TOPIC_ENCODINGS)[number];
 
 /** The settings of a topic, as stored in the cluster. */
 export interface TopicSettings {
-  /** Messages are deleted at this age, or up to a sixteenth later. Null: they never expire. */
+  /** The retention time. Deletion may be late by up to 1/16 of this time. Null means that messages never expire. */
   readonly maxAgeMs: number | null;
-  /** Beyond this many bytes, the oldest eighth of the topic is deleted. Null: there is no limit. */
+  /** The size limit. When it is exceeded, the oldest 1/8 of the topic is deleted. Null means no limit. */
   readonly maxBytes: number | null;
   /** Whether messages are kept until every named consumer has handled them. Publishing then fails at `maxBytes`. */
   readonly keepUnread: boolean;
   /** The minimum time for which the topic remembers a message's id, to drop duplicates. */
   readonly duplicateWindowMs: number;
-  /** Null until it is set, or the first message decides it. */
+  /** Null until it is configured, or inferred from the first message. */
   readonly encoding: TopicEncoding | null;
   readonly access: TopicAccess;
 }
 
 /**
- * Records who chose each setting: an application when it opened the topic, or an operator with `configure`. The keys
- * are the names from `settingEntriesOf`. A setting that is not listed has its default.
+ * Whether an application (on opening the topic) or an operator (with `configure`) set each setting. The keys come from
+ * `settingEntriesOf`, and unlisted settings have their defaults.
  */
 export type SettingOrigins = Readonly<Partial<Record<string, 'application' | 'operator'>>>;
 
-/**
- * Lists the settings as pairs of name and value. Each ACL counts as a separate setting, with a name such as
- * `access.read`.
- */
+/** Flattens the settings into name-value pairs. Each ACL is a separate setting, such as `access.read`. */
 export function settingEntriesOf({ access = {}, ...others }: Partial<TopicSettings>): [name: string, value: unknown][] {
   const lists = Object.entries(access).map(([action, callers]): [string, unknown] => [`access.${action}`, callers]);
   return [...Object.entries(others), ...lists];
@@ -126,7 +117,7 @@ export interface TopicInfo extends TopicSettings {
   readonly bytes: number;
   /** The number of corrupt messages between `firstOffset` and `nextOffset` whose loss an operator accepted. */
   readonly lostCount: number;
-  /** Only for dead letters: those before this offset have been redriven to their consumer. */
+  /** For a dead-letter topic, the offset up to which messages were redriven to their consumer. */
   readonly redriveOffset?: number;
 }
 
@@ -140,7 +131,7 @@ export interface OpenedTopic {
    * - `foreign`: any other topic of another client.
    */
   readonly ownership: 'trusted' | 'contested' | 'foreign';
-  /** Who chose each setting. It is present only if the caller may manage the topic, and has not just created it. */
+  /** Who set each setting. Present only if the caller may manage the topic, and this call did not create it. */
   readonly setBy?: SettingOrigins;
 }
 
@@ -150,46 +141,35 @@ export interface ConsumerInfo {
   readonly name: string;
   /** The caller that first used this name. */
   readonly owner: string;
-  /** `consume` makes a consumer with one active instance, and `work` a shared one. */
+  /** `consume` creates a `single` consumer, with one active instance. `work` creates a `shared` consumer. */
   readonly kind: 'single' | 'shared';
-  /** All messages before this offset are done. */
+  /** The committed offset: all earlier messages are acknowledged. */
   readonly offset: number;
-  /** The number of messages that are not done. */
+  /** The number of unacknowledged messages. */
   readonly lagMessages: number;
-  /** The age of the oldest message that is not done. */
+  /** The age of the oldest unacknowledged message. */
   readonly lagMs: number;
-  /**
-   * How long the most overdue message has been due. Time spent waiting for a retry, or for a message's scheduled time,
-   * does not count.
-   */
+  /** The longest time that any message has been due, excluding retry delays and scheduled delays. */
   readonly overdueMs: number;
   /** The number of messages that wait for a retry. */
   readonly retryingCount: number;
-  /**
-   * The number of messages that wait for their scheduled time. It covers only the part of the topic that the workers
-   * have reached.
-   */
+  /** The number of messages waiting for their scheduled time, counting only those that the consumer has loaded. */
   readonly delayedCount: number;
-  /** The number of connected workers. For a single consumer, it is 1 while a loop holds the consumer's name. */
+  /** The number of connected workers. For a single consumer, 1 while a loop holds it, and otherwise 0. */
   readonly instanceCount: number;
-  /**
-   * For a single consumer, whether an instance holds the consumer's name. For a shared consumer, whether a worker holds
-   * a message.
-   */
+  /** For a single consumer, whether an instance holds it. For a shared consumer, whether any message is in flight. */
   readonly isActive: boolean;
   /** Whether retention has deleted messages that the consumer has not handled. The consumer must then be reset. */
   readonly hasLostMessages: boolean;
   /** The number of the consumer's dead letters that have not been redriven. */
   readonly deadLetterCount: number;
-  /** The number of messages that retention deleted while they waited for a retry, for their time or for their key. */
+  /** The number of messages that retention deleted while they were delayed, retrying or blocked by their key. */
   readonly expiredCount: number;
-  /**
-   * Whether the consumer has stopped taking newer messages, because its waiting messages use up `inFlightMemoryBytes`.
-   */
+  /** Whether the consumer stopped loading new messages, because its pending messages reached `inFlightMemoryBytes`. */
   readonly isAtLimit: boolean;
 }
 
-/** The part of a `ConsumerInfo` that needs no clock. */
+/** The fields of `ConsumerInfo` that do not depend on the current time. */
 export type ConsumerProgress = Omit<ConsumerInfo, 'lagMs' | 'overdueMs' | 'retryingCount' | 'delayedCount'>;
 
 /**
@@ -204,20 +184,17 @@ export interface TopicCursor {
 
 export type Start = 'start' | 'now' | TopicCursor | { readonly timeMs: number };
 
-/** A start as a user gives it. Only the query `aeron.locate` takes an age, which it measures by the cluster's clock. */
+/** A start position as the user specifies it. Only `aeron.locate` accepts an age, measured in cluster time. */
 export type StartOrAge = Start | { readonly ageMs: number };
 
-/**
- * A start that the members can resolve without reading a file. The query `aeron.locate` converts any other start into
- * this form.
- */
+/** A start position that members can resolve without disk I/O. `aeron.locate` converts the others to this form. */
 export type KnownStart = 'start' | 'now' | { readonly offset: number };
 
 /** Records with consecutive offsets that were published together. */
 export interface RecordBatch {
   readonly offset: number;
   readonly timeMs: number;
-  /** The fingerprint for the checkpoint that follows a record. All records of the batch share this fingerprint. */
+  /** The fingerprint to use in the checkpoint after any record of this batch. */
   readonly fingerprint: number;
   readonly records: Uint8Array;
 }
@@ -226,22 +203,19 @@ export interface RecordBatch {
 export interface PublishResult {
   /** The offset of the first new message. */
   readonly offset: number;
-  /** For each duplicate, its index in the batch and the offset of its first copy. */
+  /** For each duplicate, its index in the batch and the offset of the original message. */
   readonly duplicates: readonly { readonly index: number; readonly offset: number }[];
 }
 
-/** The result when an instance has acquired the name of a single consumer. */
+/** The result of acquiring a single consumer. */
 export interface Acquired {
   readonly epoch: number;
   readonly offset: number;
   readonly initialOffset: number;
   readonly isNew: boolean;
-  /**
-   * The previous instance, if it ended without releasing the name, and may have handled messages that are not marked as
-   * done. Otherwise null.
-   */
+  /** The previous instance if it did not release the consumer, and so may have processed uncommitted messages. */
   readonly lost: InstanceOrigin | null;
-  /** The latest offsets that an operator has skipped. A checkpoint that the application stores may lie before them. */
+  /** The offset ranges that an operator skipped recently. An application's stored checkpoint may precede them. */
   readonly skipped: readonly (readonly [firstOffset: number, nextOffset: number])[];
 }
 
@@ -254,7 +228,7 @@ export interface ReadResult {
 
 /** The parts of a topic's name. */
 export interface TopicName {
-  /** The name of the topic. For a topic of dead letters, this is the name of the topic that they came from. */
+  /** The topic name, or for a dead-letter topic, the name of its source topic. */
   readonly rootName: string;
   /** For a topic of dead letters, the consumer that they belong to. Undefined for any other topic. */
   readonly deadLettersOf: string | undefined;
@@ -270,13 +244,13 @@ export const TOPIC_PATTERN = matching(
   new RegExp(String.raw`^(\*|${PLAIN}\*?)$`),
 );
 
-/** Splits a topic's name into its parts. @param text a name that `TOPIC_NAME` accepts. */
+/** Splits a topic name into its parts. `text` must be valid according to `TOPIC_NAME`. */
 export function parseTopicName(text: string): TopicName {
   const [, rootName, deadLettersOf] = ANY_NAME.exec(text) ?? [];
   return { rootName: rootName ?? fail(`topic name was not validated: name=${text}`), deadLettersOf };
 }
 
-/** Returns the string by which the list of grants is sorted. */
+/** Returns a grant's sort key. */
 export function grantKeyOf({ caller, topics }: Grant): string {
   return `${caller} ${topics}`;
 }
@@ -291,7 +265,7 @@ export function formatCheckpoint({ offset, fingerprint = 0 }: TopicCursor): stri
   return `${offset}-${fingerprint.toString(16)}`;
 }
 
-/** @returns undefined for anything but the result of `formatCheckpoint`. */
+/** Parses a string from `formatCheckpoint`. Returns undefined for any other value. */
 export function parseCheckpoint(text: unknown): TopicCursor | undefined {
   const [, offset, fingerprint] = (typeof text === 'string' && /^(\d{1,15})-([\da-f]{1,8})$/.exec(text)) || [];
   return fingerprint === undefined
@@ -303,6 +277,6 @@ export function parseCheckpoint(text: unknown): TopicCursor | undefined {
 export interface Deletion {
   /** The last full millisecond before the deletion, in the cluster's time. */
   readonly existedAtMs: number;
-  /** A restore to this log position has every entry before the deletion. */
+  /** Restoring to this log position includes every entry before the deletion. */
   readonly logPosition: number;
 }

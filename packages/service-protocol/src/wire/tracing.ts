@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * OpenTelemetry, if the application has set it up. All versions 1.x of its API share their providers through one
- * global, so this package needs no dependency on it.
+ * Optional OpenTelemetry integration. All 1.x versions of its API share their providers through one global, so this
+ * package needs no dependency on it.
  */
 const API = Symbol.for('opentelemetry.js.api.1');
 const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
@@ -36,7 +36,7 @@ const providers = (): Providers | undefined => (globalThis as { [API]?: Provider
 
 export const isTraceparent = (field: unknown): boolean => typeof field === 'string' && TRACEPARENT.test(field);
 
-/** The active span, if there is one, as it is sent with a call. */
+/** Returns the `traceparent` of the active span, or undefined if there is none. */
 export function activeTraceparent(): string | undefined {
   const api = providers();
   if (api?.context === undefined) {

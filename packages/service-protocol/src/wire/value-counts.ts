@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the values of an input. Its length says little about its cost: one byte can be an object, for which a schema
- * then reports every missing field. Each count stops at its limit, so a rejection costs little.
+ * Counts the values in an input, to bound its validation cost. Its length is a poor measure: one byte can encode an
+ * object, for which a schema reports every missing field. Counting stops at the limit, so rejection is cheap.
  */
 import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from './encoding.ts';
 import { indexCapacityAfter } from './frozen-copier.ts';
 
-/** The maximum nesting depth that is decoded. It exceeds any stored value, and far less than the stack allows. */
+/** The maximum nesting depth to decode: more than any stored value has, and far less than the stack allows. */
 export const MAX_DECODED_DEPTH = 80;
 /** The limit on values and property names decoded in one call. A stored value has fewer than half as many. */
 const MAX_DECODED_COUNT = 131_072;
 /**
- * V8 reserves array slots for properties with integer names, so `{ "1000": 0 }` takes 12 KB. Before decoding, this many
- * slots count as one value.
+ * How many array slots count as one value. V8 reserves slots for integer property names: `{ "1000": 0 }` takes 12 KB.
  */
 export const SLOTS_PER_VALUE = 16;
 const [FIXED_MAP, FIXED_ARRAY, FIXED_STRING, ARRAY_16, MAP_16] = [0x80, 0x90, 0xa0, 0xdc, 0xde];
@@ -22,7 +21,7 @@ const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
 /**
  * Counts a value, and all values in its arrays and objects.
  *
- * @param countPerByte what each byte of a byte array adds, and each character of a string or of the name of a property.
+ * @param countPerByte the weight of each byte in a byte array, and of each character in a string or property name.
  * @returns a number above `maxCount` if there are more, or if arrays and objects are nested deeper than `maxDepth`.
  */
 export function valueCountOf(value: unknown, maxCount: number, maxDepth: number, countPerByte = 0): number {
@@ -58,7 +57,7 @@ export function slotCountOf(names: readonly (string | number)[]): number {
 export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT): boolean {
   let position = 0;
   let count = 1;
-  /** Steps over one value. @returns whether it is an array or a map. */
+  /** Skips one value, and returns whether it was an array or a map. */
   const step = (depth: number): boolean => {
     const marker = bytes[position] ?? 0;
     const isFixed = marker >= FIXED_MAP && marker < FIXED_STRING;
@@ -84,7 +83,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
         if (typeof name === 'string' || typeof name === 'number') {
           names.push(name);
         } else {
-          position = bytes.length; // the decoder fails at this name, so the rest costs nothing
+          position = bytes.length; // decoding fails at this invalid key, so stop counting
         }
       }
       step(depth);
@@ -95,7 +94,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
   return count > maxCount;
 }
 
-/** Whether a short string that begins with a letter is at this position. Such a name is not an integer. */
+/** Whether the value at `position` is a short string that starts with a letter, and so cannot be an integer key. */
 function isWord(bytes: Uint8Array, position: number): boolean {
   const first = bytes[position + 1] ?? 0;
   return (bytes[position] ?? 0) >> 5 === FIXED_STRING >> 5 && first >= LETTER_A && first <= LETTER_Z;

@@ -4,10 +4,7 @@
  * that the consumer has assigned to the message. See docs/internals/typed-services.md#workers.
  */
 
-/**
- * The maximum number of messages in one lease, and in each list of a report. It also limits how many a worker
- * prefetches.
- */
+/** The maximum number of messages in a lease, in each list of a work report, and in a worker's prefetch. */
 export const MAX_TAKE_COUNT = 2048;
 export const MAX_CONCURRENCY = 10_000;
 /** The maximum length of an error's message, including its causes. */
@@ -15,9 +12,9 @@ export const MAX_ERROR_LENGTH = 1000;
 export const MAX_HOST_LENGTH = 64;
 /** The maximum number of topics to which one handler may publish. */
 export const MAX_OUTPUT_COUNT = 16;
-/** The maximum number of bytes that a lease adds for each of its messages, besides the message itself. */
+/** The maximum overhead per message in a lease, in bytes. */
 export const LEASED_LENGTH = 32;
-/** The maximum number of additional bytes that a lease adds for a redelivered message. */
+/** The maximum additional overhead per redelivered message in a lease, in bytes. */
 export const REDELIVERY_LENGTH = 96;
 
 /** The replicated state stores a reason as its index in this list, so add new reasons at the end. */
@@ -88,10 +85,7 @@ export interface FailedMessage extends LeasedMessage {
 
 export interface ExtendedMessage extends LeasedMessage {
   readonly durationMs: number;
-  /**
-   * True if the worker is about to run this possible poison message, and no other such message. If the worker is then
-   * lost, this message gets the blame.
-   */
+  /** True if this is the only possible poison message that the worker runs, so that a crash can be attributed to it. */
   readonly isIsolated: boolean;
 }
 
@@ -99,15 +93,12 @@ export interface ExtendedMessage extends LeasedMessage {
 export interface WorkReport {
   readonly done: readonly LeasedMessages[];
   readonly failed: readonly FailedMessage[];
-  /** The messages that the worker releases. No handler has seen them, so they do not count as deliveries. */
+  /** The messages that the worker returns unprocessed. They do not count as deliveries. */
   readonly released: readonly LeasedMessages[];
   readonly extended: readonly ExtendedMessage[];
 }
 
-/**
- * How many more messages a worker can accept. A credit is valid for one lease, which the members grant as soon as they
- * have messages.
- */
+/** A worker's flow-control credit. It is valid for one lease, which is granted as soon as messages are available. */
 export interface Credit {
   readonly concurrency: number;
   /** How many messages the worker may hold in addition to its concurrency. */
@@ -116,19 +107,16 @@ export interface Credit {
   readonly keyBatchLength: number;
   /** The maximum length of one lease, in bytes. */
   readonly maxBytes: number;
-  /** How long the worker keeps its messages if the cluster receives nothing more from it. */
+  /** The lease duration: how long the worker keeps its messages without contacting the cluster again. */
   readonly leaseMs: number;
-  /**
-   * The current time on the worker's clock. A lease gives its start time on that clock, so the clocks of worker and
-   * cluster need not agree.
-   */
+  /** The worker's current time. Lease start times use this clock, so it need not be synchronised with the cluster's. */
   readonly clockMs: number;
 }
 
 export interface TakeResult {
   /** The ids from the report's `extended` list that the worker no longer holds, and must stop handling. */
   readonly lost: readonly number[];
-  /** The messages that retention deleted while they waited, and that no worker has been told about yet. */
+  /** The pending messages that retention deleted, and that were not yet reported to any worker. */
   readonly expired: { readonly count: number; readonly firstOffset: number } | null;
 }
 
@@ -137,16 +125,16 @@ export interface Redelivery {
   readonly index: number;
   readonly reason: RedeliveryReason;
   readonly deliveryCount: number;
-  /** Whether one more failure makes it a dead letter. */
+  /** Whether this is the last delivery before the message becomes a dead letter. */
   readonly isLast: boolean;
-  /** Whether it may have crashed a worker's process. */
+  /** Whether the message may have crashed a worker's process. */
   readonly isPossiblePoison: boolean;
 }
 
-/** A lease with its records. Each list of numbers has an item for each message, unless it says otherwise. */
+/** A lease with its records. Unless noted otherwise, the number arrays have one item per message. */
 export interface Leased {
   readonly lease: number;
-  /** When the lease began, on the worker's clock. The value may be too early, but is never too late. */
+  /** A lower bound for the start time of the lease, on the worker's clock. */
   readonly startMs: number;
   readonly maxDeliveries: number;
   readonly ids: readonly number[];
@@ -163,11 +151,11 @@ export interface Leased {
   readonly unread: readonly number[];
 }
 
-/** The response to `aeron.receive`. If it has no lease, the worker must send a take before it polls again. */
+/** The response to `aeron.receive`. If it has no lease, the worker must send `aeron.take` before polling again. */
 export interface Received {
   readonly leased: Leased | null;
-  /** True if the cluster does not know the worker, which must then join again before its next take. */
+  /** True if the cluster does not know the worker, which must rejoin before its next `aeron.take`. */
   readonly isUnknown: boolean;
-  /** Whether the consumer has stopped taking newer messages, because its memory is used up. */
+  /** Whether the consumer stopped loading new messages, because it reached its memory limit. */
   readonly isAtLimit: boolean;
 }

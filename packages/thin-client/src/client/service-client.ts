@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The object that has a function for each command and query of a service. */
+/** The key of the client's hidden method that returns the cluster's incarnation id. */
 
 import { type Duration, parseSize, SIZE_FORMS, type Size } from '@aeron/base/internal';
 import {
@@ -56,7 +56,7 @@ export type ServiceEvent<Events> = {
   [Name in keyof Events]: { readonly name: Name; readonly data: OutputOf<Events[Name]> };
 }[keyof Events];
 
-/** The members that the client of every service has. */
+/** The properties and methods that every service client has. */
 export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable {
   /** Administrative calls, for example to grant permissions on topics or to delete a caller's data. */
   readonly admin: AdminCalls;
@@ -82,7 +82,7 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
     options?: CallOptions,
   ): Promise<ServiceStatus>;
   /**
-   * The current version, the progress of an upgrade, and the use of memory.
+   * Returns the current version, the upgrade progress and the memory usage.
    *
    * @throws CallError with a code that any call can have, such as TIMEOUT or CLOSED.
    */
@@ -117,7 +117,7 @@ export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof
      */
     readonly events: ReadableTopic<ServiceEvent<S['events']>>;
     /**
-     * The status, as far as the standby has applied the log.
+     * Returns the service status as of the standby's applied log position.
      *
      * @throws CallError TOO_STALE, NOT_STANDBY, or a code that any call can have, such as TIMEOUT or CLOSED.
      */
@@ -193,15 +193,12 @@ export async function createClient<S extends Shape>(
   };
 }
 
-/**
- * Returns the id of the cluster incarnation to which a client is connected. If two clients have the same id, they are
- * connected to the same cluster.
- */
+/** Returns the incarnation id of a client's cluster. Clients with equal ids are connected to the same cluster. */
 export function getIncarnationId(client: object): string | undefined {
   return (client as { [INCARNATION_ID]?(): string | undefined })[INCARNATION_ID]?.();
 }
 
-/** @throws CallError. */
+/** Validates a new limit and sends it to the service. @throws CallError. */
 export async function setLimit(calls: Calls, name: string, given: Size | null, options?: CallOptions) {
   rejectUnknown('setLimit', options, CALL_NAMES);
   const limitBytes = typeof given === 'string' ? parseSize(given) : given;
@@ -231,13 +228,12 @@ export interface StandbyOptions extends CallOptions {
 export interface StandbyResult<Value> {
   readonly value: Value;
   /**
-   * An upper bound for the age of the response. The response reflects every command that was committed at least this
-   * long before the response arrived.
+   * An upper bound for staleness: the response reflects every command committed at least this long before it arrived.
    */
   readonly ageMs: number;
 }
 
-/** Creates the properties in which the client of a standby differs from an ordinary client. */
+/** Creates the properties that a standby client overrides. */
 function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object {
   const withAge = async (what: string, sendQuery: () => Promise<unknown>, options: StandbyOptions = {}) => {
     rejectUnknown(what, options, ['maxAgeMs', ...CALL_NAMES]);
@@ -247,8 +243,7 @@ function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object
     }
     const startMs = calls.nowMs();
     const response = decodeStandbyOutcome(await sendQuery());
-    // The standby reports its age at the moment when the query arrived. That moment was somewhere within this call, so
-    // the call's whole duration is added.
+    // The standby measured its age at some point during this call, so add the call's whole duration.
     const ageMs = Math.ceil(response.ageMs + calls.nowMs() - startMs);
     if (ageMs > maxAgeMs) {
       const text = `${what}: the standby's state may be too stale: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;

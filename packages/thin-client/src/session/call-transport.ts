@@ -6,16 +6,14 @@
 
 import type { Envelope, RequestLimits } from '@aeron/base/internal';
 
-/**
- * The default `batchLength`. A batch of this length fits into one Aeron message if the term length is 1 MiB or more.
- */
+/** The default `batchLength`. It fits into one Aeron message if the term length is at least 1 MiB. */
 export const BATCH_LENGTH = 64 * 1024;
 
 /** Carries encoded requests to the leader of a cluster, or to a standby, and returns their responses. */
 export interface CallTransport {
   readonly host: ClientHost;
   readonly isStandby: boolean;
-  /** How many bytes of topic messages go into one request or response, unless the client knows that more will fit. */
+  /** The default number of bytes of topic messages per request or response. */
   readonly batchLength: number;
   /** The maximum length of a request that goes into the log, in bytes. Undefined until the cluster has reported it. */
   maxRequestBytes(): number | undefined;
@@ -31,33 +29,30 @@ export interface CallTransport {
    * CLUSTER_NOT_STANDBY, AUTHENTICATION_REJECTED, or INVALID_ARGUMENT if the message is too long.
    */
   request<CallResponse>(message: Uint8Array, id: number, limits: RequestLimits): Promise<CallResponse>;
-  /**
-   * Whether the request with this id is an item that still waits for its response. An item is a request that can be
-   * packed into a list with others, such as a command.
-   */
+  /** Whether the request with this id is a pending item, that is, a batchable request such as a command. */
   hasItem(id: number): boolean;
   /** Calls the listener whenever the session ends. The transport opens the next session automatically. */
   onSessionLost(listener: () => void): void;
   close(): Promise<void>;
 }
 
-/** Time, randomness and the event loop. A simulation has its own. */
+/** Provides time, randomness and the event loop, so that a simulation can replace them. */
 export interface ClientHost {
   /** The monotonic time. */
   readonly nowMs: () => number;
   epochMs(): number;
-  /** The numbers must be unpredictable, because secrets are made of them. */
+  /** Must be cryptographically secure, because it is used for secrets. */
   randomInt32(): number;
-  /** The name of the machine and the id of the process, for an operator. */
+  /** The host name and process id, which are shown to operators. */
   readonly hostName: string;
   readonly pid: number;
   /** Starts a timer. @returns a function that cancels it. */
   after(delayMs: number, run: () => void, keepsProcessAlive?: boolean): () => void;
   /** Keeps a loop of awaited calls from starving the event loop. */
   readonly turns: {
-    /** @returns a promise for the next event loop iteration if the current time slice is used up, or else undefined. */
+    /** Returns a promise for the next event loop iteration if the time slice is used up, and otherwise undefined. */
     yieldIfDue(): Promise<void> | undefined;
-    /** @returns a promise like `result`, deferred to the next event loop iteration if the time slice is used up. */
+    /** Returns `result`, deferred to the next event loop iteration if the time slice is used up. */
     settleFairly<Result>(result: Promise<Result>): Promise<Result>;
   };
   /** Receives the errors and warnings that belong to no pending call. */

@@ -55,10 +55,7 @@ import type { CallTransport } from './call-transport.ts';
 
 /** The default timeout of a call. It is long enough for an election and for opening a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
-/**
- * A command fails once its client's registration has expired this many times. A service that keeps evicting new clients
- * has too little memory for responses, so registering again would not help.
- */
+/** A command fails after this many expired registrations. The service is then low on memory, so retrying is futile. */
 export const MAX_REGISTRATIONS = 3;
 /**
  * Each command counts as at least this long, which limits a list to 125 commands. The limit is needed because the
@@ -66,9 +63,8 @@ export const MAX_REGISTRATIONS = 3;
  */
 const MIN_ITEM_LENGTH = 64;
 /**
- * Each command carries `oldestPendingId`, which tells the service which stored responses it can drop. If at most this
- * many earlier commands are pending when a command is created, its `oldestPendingId` is recent enough. Otherwise
- * `#pack` updates the value when the command is sent.
+ * If more than this many earlier commands are pending when a command is created, `#pack` refreshes its
+ * `oldestPendingId` at send time. That field tells the service which stored responses it can drop.
  */
 const PENDING_ID_REFRESH_COUNT = 32;
 /** The header of a list with fewer than 16 items. */
@@ -76,7 +72,7 @@ const SHORT_LIST_HEADER_LENGTH = 1;
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
 
-/** Commands that are called together share one message, because a log entry costs more than most handlers do. */
+/** Batches concurrent commands into one message, because a log entry costs more than most handlers do. */
 const ENVELOPE: Omit<Envelope, 'pack'> = {
   maxListLength: MAX_LIST_LENGTH,
   unpack(data, onResponse) {
@@ -84,8 +80,7 @@ const ENVELOPE: Omit<Envelope, 'pack'> = {
     for (const fields of isList(message) ? message : [message]) {
       const response = decodeResponse(fields);
       if (response === undefined) {
-        // This is not a response from a typed service. Pass it to the first request (id 0), which then fails because
-        // the service is not typed.
+        // The service is not a typed service. Pass the raw response to the first request (id 0), which then fails.
         onResponse(0, data);
       } else {
         onResponse(response.id, response.outcome);
@@ -121,7 +116,7 @@ export const COMMAND_NAMES = ['idempotencyKey', ...CALL_NAMES];
 /** The options that only this package passes to a command. */
 interface OwnCommandOptions extends CommandOptions {
   readonly step?: SinkStep;
-  /** The contents of the empty byte array with which the input ends. They must not change until the call completes. */
+  /** The bytes to substitute for the input's trailing empty byte array. They must not change during the call. */
   readonly trailingBytes?: readonly Uint8Array[];
 }
 
@@ -130,10 +125,7 @@ export interface SendRequestOptions
   extends CallOptions,
     Pick<RequestLimits, 'survivesIncarnation' | 'isLongPoll' | 'timeoutOptionText'> {}
 
-/**
- * A client's registration with the service. The service assigns the id, and the secret keeps other clients from using
- * that id.
- */
+/** A client's registration: the id that the service assigned, and a secret that prevents others from using that id. */
 export interface Registration {
   readonly id: number;
   readonly secret: number;
@@ -145,10 +137,7 @@ export class Calls {
   #nextId = 0;
   /** All commands with a lower id are no longer waiting for their responses. */
   #oldestPendingId = 0;
-  /**
-   * The id of the last command that was created while more than `PENDING_ID_REFRESH_COUNT` commands were pending before
-   * it.
-   */
+  /** The id of the last command created with more than `PENDING_ID_REFRESH_COUNT` earlier commands pending. */
   #behindUntilId = -1;
   #registration: Registration | undefined;
   /** The incarnation that assigned the client's id. */
@@ -173,8 +162,7 @@ export class Calls {
   }
 
   /**
-   * Registers with the service, which assigns a client id that outlives sessions. Calls that wait for the registration
-   * continue in the order in which they were made.
+   * Registers with the service, which assigns a client id that outlives sessions. Waiting calls resume in call order.
    */
   register(wait: () => SendRequestOptions): Promise<Registration> {
     return new Promise((resolve, reject) => {
@@ -199,8 +187,8 @@ export class Calls {
     try {
       const registration = this.registration ?? (await this.#hello(wait()));
       const incarnationId = this.#transport.incarnationId();
-      // The registration is stored only after all waiting calls have continued. Otherwise a new call from a microtask
-      // in between would overtake them.
+      // Store the registration only after all waiting calls resumed, or a new call from a microtask could overtake
+      // them.
       while (this.#unregistered.size > 0) {
         this.#unregistered.forEach((resolve) => void resolve(registration));
         this.#unregistered.clear();
@@ -269,7 +257,7 @@ export class Calls {
         traceparent,
         input: plain,
       });
-      // The input of a later attempt comes from the last command, so it already includes the trailing bytes.
+      // On a retry, the input was decoded from the previous attempt, so it already includes the trailing bytes.
       command =
         trailingBytes === undefined || command !== undefined
           ? recyclableCopyOf(encode([fields]))
@@ -399,7 +387,7 @@ export function invalid(message: string, issues?: unknown): CallError {
   return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
 }
 
-/** @throws CallError INVALID_INPUT unless the options are absent, or an object that has only known names. */
+/** Validates a call's options. @throws CallError INVALID_INPUT unless absent or an object with known keys. */
 export function rejectUnknown(call: string, options: unknown, known: readonly string[]): void {
   const problem = optionsProblem(call, options, known);
   if (problem !== undefined) {

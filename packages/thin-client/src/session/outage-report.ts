@@ -6,15 +6,13 @@
 import { AeronError, toError, withFields } from '@aeron/base/internal';
 import type { ClientHost } from './call-transport.ts';
 
-/**
- * Shorter outages are not reported. An election or a switch to another gateway takes less time, and needs no attention.
- */
+/** Shorter outages, such as an election or a gateway failover, are not reported. */
 const REPORT_AFTER_MS = 2000;
 
 /**
  * The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. `outageMs`
- * is measured from the last frame of an unresponsive gateway, or from the oldest call that got no response. A leader
- * sends nothing to an idle client, so without a gateway and without a call it starts when the client noticed the loss.
+ * is measured from an unresponsive gateway's last frame, or from the oldest pending call. If there is neither, it is
+ * measured from when the client detected the loss.
  */
 export type ConnectionChange =
   | { readonly isConnected: false; readonly cause: Error }
@@ -76,7 +74,6 @@ export class OutageReport {
     }
   }
 
-  /** Clears the current outage. */
   clear(): void {
     this.isLost = false;
     this.#outage?.cancel();

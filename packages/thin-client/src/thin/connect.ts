@@ -47,13 +47,13 @@ export interface UrlConnectOptions extends OutageOptions {
    * it. Default: false.
    */
   readonly allowInsecureToken?: boolean | undefined;
-  /** The time to keep trying while no gateway responds or the cluster elects a leader; default 30 s. */
+  /** The timeout for reaching a gateway and a leader, including retries; default 30 s. */
   readonly connectTimeoutMs?: Duration | undefined;
   /** Aborts the wait for the first connection. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the errors and warnings that belong to no pending call. By default they are logged. */
   readonly errorHandler?: ((error: Error) => void) | undefined;
-  /** Receives those errors and warnings as log messages, if there is no `errorHandler`. Default: the console. */
+  /** Logs the errors and warnings that belong to no call, if there is no `errorHandler`. Default: the console. */
   readonly logger?: Logger | undefined;
 }
 

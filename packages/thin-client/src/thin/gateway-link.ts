@@ -14,22 +14,19 @@ import {
 } from '@aeron/service-protocol/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 
-/**
- * The link measures a gateway's idle time in ticks of this length. A blocked event loop misses ticks, so its pause does
- * not count as idle time.
- */
+/** The tick length for measuring a gateway's idle time. Counting ticks excludes pauses of the local event loop. */
 export const TICK_MS = 900;
 /** The link pings even while responses arrive, because the gateway needs heartbeats too. */
 const PING_EVERY_TICKS = 2;
 /** The link disconnects from an unresponsive gateway after 3.6 to 4.5 s. */
 const IDLE_TIMEOUT_TICKS = 5;
-/** The timeout for the token function, and for connection attempts that allow for a slow network. */
+/** The longer timeout, used for the token function and for occasional connection attempts on a slow network. */
 const SLOW_TIMEOUT_TICKS = 17;
 /** While connection attempts keep timing out, every third pass through the URLs uses the longer timeout. */
 const SLOW_PASS_INTERVAL = 3;
 const MIN_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 3000;
-/** How long rejections must last before they count as final. A new key needs some time to reach all gateways. */
+/** How long a rejected token is retried, because a new signing key takes time to reach all gateways. */
 const TOKEN_RETRY_TIMEOUT_MS = 10_000;
 const RENEW_AHEAD_MS = 60_000;
 const MIN_RENEW_DELAY_MS = 250;
@@ -38,14 +35,11 @@ const MIN_RENEW_DELAY_MS = 250;
 interface FrameSocket {
   /** Names the peer in errors. */
   readonly url?: string;
-  /** True if the socket can't call `onProgress` although its network may be slow. */
+  /** True if the socket cannot report partial frames with `onProgress`, so large responses must be split. */
   readonly needsParts?: boolean;
   /** The bytes that `send` accepted but that have not yet left this process. */
   readonly bufferedLength: number;
-  /**
-   * Sends a frame. The socket may keep a reference to it. This method must not call the socket's listener
-   * synchronously.
-   */
+  /** Sends a frame, which the socket may retain. It must not call the socket's listener synchronously. */
   send(frame: Uint8Array): void;
   close(): void;
 }
@@ -62,10 +56,7 @@ export type OpenFrameSocket = (listener: {
   onClose(cause: Error): void;
 }) => FrameSocket;
 
-/**
- * A token, or a function that returns one. The client calls the function for each connection, and before a token
- * expires.
- */
+/** A token, or a function that returns one. The function is called for each connection and before a token expires. */
 export type TokenSource = string | (() => string | Promise<string>);
 
 export interface LinkConfig {
@@ -88,7 +79,7 @@ interface LinkListener {
    * @param code the code of the gateway's rejection, or TIMEOUT if the gateway was unresponsive.
    */
   onLost(cause: Error, code: string | undefined): void;
-  /** Called when the link has closed itself permanently, because it can't get a token that is accepted. */
+  /** Called when the link closed permanently, because its token was rejected. */
   onRejected(problem: string): void;
 }
 
@@ -104,7 +95,7 @@ interface Attempt {
 }
 
 export class GatewayLink {
-  /** The URL of the latest attempt, also after its end. Undefined until that attempt has its token. */
+  /** The URL of the latest connection attempt, even if it failed. Undefined while the attempt waits for its token. */
   url: string | undefined;
   /** When a gateway last sent a frame, by the monotonic clock. */
   lastReceivedMs = 0;
@@ -116,7 +107,7 @@ export class GatewayLink {
   readonly #backoffMs = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
   /** The number of connection attempts that timed out since a gateway last responded. */
   #timeoutCount = 0;
-  /** The time of the first rejection that may be final, since a gateway was last ready. */
+  /** The time of the first possibly permanent token rejection since the last `ready` frame. */
   #rejectedSinceMs: number | undefined;
   #hasBeenReady = false;
   #caller = '';
@@ -171,14 +162,13 @@ export class GatewayLink {
     this.socket?.send(encodeControlFrame(frame));
   }
 
-  /** Call it every TICK_MS. */
+  /** Sends pings and detects an unresponsive gateway. Call it every TICK_MS. */
   tick(): void {
     const attempt = this.#attempt;
     if (attempt === undefined) {
       return;
     }
-    // The back-off is reset only when a connection has lasted, because a gateway may drop each connection right after
-    // accepting it.
+    // Reset the backoff only for a stable connection, because a gateway may drop each one right after accepting it.
     if (++attempt.tickCount > IDLE_TIMEOUT_TICKS && attempt.wasReady) {
       this.#backoffMs.reset();
     }
@@ -303,19 +293,13 @@ export class GatewayLink {
   #onLost(cause: Error, code?: string): void {
     const { host } = this.#config;
     this.close();
-    // The delay is random, from half the back-off to the full back-off, so that a gateway's clients do not all
-    // reconnect at the same time.
+    // Jitter the delay (50 to 100 % of the backoff), so that a gateway's clients do not all reconnect at once.
     this.#cancelTimer = host.after(this.#backoffMs.next(host.randomInt32()), () => this.connect());
     this.#listener.onLost(cause, code);
   }
 }
 
-/**
- * Checks a token.
- *
- * @returns the problem, or undefined if the value can be sent as a token. The message never contains the token, which
- * is a secret.
- */
+/** Returns an error message if the token is malformed. The message never contains the token, which is secret. */
 export function tokenProblem(token: unknown): string | undefined {
   if (typeof token === 'string' && token.length > 0 && token.length <= MAX_TOKEN_LENGTH) {
     return undefined;
@@ -324,9 +308,7 @@ export function tokenProblem(token: unknown): string | undefined {
   return `a token must be a string of 1 to ${MAX_TOKEN_LENGTH} characters: ${found}`;
 }
 
-/**
- * Gets the token from its source. The token is trimmed, because one that was read from a file ends with a line break.
- */
+/** Gets the token from its source and trims it, because a token read from a file may end with a line break. */
 async function tokenOf(source: TokenSource | undefined): Promise<string | null> {
   if (typeof source !== 'function') {
     return source?.trim() ?? null;

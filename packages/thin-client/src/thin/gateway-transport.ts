@@ -34,10 +34,7 @@ import { GatewayLink, type LinkConfig, type Ready, TICK_MS } from './gateway-lin
 const MAX_BUFFERED_LENGTH = 512 * 1024;
 /** How often to check whether a full socket has capacity again. Browsers have no event for that. */
 const DRAIN_POLL_MS = 4;
-/**
- * After the event loop was blocked, timeouts are delayed by this long, so that responses that have already arrived are
- * processed first.
- */
+/** After an event loop stall, timeouts are deferred by this long, so that buffered responses are processed first. */
 const CATCH_UP_MS = 50;
 
 interface TransportConfig extends LinkConfig {
@@ -71,7 +68,7 @@ class GatewayTransport implements CallTransport {
   readonly batchLength = BATCH_LENGTH;
   readonly #link: GatewayLink;
   readonly #requests: RequestQueue<Uint8Array, { readonly data: Bytes }>;
-  /** Only this timer keeps the process alive, and only while something waits. */
+  /** The only timer that keeps the process alive, and only while a request or the first connection is pending. */
   readonly #timer: DeadlineTimer;
   readonly #outages: OutageReport | undefined;
   readonly #sessionListeners: (() => void)[] = [];
@@ -82,9 +79,9 @@ class GatewayTransport implements CallTransport {
   #hasSession = false;
   #leaderSeenNs = Number.NEGATIVE_INFINITY;
   #unavailableReason: Error | undefined;
-  /** The last failure at each URL, until the first connection. A failure of the token function has no URL. */
+  /** The last error per URL before the first connection. Errors of the token function have the key `undefined`. */
   readonly #connectFailures = new Map<string | undefined, string>();
-  /** Whether the failure is a rejected token. */
+  /** Whether the last connection failure was a rejected token. */
   #isTokenRejected = false;
   /** Why the transport closed. Once this is set, all requests fail with this error. */
   #closeReason: Error | undefined;

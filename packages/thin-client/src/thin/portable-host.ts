@@ -3,13 +3,13 @@
 import { EventLoopYielder, NS_PER_MS, nodeModule, realTime } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 
-/** Timers overflow beyond this. */
+/** The maximum delay that `setTimeout` supports. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** All clients of a thread share this object, because they share the thread's event loop. */
 let shared: Omit<ClientHost, 'report'> | undefined;
 
-/** @param report receives the errors and warnings that belong to no pending call. */
+/** Creates a `ClientHost`. `report` receives the errors and warnings that belong to no pending call. */
 export function portableHost(report: (error: Error) => void): ClientHost {
   shared ??= {
     nowMs: realTime.nowMs,

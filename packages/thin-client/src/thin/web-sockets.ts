@@ -9,13 +9,10 @@ import { allowsPlaintext, DROPPED_UPGRADE, GATEWAY_PROTOCOL } from '@aeron/servi
 import type { ClientOptions, WebSocket as NodeWebSocket } from 'ws';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
-/**
- * How long a closed socket may take to send its buffered data. Then it is terminated, so that a dead gateway can't keep
- * the process alive.
- */
+/** How long a closing socket may flush before it is terminated, so a dead gateway cannot keep the process alive. */
 const CLOSE_LINGER_MS = 1000;
 const NORMAL_CLOSURE = 1000;
-/** The kernel sends keep-alives even while the event loop is blocked. They show that this machine is alive. */
+/** The TCP keep-alive delay. The kernel sends keep-alives even while the event loop is blocked. */
 const KEEP_ALIVE_MS = 1000;
 const MAX_ERROR_BODY_LENGTH = 2048;
 
@@ -24,14 +21,14 @@ type StandardSocket = Pick<NodeWebSocket, 'addEventListener' | 'binaryType' | 'b
 
 interface SocketHooks {
   onProgress(): void;
-  /** Names the cause before the socket closes. */
+  /** Reports the cause of an error before the socket closes. */
   onError(cause: Error): void;
 }
 
 type CreateSocket = (url: URL, hooks: SocketHooks) => { socket: StandardSocket; needsParts: boolean; close(): void };
 type Libraries = typeof import('./load-ws.cjs');
 
-/** @returns the URL with the scheme `ws` or `wss`. @throws ConfigurationError. */
+/** Converts a gateway URL to the `ws` or `wss` scheme. @throws ConfigurationError. */
 export function socketUrlOf(given: string | URL): URL {
   let url: URL | undefined;
   let cause: unknown;
@@ -111,8 +108,8 @@ function standardSockets(): CreateSocket {
 }
 
 /**
- * Whether the platform has a WebSocket other than Node's, or does not have the sockets that `ws` needs.
- * `process.versions` can't tell, because many runtimes imitate it.
+ * Whether to use the platform's WebSocket: true if it is not Node's, or if `node:net` is missing. `process.versions` is
+ * unreliable here, because many runtimes imitate it.
  */
 function prefersNativeWebSocket(): boolean {
   const { WebSocket, navigator } = globalThis as { WebSocket?: unknown; navigator?: { userAgent?: string } };
@@ -167,13 +164,13 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
   };
 }
 
-/** @returns the forward proxy that HTTPS_PROXY and related variables specify. @throws ConfigurationError. */
+/** Returns the forward proxy from HTTPS_PROXY and related variables, if any. @throws ConfigurationError. */
 function proxyFor(url: URL, libraries: Libraries): URL | undefined {
   const found = allowsPlaintext(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
   if (found === '') {
     return undefined;
   }
-  // The library gives a bare `host:port` the scheme of the gateway, but curl and most other tools assume `http`.
+  // For a bare `host:port`, the library assumes the gateway's scheme. Use `http` instead, as curl does.
   const text = Object.values(globalThis.process.env).includes(found) ? found : found.replace(/^https/, 'http');
   if (!/^https?:/i.test(text) || !URL.canParse(text)) {
     throw new ConfigurationError(
@@ -183,7 +180,7 @@ function proxyFor(url: URL, libraries: Libraries): URL | undefined {
   return new URL(text);
 }
 
-/** @param signal aborts a pending connection to the proxy, which the WebSocket does not know about yet. */
+/** Returns the socket options for a proxy tunnel. `signal` aborts a pending connection to the proxy. */
 function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: AbortSignal): ClientOptions {
   const tls = nodeModule<typeof import('node:tls')>('node:tls') ?? fail('a proxy needs process.getBuiltinModule');
   // If the gateway's host is an IP address, the agent would compare the certificate with the name of the proxy.

@@ -35,12 +35,9 @@ export interface RemoveOptions extends CallOptions {
 
 /** A corrupt part of a topic's files. Its range of offsets is empty if it holds no message that is still retained. */
 export interface CorruptRange extends CorruptMessages {
-  /** Its length in the file. */
+  /** The length of the corrupt range in the file. */
   readonly bytes: number;
-  /**
-   * True if another member may still have a good copy: the search for one is still running, or has not reached all
-   * members.
-   */
+  /** True if another member may have an intact copy, because the search is in progress or did not reach all members. */
   readonly mayHaveCopy: boolean;
   /** What is wrong, and what the other members responded. */
   readonly problem: string;
@@ -66,7 +63,7 @@ export interface AdminCalls {
    */
   revoke(caller: string, permissions: readonly TopicPermission[], topics: string, options?: CallOptions): Promise<void>;
   /**
-   * All grants, in the order of their callers.
+   * Lists all grants, sorted by caller.
    *
    * @throws CallError FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
@@ -89,7 +86,7 @@ export interface AdminCalls {
    * Reads all of a topic from the disk of the leader, which repairs what it can from the other members. `timeoutMs`
    * applies to each step of a few MiB.
    *
-   * @returns the parts that are still corrupt.
+   * @returns the ranges that are still corrupt.
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   verify(topic: string, options?: CallOptions): Promise<CorruptRange[]>;
@@ -97,7 +94,7 @@ export interface AdminCalls {
    * Verifies a topic, and permanently accepts the loss of the messages that are still corrupt. Readers and consumers
    * then skip those messages.
    *
-   * @returns the parts that were abandoned.
+   * @returns the corrupt ranges whose loss was accepted.
    * @throws CallError NOT_READY while a member that was not reached may have a copy, unless `force` is given.
    */
   acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<CorruptRange[]>;

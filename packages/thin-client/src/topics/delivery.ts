@@ -20,13 +20,10 @@ import { boundedMs, parseTimeMs } from './topic-link.ts';
 const MAX_CAUSE_LENGTH = 300;
 const MAX_CAUSE_COUNT = 6;
 
-/**
- * The options of a handler's `publish`. There is no `id` for removing duplicates, because the message is stored only
- * once anyway.
- */
+/** The options of a handler's `publish`. There is no deduplication `id`, because the message is stored exactly once. */
 export type OutputOptions = Omit<MessageOptions, 'id'>;
 
-/** What a worker's message has besides its contents. */
+/** The delivery metadata and operations of a message that a worker receives. */
 export interface Delivered {
   /** 1 for the first delivery. */
   readonly deliveryCount: number;
@@ -38,8 +35,8 @@ export interface Delivered {
    */
   readonly signal: AbortSignal;
   /**
-   * Extends the deadline until `duration` from now. The default duration is the worker's option `deadline`. A call that
-   * is still in flight when the handler returns resolves.
+   * Extends the deadline until `duration` from now. The default duration is the worker's option `deadline`. If the
+   * handler returns first, a pending call still resolves.
    *
    * @throws CallError FENCED if the deadline has passed already.
    */
@@ -64,17 +61,17 @@ export interface Delivered {
   publish<Input>(topic: { publish(value: Input): unknown }, value: NoInfer<Input>, options?: OutputOptions): void;
 }
 
-/** A delivery that has not succeeded. */
+/** A failed delivery. */
 export interface FailedDelivery {
   readonly offset: number;
   readonly key: string | undefined;
   readonly deliveryCount: number;
   readonly reason: RedeliveryReason;
-  /** Whether it becomes a dead letter. */
+  /** Whether this was the last delivery, so that the message becomes a dead letter. */
   readonly isLast: boolean;
 }
 
-/** What the messages of one lease share. */
+/** The state shared by the messages of one lease. */
 export interface Batch {
   readonly lease: number;
   readonly records: Bytes;
@@ -99,21 +96,18 @@ export class InFlightMessage {
   readonly timeMs: number;
   /** The position of the message's record in `batch.records`. It is -1 for an event that the caller may not see. */
   readonly start: number;
-  /** The handler of an `overdue` message still runs, but the worker has abandoned the message. */
+  /** `overdue` means that the worker abandoned the message, but its handler is still running. */
   state: 'queued' | 'running' | 'overdue' | 'ended' = 'queued';
   redelivery: Redelivery | undefined;
   /** The next message with the same key. It is queued when this message is done. */
   follower: InFlightMessage | undefined;
   /**
-   * True if the previous message with the same key was done without publishing anything. That earlier result is
-   * reported in the worker's periodic `take` command, which must be sent before this message's own result.
+   * True if the previous message with this key finished without publishing. Its acknowledgement goes into a periodic
+   * `take` command, which must be sent before this message's result.
    */
   followsSimpleAck = false;
   deadlineMs = 0;
-  /**
-   * The time until which the message's lease is known to last. A later `take` command may have renewed the lease beyond
-   * that.
-   */
+  /** A lower bound for the expiry of the message's lease. A later `take` command may have renewed the lease. */
   coveredMs: number;
   /** What the handler has chosen with `retry` or `fail`. */
   choice: { readonly next: FailedMessage['next']; readonly error: unknown } | undefined;
@@ -209,10 +203,7 @@ export class Delivery implements Delivered {
   }
 }
 
-/**
- * Joins the messages of an error and of its causes. The causes matter because an error of `fetch`, for example, says
- * only "fetch failed".
- */
+/** Joins the messages of an error and its causes, because a message such as "fetch failed" says little alone. */
 export function formatHandlerError(thrown: unknown, maxLength = MAX_ERROR_LENGTH): string {
   const texts: string[] = [];
   // The message of an INVALID_VALUE error is replaced, because its advice is for `read` and `consume` loops, not for

@@ -30,7 +30,7 @@ import { boundedMs, parseTimeMs } from './topic-link.ts';
 const LONE_SURROGATE = /\p{Cs}/u;
 const RAW_VALUE = 'value, which was published as bytes';
 
-/** What every message has besides its contents. */
+/** The metadata of every message. */
 export interface MessageInfo {
   /** The number of the message in its topic. Offsets start at 0 and have no gaps. */
   readonly offset: number;
@@ -45,37 +45,31 @@ export interface Contents<Value> {
   readonly value: Value;
   /** The id that the producer assigned. */
   readonly id: string | undefined;
-  /**
-   * The time at which the message is due for workers, in ms since 1970. Undefined unless the message was published with
-   * `delay` or `at`.
-   */
+  /** When the message is due for workers, in Unix epoch ms. Undefined unless it was published with `delay` or `at`. */
   readonly dueMs: number | undefined;
 }
 
-/** A message as a loop gets it. */
+/** A message as `read` and `consume` yield it. */
 export type Stored<Body> = MessageInfo &
   Body & {
-    /**
-     * The position after this message. Store it together with the effect of the message, so that you can continue from
-     * there.
-     */
+    /** The position after this message. Store it atomically with the message's effect, to resume from there. */
     readonly checkpoint: string;
   };
 
 /** The options that can be published together with a value. */
 export interface MessageOptions {
-  /** Workers get the messages of one key in order, and one at a time. At most 255 bytes. */
+  /** The ordering key, up to 255 bytes. Workers get the messages of one key in order, and one at a time. */
   readonly key?: string | undefined;
-  /** A later message with the same id is dropped, at least for the topic's `duplicateWindow`. At most 255 bytes. */
+  /** The deduplication id, up to 255 bytes. Later messages with this id are dropped for at least `duplicateWindow`. */
   readonly id?: string | undefined;
-  /** At most 16 KiB. Names that begin with `aeron-` are reserved. */
+  /** The message headers, up to 16 KiB. Names that start with `aeron-` are reserved. */
   readonly headers?: MessageHeaders | undefined;
   /**
    * Workers get the message this long after it was stored. Until then it does not block later messages with the same
    * key. `read` and `consume` get the message immediately.
    */
   readonly delay?: Duration | undefined;
-  /** Like `delay`, for a time by the clock of the cluster. */
+  /** Like `delay`, but specifies an absolute time on the cluster's clock. */
   readonly at?: Date | undefined;
 }
 
@@ -98,10 +92,7 @@ export type MessageDecoder = (
  */
 export const VERBATIM: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 
-/**
- * Returns the decoder for the messages of a topic. Without a schema, the value is the stored bytes, even if the
- * producer had a schema.
- */
+/** Returns a topic's message decoder. Without a schema, values are the stored bytes, even if the producer had one. */
 export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
   return (record, offset, timeMs, checkpoint) => {
     const { key, id, headers, value: bytes, isPacked } = record;
@@ -122,15 +113,14 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
 }
 
 /**
- * The error message of a dead letter whose worker was lost. The client adds it, because the members store no messages
- * of their own: rewording a stored message would change their replicated results
- * (docs/internals/typed-services.md#feature-levels).
+ * The error text for a dead letter whose worker was lost. The client adds it, because rewording a text stored by the
+ * members would change replicated results (docs/internals/typed-services.md#feature-levels).
  */
 const LOST_ERROR = 'its worker crashed, stalled or lost its connection while processing this message';
 
 /**
- * Wraps a decoder for reading dead letters. A message may be a dead letter just because it does not fit the schema, and
- * that must not end the loop. So such a message gets the property `invalid` instead of throwing.
+ * Wraps a decoder for dead letters, so that a value that fails the schema sets `invalid` instead of throwing. That
+ * failure may be why the message is a dead letter, and must not end the loop.
  */
 export function deadLetterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
   return (stored, offset, timeMs, checkpoint) => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends the messages of one client to one topic, in batches and in call order. Each batch is a command, so it is
- * applied once, whatever happens to the leader.
+ * Publishes a client's messages to one topic, batched and in call order. Each batch is a command, so it is applied
+ * exactly once, even across a failover.
  */
 
 import { type Bytes, fail, realTime } from '@aeron/base/internal';
@@ -23,8 +23,8 @@ import {
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /**
- * While this many batches are pending, further messages collect in one batch. Large batches are cheaper than small
- * ones, because the fixed cost of a log entry exceeds the cost of 100 messages.
+ * While this many batches are in flight, new messages accumulate in the next batch, because a log entry costs more than
+ * 100 messages do.
  */
 const MAX_SHORT_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
@@ -33,7 +33,7 @@ const NO_RECORDS = new Uint8Array(0);
 
 /** The cluster's acknowledgement of a published message. */
 export interface Published {
-  /** The offset of the message. For a duplicate, that of the first message with its id. */
+  /** The message's offset, or for a duplicate, the offset of the original message. */
   readonly offset: number;
   /** Whether the topic had a message with this id already, so that nothing was added. */
   readonly isDuplicate: boolean;
@@ -49,10 +49,7 @@ interface Batch {
   readonly entries: Entry[];
   length: number;
   readonly maxLength: number;
-  /**
-   * The encoding that all messages of this batch share. A topic rejects a batch as a whole, so a message with the wrong
-   * encoding must not be in the same batch as valid messages.
-   */
+  /** Whether the values are MessagePack. A batch has one encoding, because a topic rejects a batch as a whole. */
   readonly isPacked: boolean;
   attemptCount: number;
   /** The deadline of the batch's callers, if their timeout is longer than the default. Otherwise 0. */
@@ -86,8 +83,9 @@ export class Producer {
   }
 
   /**
-   * @param record a result of `entryRecord`. It is recycled when the cluster acknowledges it.
-   * @throws CallError ABORTED immediately if the signal is aborted already.
+   * Queues a record from `encodeMessage`, and recycles it when the cluster acknowledges it.
+   *
+   * @throws CallError ABORTED synchronously if the signal is already aborted.
    */
   publish(record: Bytes, options: CallOptions): Promise<Published> {
     if (options.signal?.aborted) {

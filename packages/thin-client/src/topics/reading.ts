@@ -28,18 +28,17 @@ const READS_AHEAD = 3;
 /** A consumer stores its position at most this often, because each stored position is an entry in the log. */
 const COMMIT_INTERVAL_MS = 100;
 /**
- * How long an instance may assume that it still holds its consumer's name after the cluster confirmed that. This is
- * safe because a session outlives its last message by several seconds. After a longer pause, the instance checks again
- * before it yields a message.
+ * How long after a confirmation an instance may assume that it still holds its consumer. This is safe because the
+ * session timeout is several seconds. After that, it checks again before yielding a message.
  */
 const CONFIRMED_FOR_MS = 1000;
 
-/** A topic, and how its records become messages. */
+/** A topic and the decoder for its records. */
 export interface Source {
   readonly link: TopicLink;
   readonly topic: string;
   readonly decode: MessageDecoder;
-  /** These offsets are not even decoded, because they may not fit the schema. */
+  /** The offset ranges that an operator skipped. They are not decoded, because they may not match the schema. */
   readonly skipped?: Acquired['skipped'];
 }
 
@@ -60,10 +59,7 @@ interface Fetched {
   readonly nextOffset: number;
 }
 
-/**
- * Splits the messages of one response into the items that a loop yields: one item per message, or one item with all of
- * them.
- */
+/** Maps the messages of one response to the items that a loop yields: one per message, or a single batch. */
 export type ItemSplitter<Item> = (messages: MessageInfo[]) => readonly Item[];
 
 /** Reads consecutive messages of a topic, from a start up to an optional end. */
@@ -77,10 +73,7 @@ export class Fetcher {
   #reader: number | undefined;
   #abort = new AbortController();
   #ahead: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
-  /**
-   * The error for a value that does not fit the schema. It is thrown after the messages before that value have been
-   * returned.
-   */
+  /** A schema validation error, deferred until the messages before the invalid one have been returned. */
   #failure: unknown;
   readonly #onAbort = (): void => this.#abort.abort();
 
@@ -97,7 +90,7 @@ export class Fetcher {
     this.#endOffset = (await this.#locate(end)).offset;
   }
 
-  /** @returns undefined at the end. */
+  /** Fetches the next messages. Returns undefined once the end offset is reached. */
   async next(): Promise<Fetched | undefined> {
     this.#params.signal?.throwIfAborted();
     if (this.#failure !== undefined) {
@@ -106,8 +99,8 @@ export class Fetcher {
     if ((this.#cursor?.offset ?? -1) >= this.#endOffset) {
       return undefined;
     }
-    // The first read never waits for new messages. If it waited during a failover, it would be sent again to the next
-    // leader. The start `now` would then mean a later position, and the loop would miss messages.
+    // The first read is not a long poll. Otherwise a failover would resend it, the next leader would resolve `now` to a
+    // later position, and the loop would miss messages.
     const result = await (this.#cursor === undefined ? this.#firstResult() : this.#nextResult(this.#cursor));
     const messages: MessageInfo[] = [];
     try {
@@ -150,7 +143,7 @@ export class Fetcher {
       this.#reader ??= link.nextReader();
       while (this.#ahead.length < (link.isStandby ? 1 : READS_AHEAD)) {
         const result = this.#read(cursor, this.#reader);
-        result.catch(() => undefined); // the loop may end before it awaits this one
+        result.catch(() => undefined); // avoids an unhandled rejection if the loop ends first
         this.#ahead.push({ offset: cursor.offset, result });
       }
       const oldest = this.#ahead.shift() ?? fail('the loop has no pending read');
@@ -185,9 +178,8 @@ export class Fetcher {
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: NO_TIMEOUT,
-      // A query that may have blocked the last leader is not sent to the next one, unless it is a long poll. A read
-      // does too little work to block a leader, so every read is marked as a long poll, even the first, which never
-      // waits.
+      // Mark every read as a long poll, even the first, so that it is resent after a failover. Other slow queries are
+      // not resent, in case they blocked the leader, but a read is too cheap for that.
       isLongPoll: true,
       survivesIncarnation: reader === null && isPortable,
     });
@@ -204,7 +196,7 @@ export class Fetcher {
   }
 }
 
-/** Adds the messages before `endOffset` to the list. */
+/** Decodes the messages before `endOffset`, and appends them to `messages`. */
 export function decodeBatches(
   { decode, skipped = [] }: Source,
   { batches }: ReadResult,
@@ -227,10 +219,7 @@ function isWithin(ranges: Acquired['skipped'], offset: number): boolean {
   return ranges.some(([firstOffset, nextOffset]) => offset >= firstOffset && offset < nextOffset);
 }
 
-/**
- * Decides how a loop ends after an error. It throws the signal's reason if the signal has fired, returns normally if
- * the client was closed, and otherwise rethrows the error.
- */
+/** Handles a loop's error: throws the signal's reason if aborted, ignores CLOSED, and rethrows anything else. */
 function rethrowUnlessClosed(error: unknown, signal: AbortSignal | undefined): void {
   signal?.throwIfAborted();
   if (!hasCode(error, 'CLOSED')) {
@@ -270,23 +259,20 @@ export async function* read<Item>(
   }
 }
 
-/**
- * Represents the period in which one instance holds the name of a consumer. During that period, this object stores the
- * consumer's position in the background.
- */
+/** One instance's exclusive hold on a consumer. It commits the consumer's position in the background. */
 class ConsumerOwnership {
   readonly epoch: number;
-  /** An earlier instance handled the messages before this offset, but reported that only after it had lost the name. */
+  /** The offset up to which a previous instance processed messages, as it reported after losing the consumer. */
   lateOffset = 0;
   /** Whether the body of the loop is handling a message right now. */
   isHandling = false;
-  /** Why the loop ends. The last commit stores it, for `aeron-topics why`. */
+  /** The error that ended the loop. The final commit stores it for `aeron-topics why`. */
   error: string | null = null;
   #onHandled: (() => void) | undefined;
   /** All messages before this offset are done. */
   #offset: number;
   #storedOffset: number;
-  /** When the last commit that succeeded was sent. */
+  /** The send time of the last successful commit. */
   #confirmedMs: number;
   #committing: Promise<void> | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -346,8 +332,8 @@ class ConsumerOwnership {
       throw this.#failure;
     }
     if (this.#ending !== undefined) {
-      // This instance is ending and sends no further commit, so the name can't be confirmed. Without this error,
-      // `confirm` would retry forever.
+      // A closing instance sends no more commits, so it cannot confirm ownership. Throw, or `confirm` would loop
+      // forever.
       throw new CallError('CLOSED', 'the instance released its consumer', { outcome: 'not-applied' });
     }
     const { link } = this.#source;
@@ -356,16 +342,14 @@ class ConsumerOwnership {
   }
 
   /**
-   * Stores the position, and releases the consumer's name. If a message is still being handled, the name is released
-   * only when the session ends.
+   * Commits the position and releases the consumer. If a message is in progress, it is released when the session ends.
    */
   readonly end = (): Promise<void> => {
     this.#cancelTimer?.();
     this.#source.link.handlers.delete(this.#untilHandled);
     this.#source.link.beforeClose.delete(this.end);
     this.#ending ??= this.#commit(true).catch((error) => {
-      // These errors need no report. Either this instance no longer holds the name, or the cluster releases it when the
-      // session ends.
+      // Ignore these errors: either this instance already lost the consumer, or the end of the session releases it.
       if (
         !['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'FORBIDDEN', 'INCARNATION_CHANGED', 'CLOSED'].includes(
           error.code,
@@ -421,7 +405,7 @@ class ConsumerOwnership {
   }
 }
 
-/** Waits until this instance holds the consumer's name. */
+/** Waits until this instance acquires the consumer. */
 async function acquire(
   source: Source,
   consumer: string,
@@ -433,8 +417,8 @@ async function acquire(
     signal?.throwIfAborted();
     checkIncarnation();
     const sentMs = link.nowMs();
-    // The signal does not cancel this command, because the command may still acquire the name after an abort. This
-    // instance then needs the response in order to release the name.
+    // Do not pass the signal: the command may succeed after an abort, and the response is then needed to release the
+    // consumer.
     const acquiring = link
       .withStart(topic, from, signal, (start) =>
         link.command(
@@ -461,7 +445,7 @@ async function acquire(
   }
 }
 
-/** Stops waiting when the signal fires. @param onLate gets the result that comes after that. */
+/** Awaits `pending`, or rejects when the signal fires. `onLate` receives a result that arrives after the abort. */
 export function untilAborted<Result>(
   pending: Promise<Result>,
   signal: AbortSignal | undefined,
@@ -530,7 +514,8 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
         const { messages, nextOffset } = (await fetcher.next()) ?? fail("a consumer's cursor ended unexpectedly");
         for (const item of readItems(messages)) {
           const { offset } = readLastMessage(item);
-          // A stored checkpoint may differ from the cluster's position. An operator must see where the loop really is.
+          // Commit the loop's actual position for operators, because the application's checkpoint may differ from the
+          // cluster's.
           if (params.checkpoint !== undefined) {
             ownership.onDone(Array.isArray(item) ? (item[0]?.offset ?? offset) : offset);
           }
@@ -568,7 +553,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       const text = withFields`this instance lost its consumer and is waiting to reacquire it: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
-      // JavaScript does not tell an iterator what the body of its loop threw.
+      // Record a generic error, because an iterator cannot see what the body of its loop threw.
       if (ownership?.isHandling) {
         ownership.error ??= 'the application left its loop at this message, with an error or a break';
       }

@@ -22,7 +22,7 @@ import type { TopicSettingsOptions } from './topic-types.ts';
 
 export const SETTING_NAMES = ['maxAge', 'maxBytes', 'keepUnread', 'duplicateWindow', 'encoding', 'access'];
 
-/** @throws CallError INVALID_INPUT. */
+/** Validates topic settings and converts them to their wire form. @throws CallError INVALID_INPUT. */
 export function parseTopicSettings({
   maxAge,
   maxBytes,
@@ -77,8 +77,7 @@ export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): 
 }
 
 /**
- * Sends this application's topic settings to the cluster, unless doing so would have no effect. If the topic's settings
- * still differ from the application's afterwards, the client reports a warning.
+ * Applies the application's topic settings if that could change anything, and warns if they still differ afterwards.
  */
 export async function declare(
   link: TopicLink,
