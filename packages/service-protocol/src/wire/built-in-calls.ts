@@ -233,7 +233,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.declare': {
     kind: 'command',
-    doc: 'Applies the settings that an application declares, if they are not set yet or retain more than those declared by other applications.',
+    doc: 'Applies the settings that an application declares, if they are unset or retain more data than other applications declared.',
     fields: { ...OF_TOPIC, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
@@ -279,9 +279,7 @@ export const BUILT_IN_CALLS = {
       isLast: FLAG,
       error: orNull(stringUpTo(MAX_ERROR_SUFFIX_LENGTH)),
     },
-    result: plain<number>(
-      'the offset up to which an earlier instance processed the messages, or 0 if there was no late commit',
-    ),
+    result: plain<number>('the offset up to which a previous instance reported progress with `aeron.commitLate`, or 0'),
     permission: 'consume',
     grows: [],
     work: 2000,
@@ -539,10 +537,10 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.receive': {
     kind: 'query',
-    doc: 'Waits until a worker has a lease other than `received`, or has to send a take. Unless `knowsLimit` is true, it also returns when the consumer is at its limit.',
+    doc: 'Waits until a worker has a lease other than `received`, or must send `aeron.take`. Unless `knowsLimit` is true, it also returns when the consumer is at its limit.',
     fields: { ...OF_CONSUMER, instance: COUNT, received: COUNT, knowsLimit: FLAG, reader: COUNT },
     result: plain<Received>(
-      '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, repeats, hidden, unread }`',
+      '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, redeliveries, hidden, unread }`',
     ),
     permission: 'consume',
     grows: ['readers'],
@@ -573,7 +571,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Reads a few MiB of a topic from disk, and reports the ranges that no member could repair. Without an offset, it reads nothing and requests the known corrupt ranges from the members again.',
     fields: { ...OF_TOPIC, offset: orNull(COUNT) },
     result: plain<Verified>(
-      '`{ damage, nextOffset, firstOffset, endOffset }`. Each item of `damage` has the fields of a `loss`, `mayHaveCopy` and `problem`',
+      '`{ corruption, nextOffset, firstOffset, endOffset }`. Each item of `corruption` has the fields of a `loss`, `mayHaveCopy` and `problem`',
     ),
     permission: 'admin',
     grows: [],

@@ -29,7 +29,7 @@ export const RESOURCES = {
   keyMemoryBytes: {
     what: 'bytes of idempotency keys and message ids',
     owner: 'the caller',
-    limit: '256 MiB, and at most an eighth of the heap and 1/32 of the disk',
+    limit: 'the minimum of 256 MiB, 1/8 of the heap and 1/32 of the disk',
     atLimit:
       'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are rejected. Shorten duplicateWindow, or raise the limit with aeron-typed CLUSTER_DIR set-limit keyMemoryBytes SIZE',
     needsFreeDisk: false,
@@ -37,7 +37,7 @@ export const RESOURCES = {
   responseMemoryBytes: {
     what: 'bytes of stored responses',
     owner: 'the caller',
-    limit: '64 MiB, and at most 1/32 of the heap and of the disk; less with a storage reserve below 512 MiB',
+    limit: 'the minimum of 64 MiB, 1/32 of the heap and 1/32 of the disk; less with a storage reserve below 512 MiB',
     atLimit: 'the registrations of the longest-idle clients expire',
     needsFreeDisk: false,
   },
@@ -51,7 +51,7 @@ export const RESOURCES = {
   topicDiskBytes: {
     what: 'bytes of topic files',
     owner: 'the caller that published the messages',
-    limit: 'a third of the disk excluding its reserve; none for callers without keys or names',
+    limit: '1/3 of the disk excluding its reserve; unlimited for anonymous callers',
     atLimit:
       "publishing is rejected. Lower maxBytes or maxAge of the caller's topics, delete some topics, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE",
     needsFreeDisk: true,
@@ -67,7 +67,7 @@ export const RESOURCES = {
   inFlightMemoryBytes: {
     what: 'bytes of memory for messages that are in flight, delayed, or waiting for a retry or for an earlier message with the same key',
     owner: "the consumer's owner",
-    limit: '80 MiB, which is 1.1 million messages, and at most 1/32 of the disk and an eighth of the storage reserve',
+    limit: 'the minimum of 80 MiB (1.1 million messages), 1/32 of the disk and 1/8 of the storage reserve',
     atLimit:
       'a shared consumer with many such messages stops loading newer ones. Fix the cause of their failures, or reset the consumer',
     needsFreeDisk: false,

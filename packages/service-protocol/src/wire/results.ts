@@ -39,7 +39,7 @@ export const PUBLISH_RESULT: ResultCodec<PublishResult> = {
 };
 
 export const READ_RESULT: ResultCodec<ReadResult> = {
-  doc: '`{ runs, start, next }`. Each item of `runs` is a record batch, which is `[offset, timeMs, fingerprint, records]`',
+  doc: '`{ batches, start, next }`. Each item of `batches` is a record batch, which is `[offset, timeMs, fingerprint, records]`',
   pack: ({ batches, start, next }): ReadFields => ({
     batches: batches.map(({ offset, timeMs, fingerprint, records }) => [offset, timeMs, fingerprint, records]),
     start,
