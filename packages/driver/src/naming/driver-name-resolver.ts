@@ -85,7 +85,7 @@ export class DriverNameResolver implements NameResolverAgent {
     return this.#dependencies.hosts.resolve(host, parameter, isReResolution);
   }
 
-  /** @throws AgentTerminationError if the socket can't be opened. */
+  /** Runs one duty cycle of the resolver. @throws AgentTerminationError if the socket can't be opened. */
   doWork(): number {
     const nowNs = this.#dependencies.clock.nanoTime();
     if (nowNs < this.#workDeadlineNs) {
@@ -243,7 +243,10 @@ export class DriverNameResolver implements NameResolverAgent {
     return { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
   }
 
-  /** Drivers often share one bootstrap neighbor list. With keys, a socket does not respond to its own handshakes. */
+  /**
+   * Whether an address is this driver's own, which happens when drivers share one bootstrap neighbor list. It must be
+   * skipped, because an encrypted socket does not respond to its own handshakes.
+   */
   #isOwn({ address, port }: SocketAddress): boolean {
     const local = this.#localAddress();
     if (port !== local.port) {
@@ -290,7 +293,7 @@ class BootstrapNeighbor {
     }
   }
 
-  /** @returns whether a resolution is complete. */
+  /** Polls the name resolution. @returns true if it has just completed, whether or not it succeeded. */
   poll(onError: (error: Error) => void): boolean {
     const found = this.#resolution?.step() ?? undefined;
     if (this.#resolution === undefined || found === 'pending') {
@@ -422,7 +425,7 @@ export class ResolverCache {
     return this.#entries.values();
   }
 
-  /** Case-sensitive. @param addressLength 4 for IPv4, 16 for IPv6. */
+  /** Looks up a name, case-sensitively. @param addressLength 4 for IPv4, 16 for IPv6. */
   lookup(name: string, addressLength: number): CacheEntry | undefined {
     return this.#entries.get(cacheKeyOf(name, addressLength));
   }

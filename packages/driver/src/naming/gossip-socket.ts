@@ -27,7 +27,7 @@ import type { NameResolution } from '../channels/name-resolver.ts';
 import { withSocketAdvice } from '../channels/socket-problem.ts';
 import type { DriverNameResolverConfig, DriverNameResolverDependencies } from './resolver-dependencies.ts';
 
-/** Datagrams per poll. */
+/** The maximum number of datagrams per poll. */
 const RECEIVE_LIMIT = 16;
 const MAX_DATAGRAM_LENGTH = 65_536;
 
@@ -65,7 +65,7 @@ export class GossipSocket {
   }
 
   /**
-   * Call it until it returns true.
+   * Opens the socket without blocking. Call it until it returns true.
    *
    * @returns whether the socket is open.
    * @throws AgentTerminationError if it can't be opened. Other drivers could not find this one, so it must not
@@ -126,7 +126,7 @@ export class GossipSocket {
     this.#handler(this.#receiveBuffer, length, sourceAddress);
   };
 
-  /** @returns undefined until the host name is resolved. */
+  /** Resolves the address to bind to. @returns undefined while the name lookup is pending. */
   #resolveInterface(): SocketAddress | undefined {
     if (this.#interface.kind === 'named') {
       return this.#fail('must be an address, not an interface name');

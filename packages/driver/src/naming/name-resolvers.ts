@@ -81,7 +81,7 @@ class SystemResolution implements NameResolution {
 
 export const MAX_CSV_ROWS = 1024;
 
-/** Values of the counters. */
+/** The values of a row's counter, which select the host that the row's name resolves to. */
 export const CsvToggle = { DISABLED: -1, INITIAL_HOST: 0, RE_RESOLUTION_HOST: 1 } as const;
 
 export interface CsvRow {

@@ -16,7 +16,7 @@ export type ResolverCounterIds =
       readonly cacheEntriesId: number;
       readonly bootstrapIds: readonly number[];
     }
-  /** One per row of the table. */
+  /** `toggleIds` has one counter id for each row of the name table. */
   | { readonly kind: 'csv_table'; readonly toggleIds: readonly number[] };
 
 export interface ResolverCounterConfig {
@@ -27,7 +27,7 @@ export interface ResolverCounterConfig {
   readonly resolverBootstrapNeighbor: readonly string[];
 }
 
-/** One for each row of the table of the resolver `csv_table`. @source aeron-driver/CsvTableNameResolver */
+/** The counter type for a row of the table of the resolver `csv_table`. @source aeron-driver/CsvTableNameResolver */
 export const NAME_ENTRY_COUNTER = {
   typeId: 2001,
   label: 'NameEntry',
@@ -36,6 +36,7 @@ export const NAME_ENTRY_COUNTER = {
 } as const;
 
 /**
+ * Allocates the counters of the configured resolver.
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use; CONFIGURATION for a malformed table.
  * @source aeron-driver/DriverNameResolver
  */
@@ -73,10 +74,9 @@ export function allocateResolverCounters(counters: CountersManager, config: Reso
   }
 }
 
-/** For agents that change values and labels, but do not allocate counters. */
+/** The part of `CountersManager` for agents that change values and labels, but do not allocate counters. */
 export type CounterMemory = Pick<CountersManager, 'valuesBuffer' | 'setCounterLabel'>;
 
-/** The counters of a `DriverNameResolver`. */
 export class ResolverCounters {
   readonly #memory: CounterMemory;
   readonly #neighborTexts: readonly string[];

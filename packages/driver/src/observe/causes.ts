@@ -16,12 +16,12 @@ const INCIDENT_INDICATORS: readonly FindingCode[] = [
   'ELECTION',
 ];
 
-/** The problems of a member that can't reach others. */
+/** The problem codes that a member reports when it can't reach other members. */
 const UNREACHABLE = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
 
 /**
- * The indicators that can result from any other indicator, including those earlier in this list. Every unlisted
- * indicator is a cause. If there is no cause, the first of these is treated as the cause.
+ * The incident indicators that may only be symptoms of another indicator, or of an earlier entry of this list. Every
+ * unlisted indicator is a root cause. If there is no root cause, the first symptom found in this order is used instead.
  */
 const SYMPTOMS = [
   ...UNREACHABLE,
@@ -34,7 +34,8 @@ const SYMPTOMS = [
 ];
 
 /**
- * The faults that another fault of the same member explains: a repair, and a hung thread, whose problem has no code.
+ * Faults that are not root causes if the same member has a more specific fault. NOT_READY stands for a problem without
+ * its own code, such as a hung thread.
  */
 const GENERIC_FAULTS = ['REPAIR_NEEDED', 'NOT_READY'];
 
@@ -62,17 +63,17 @@ export function loggedErrorCode({ text }: LoggedError): string | undefined {
   return /^[\w.]+ \[(\w+)\]: /.exec(text)?.[1];
 }
 
-/** The error with which a server of a stopped driver exited. A restart within the process does not count. */
+/** Finds the fatal error that stopped a server of this driver. In-process restarts are ignored. */
 export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
   return errors.find(({ text }) => /^[^\n]*: FATAL - /.test(text) && !text.includes('[CLUSTER_RESTART]'));
 }
 
 /**
- * A member knows only that it can't reach others. Its driver may know that keys are the reason.
+ * Looks in the driver's error log for a security key error that explains why a member can't reach the others.
  *
  * @param problem the member's reasons for not being ready.
  * @param errors reads the driver's error log.
- * @returns that reason, worded like a member's problem.
+ * @returns at most one error, formatted like a member's problem.
  */
 export function findKeyProblem(problem: string, errors: () => readonly LoggedError[]): string[] {
   const recent = UNREACHABLE.some((code) => problem.includes(`[${code}]`))
@@ -83,7 +84,7 @@ export function findKeyProblem(problem: string, errors: () => readonly LoggedErr
   ).slice(0, 1);
 }
 
-/** @returns the causes of the clusters' incidents with their symptoms, and then all other findings in their order. */
+/** Returns the root causes of cluster incidents with their symptoms, followed by all other findings in order. */
 export function groupByCause(
   findings: readonly Finding[],
   clusters: readonly Cluster[],
@@ -153,7 +154,7 @@ function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): 
   );
 }
 
-/** A cause is as urgent as the most urgent indicator that it explains. */
+/** Attaches symptoms to a cause, and raises its severity to that of the most severe incident indicator among them. */
 function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
   const indicators = [cause, ...symptoms.filter(({ code }) => INCIDENT_INDICATORS.includes(code))];
   const severity =
@@ -162,7 +163,7 @@ function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
   return symptoms.length === 0 ? cause : { ...cause, severity, symptoms: [...distinct.values()] };
 }
 
-/** If several members are down, the cause names all of them. */
+/** If several members are down, rewrites a DRIVER_STOPPED cause to name all of them. */
 function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
   const stopped = nodes.filter(({ driver }) => driver.status === 'stopped').map(({ member }) => member);
   if (cause.code !== 'DRIVER_STOPPED' || stopped.length < 2) {
@@ -177,7 +178,7 @@ function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
   return { ...cause, text, symptoms: [own, ...symptoms] };
 }
 
-/** Logged errors that differ only in their numbers count as one problem. */
+/** Merges logged errors whose messages differ only in their numbers. */
 function deduplicateErrors(findings: readonly Finding[]): Finding[] {
   const groups = new Map<unknown, [Finding, ...Finding[]]>();
   for (const finding of findings) {

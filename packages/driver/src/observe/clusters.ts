@@ -25,7 +25,7 @@ export interface ClusterNode {
 }
 
 export interface Cluster {
-  /** Identifies the cluster. It contains no spaces, and stays the same while members join and leave. */
+  /** Identifies the cluster. It contains no spaces, and stays the same when members join and leave. */
   readonly key: string;
   readonly nodes: readonly ClusterNode[];
   /**
@@ -53,8 +53,9 @@ export function groupIntoClusters(drivers: readonly DriverState[]): Cluster[] {
 }
 
 /**
- * A member with an empty directory, or a Java member, has no incarnation id. It counts as part of a cluster with its
- * cluster id if there is only one, and no running member of that cluster has its member id.
+ * Returns a member's incarnation id. A Java member, or a member with an empty directory, has none. It is then given the
+ * id of the other members with its cluster id, if they all share one incarnation id and no running one has its member
+ * id.
  */
 function incarnationOf(member: MemberState, all: readonly ClusterNode[]): string | null {
   const others = all.filter((each) => each.member.clusterId === member.clusterId && each.member.incarnationId !== null);
@@ -78,7 +79,9 @@ function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undef
     .sort((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
-/** A follower responds several times a second. */
+/**
+ * The time without contact after which a follower counts as unreachable. Normally it responds several times a second.
+ */
 const UNREACHABLE_AFTER_MS = 3000;
 
 /** The members that a leader has no contact with. */
@@ -86,7 +89,7 @@ export function unreachableFollowers({ followers }: MemberState): MemberState['f
   return followers.filter(({ lastContactMs }) => lastContactMs >= UNREACHABLE_AFTER_MS);
 }
 
-/** The cluster id, and the incarnation id if there is one. */
+/** Formats a cluster's name: the cluster id, and the incarnation id if there is one. */
 export function clusterText(key: string): string {
   return `Cluster ${key.replace(/-(.*)/, ' ($1)')}`;
 }

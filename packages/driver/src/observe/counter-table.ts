@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A copy of a driver's counters. All tools read the counters through it, because other processes change them at any
- * time.
+ * A copy of a driver's counters. Tools read this copy, because other processes may change the originals at any time.
  */
 import {
   AtomicBuffer,
@@ -34,7 +33,7 @@ export class CopiedCounter {
     this.#copy = copy;
   }
 
-  /** Rounded beyond 2^53. */
+  /** The value, which loses precision above 2^53. */
   get value(): number {
     return this.#copy.getCounterValue(this.id);
   }

@@ -124,7 +124,7 @@ function unreadableDriver(id: string, directory: string, problem: string): Drive
   };
 }
 
-// The duty cycles of all agents that have counters in a driver.
+// The duty cycle counters of the archive and cluster agents.
 
 const SERVER_AGENTS = [
   {

@@ -13,7 +13,7 @@ export interface MetricReading {
 }
 
 export interface CountReading extends MetricReading {
-  /** How much the count has grown recently. It resets to 0 whenever the count stays unchanged for 30 s. */
+  /** The count's recent increase. It resets to 0 after 30 s without a change. */
   readonly recent: number;
 }
 
@@ -136,7 +136,7 @@ export interface MemberState {
   readonly followers: readonly { readonly memberId: number; readonly lastContactMs: number }[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
-  /** The named consumers that are furthest behind, among those that read the topics and events of the typed service. */
+  /** The named consumers with the highest lag, among those that read the typed service's topics and events. */
   readonly consumers: readonly ConsumerState[];
   /** The largest topics. */
   readonly topics: readonly TopicState[];
@@ -188,15 +188,13 @@ export interface DriverState {
   readonly members: readonly MemberState[];
 }
 
-// A problem in plain words.
-
-/** The most urgent comes first. */
+/** The severities, most urgent first. */
 export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /** A condition is reported only after it has lasted this long. Shorter ones are part of normal operation. */
 export const MIN_DURATION_MS = 2000;
-/** An event is reported for this long. */
+/** How long a one-off event, such as a logged error, is still reported after it happened. */
 export const RECENT_MS = 30_000;
 
 export interface Diagnosis {
@@ -205,7 +203,7 @@ export interface Diagnosis {
   readonly severity: Severity;
   readonly text: string;
   readonly advice: string;
-  /** The code of the member's problem or of the logged error that it reports, if any. */
+  /** The code of the underlying member problem or logged error, if any. */
   readonly reportedCode?: string | undefined;
   /** Present if it is about one member, because several clusters can share a driver. */
   readonly clusterId?: number;

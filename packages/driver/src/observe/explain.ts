@@ -18,8 +18,8 @@ import { backlogOf, bottleneckOf, buildFlows, type Flow, type FlowReader } from 
 import { describeClient, describeDriver, describeMember, formatBytes, formatCount, formatDuration } from './format.ts';
 
 /**
- * @returns the causes, most urgent first, each with its symptoms. Within one severity, the incidents of clusters come
- * first, then consumers, streams and drivers. Packet loss comes last, because it only delays messages.
+ * Diagnoses the drivers and returns the root causes with their symptoms, most urgent first. Within one severity the
+ * order is cluster incidents, consumers, streams, drivers. Packet loss comes last, because it only delays messages.
  */
 export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = buildFlows(drivers)): Finding[] {
   const clusters = groupIntoClusters(drivers);
@@ -50,7 +50,9 @@ const LOW_DISK_BYTES = 1024 ** 3;
 const DISK_FULL_SOON_MS = 600_000;
 const LONG_ELECTION_MS = 30_000;
 
-/** Members keep serving if no majority disagrees with them. Such an error must not be hidden by other warnings. */
+/**
+ * Errors that rank first within their severity, because a diverged member keeps serving unless a majority disagrees.
+ */
 const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DIVERGED'];
 
 /** What to do about the problem of a member, by its code. The recovery guide has the details. */
@@ -213,7 +215,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
  * leave a few replies unread until they need them.
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
-/** Any network loses an occasional packet. Fewer NAKs than this are a notice, and not a warning. */
+/** Fewer NAKs than this give a notice instead of a warning, because any network loses an occasional packet. */
 const NAK_THRESHOLD = 10;
 const SLOW_ADVICE = 'Read faster. If missing messages is acceptable, subscribe with tether=false.';
 const POLL_ADVICE =
@@ -296,7 +298,10 @@ function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
   };
 }
 
-/** Uses only the receiving driver's state. Whether the publisher waits depends on the publisher's flow control. */
+/**
+ * Reports a subscriber whose backlog fills the receiver window. It uses only the receiving driver's state, so it can't
+ * tell whether the publisher is blocked: that depends on the sender's flow control.
+ */
 function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
   const { backlogBytes, stalledMs } = reader.subscriber;
   const unseen = flow.publication === undefined ? "The publisher's driver was not observed. " : '';

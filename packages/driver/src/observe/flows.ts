@@ -68,9 +68,9 @@ function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: str
 }
 
 /**
- * The bytes that wait for the sender or for the slowest subscriber. It adds up the backlogs within each driver, and
- * leaves out data in the network. Positions of different drivers are never compared: they are sampled at different
- * moments, so the difference would show a backlog that does not exist.
+ * Returns the number of bytes that wait for the sender or for the slowest subscriber. It adds up the backlogs within
+ * each driver, and ignores data in transit. It never compares positions across drivers, because they are sampled at
+ * different times.
  */
 export function backlogOf({ source, publication, readers }: Flow): number {
   const unsent = publication?.sender ? source.position.value - publication.sender.sent.value : 0;

@@ -9,8 +9,8 @@ import { type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { type MarkFileInfo, parentOf, readMarkFileInfo } from './read-mark-files.ts';
 
 /**
- * Searching all processes costs more than taking a sample. So a search is repeated only after both this many samples
- * and `SEARCH_AFTER_MS` have passed, or when an archive or a member has appeared.
+ * Scanning all processes for Aeron files is expensive. The scan is repeated only after both this many samples and
+ * `SEARCH_AFTER_MS` have passed, or when an archive or a member appears.
  */
 const SEARCH_AFTER_SAMPLES = 15;
 const SEARCH_AFTER_MS = 15_000;

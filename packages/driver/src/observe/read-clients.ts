@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Names the clients of a driver. */
+/** Reads the names and process ids of a driver's clients. */
 
 import { clientNameInLabel, DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import type { CounterTable } from './counter-table.ts';
@@ -9,7 +9,7 @@ import type { ObserverPlatform } from './read-cnc.ts';
 
 export type Clients = ReadonlyMap<number, ClientState>;
 
-/** @param known what this function returned for the previous sample. */
+/** Reads the driver's clients. @param known the result for the previous sample. */
 export function readClients(platform: ObserverPlatform, table: CounterTable, known: Clients): Clients {
   return new Map(
     table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {

@@ -34,7 +34,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/time.?out|timed out/i, "The remote side stopped or was too slow. Check that process and the machine's load."],
 ];
 
-/** @returns the latest error first. */
+/** Reads the most recent errors from an error log, newest first. */
 export function readErrors(log: AtomicBuffer, source: string, nowMs: number): LoggedError[] {
   const errors: Omit<LoggedError, 'advice'>[] = [];
   readErrorLog(log, (count, _firstMs, lastMs, text) => {

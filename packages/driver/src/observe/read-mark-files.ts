@@ -22,7 +22,7 @@ export interface MarkFileInfo {
   readonly member?: { readonly clusterId: number; readonly memberId: number };
 }
 
-/** @returns undefined if the file is gone or invalid. */
+/** Reads a mark file. @returns undefined if the file is missing or invalid. */
 export function readMarkFileInfo(files: Files, path: string, nowMs: number): MarkFileInfo | undefined {
   return ifReadable(() =>
     withFile(files, path, (file) => {

@@ -16,15 +16,14 @@ import type { ImageLengths } from './read-logs.ts';
 import type { DriverSample } from './sample.ts';
 
 /**
- * The window of a flowing stream counts as full if at most this fraction of it is free. The publisher limit moves in
- * steps, which over UDP exceed a quarter of a window. Just after a step, even a back-pressured publisher has that much
- * free space.
+ * The window of an active stream counts as full if at most this fraction of it is free. The publisher limit advances in
+ * steps, which over UDP exceed 1/4 of the window, so even a back-pressured publisher briefly has that much free space.
  */
 const MOVING_WINDOW_SLACK = 0.4;
 /** Assumed if the driver does not store the receiver window in the log, as before Aeron 1.47. */
 const DEFAULT_RECEIVER_WINDOW_LENGTH = 128 * 1024;
 
-/** @param positions the exact positions of some publications, by registration id. */
+/** Reads the state of all publications. @param positions the exact positions of some of them, by registration id. */
 export function readPublications(sample: DriverSample, positions: ReadonlyMap<number, number>): PublicationState[] {
   const { trends, clients } = sample;
   const limits = byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_LIMIT);
@@ -149,7 +148,8 @@ function readSubscriber(
   const id = counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
   const { value } = counter;
   const consumed = trends.reading(`consumed ${sourceId} ${id}`, value);
-  // The sender sees a subscriber's progress in steps, so the window of an active subscriber is never quite full.
+  // The backlog at which the window counts as full. The sender sees progress in steps, so it never quite fills the
+  // window.
   const fullLength = window && Math.max(window.length / 2, consumed.rate > 0 ? 0 : window.length - window.mtuLength);
   return {
     id,
@@ -177,7 +177,7 @@ function streamIdentityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' |
   };
 }
 
-/** @param labelStart chooses among counters that share a type id. */
+/** Indexes counters by registration id. @param labelStart selects among counters that share a type id. */
 function byRegistration({ table }: DriverSample, type: CounterType, labelStart = ''): Map<number, CopiedCounter> {
   return new Map(
     table

@@ -3,7 +3,9 @@
 import type { Flow } from './flows.ts';
 import { channelParameter } from './format.ts';
 
-/** The default stream ids. A user may choose the same ids, so they count only if such a server is at one end. */
+/**
+ * The default stream ids of a cluster. Applications may use the same ids, so they apply only if one end is a member.
+ */
 export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
   100: 'Cluster log',
   101: 'Cluster ingress',
@@ -15,7 +17,9 @@ export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
   107: 'Module snapshot',
   108: 'Consensus',
 };
-/** The cluster's streams that a service uses without its module. Its other streams are the user's. */
+/**
+ * The cluster streams that a service uses without the consensus module. Its other streams belong to the application.
+ */
 const SERVICE_STREAM_IDS = [102, 103, 106];
 const ARCHIVE_REQUEST_STREAM_ID = 10;
 const RECORDING_EVENTS_STREAM_ID = 30;
@@ -27,7 +31,7 @@ const MODULE = /^(consensus-module|cluster-backup)\b/;
 const SERVICE = /^clustered-service\b/;
 const ARCHIVE = /^archive($| archiveId=)/;
 
-/** @returns undefined for a stream of the user. */
+/** Describes an internal stream of a cluster or an archive. @returns undefined for an application's stream. */
 export function streamPurposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;
   const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
@@ -45,13 +49,16 @@ export function streamPurposeOf(flow: Flow): string | undefined {
   return source.streamId >= FIRST_RANDOM_STREAM_ID ? 'Cluster egress' : 'Cluster stream';
 }
 
-/** 2 for a stream of the user, 1 for a cluster's stream that carries the user's messages, and otherwise 0. */
+/** Ranks a stream: 2 for an application's stream, 1 for a cluster stream that carries application messages, else 0. */
 export function relevanceOf(flow: Flow): number {
   const purpose = streamPurposeOf(flow);
   return purpose === undefined ? 2 : Number(/^Cluster (log|ingress|egress)$/.test(purpose));
 }
 
-/** The streams that an archive records or replays have no such purpose. */
+/**
+ * Describes an archive's control or event stream. Returns undefined for other streams, including recordings and
+ * replays.
+ */
 function archivePurposeOf({ driver, publication, readers, source: { id, streamId } }: Flow): string | undefined {
   if (ARCHIVE.test(publication?.client.name ?? '')) {
     const isReplay = driver.archives.some(({ replayIds }) => replayIds.includes(id));

@@ -18,7 +18,7 @@ export class Trends {
   #nowMs = 0;
   #elapsedMs = 0;
 
-  /** @param nowMs of a monotonic clock. */
+  /** Starts a new sample. @param nowMs the time from a monotonic clock. */
   beginSample(nowMs: number): void {
     this.#before = this.#current;
     this.#current = new Map();

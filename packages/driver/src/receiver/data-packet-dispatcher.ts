@@ -99,7 +99,7 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * @param sessionId undefined for all sessions of the stream.
+   * Registers a subscription to a stream. @param sessionId undefined for all sessions of the stream.
    * @cold
    */
   addInterest(streamId: number, sessionId: number | undefined): void {
@@ -173,7 +173,7 @@ export class DataPacketDispatcher {
     image.deactivate();
   }
 
-  /** @returns the peer that sent the SETUP of an image that is being created. */
+  /** Returns the peer that sent the SETUP for an image that is still being created. */
   requesterOf(streamId: number, sessionId: number): string | undefined {
     const session = this.#interests.get(streamId)?.sessions.get(sessionId);
     return session?.state === 'INIT_IN_PROGRESS' ? session.identity : undefined;
@@ -216,8 +216,8 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in Java Aeron, this
-   * also applies to a SETUP of an existing image.
+   * Handles a SETUP. @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in Java
+   * Aeron, this also applies to a SETUP of an existing image.
    * @cold
    */
   onSetup(datagram: ReceivedDatagram, setup: SetupFlyweight): void {

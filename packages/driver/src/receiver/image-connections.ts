@@ -25,7 +25,7 @@ export interface TransportSlots {
 export class ImageConnection {
   /** Destination of status messages and NAKs. */
   controlAddress: SocketAddress;
-  /** Another address that sends the same stream, while nothing arrives from the control address. */
+  /** A candidate for the sender's new address: it sends this stream while nothing arrives from the control address. */
   nextAddress: SocketAddress | undefined;
   /** When `nextAddress` was set. */
   nextAddressNs: number;

@@ -24,26 +24,23 @@ import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts
 
 /** A deadline that is always in the past. */
 const PAST_DEADLINE_NS = -1;
-/** The time between two probes, which ask the sender's address to prove that it receives this driver's frames. */
+/** The interval between probes: round-trip measurements that verify that the sender's address is not forged. */
 const PROBE_INTERVAL_NS = 200_000_000;
 /**
- * While status messages do not change, their interval doubles. It grows up to this time multiplied by the number of the
- * driver's images. See docs/internals/transport.md#loss-and-flow-control.
+ * While status messages do not change, their interval doubles. Its upper limit is this time multiplied by the driver's
+ * image count. See docs/internals/transport.md#loss-and-flow-control.
  */
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
 const SMS_PER_LIVENESS_TIMEOUT = 10;
-/**
- * How many times the interval between status messages may double. The interval thus grows to at most eight times the
- * configured one, and stays short if the settings specify a short one.
- */
+/** The maximum number of doublings of the status message interval, which limits it to 8 times the configured value. */
 const MAX_BACKOFF_DOUBLINGS = 3;
 
 /** @source aeron-driver/PublicationImage (what it sends) */
 export class ImageFeedback {
   /** Position in the last status message. */
   lastSmPosition = 0;
-  /** Packets that end beyond this position do not fit into the log: half a term beyond the last status message. */
+  /** Packets that end beyond this position do not fit into the log. It is `lastSmPosition` plus half a term. */
   overRunThreshold = 0;
   /** Window in the last status message. */
   lastWindowLength = 0;
@@ -71,7 +68,6 @@ export class ImageFeedback {
   #rejectionReason: string | undefined;
   #responseSessionId: number | undefined;
 
-  /** @param job the image's job. */
   constructor(dependencies: ReceiverImageDependencies, job: Job) {
     this.#job = job;
     const { activeTermId, termOffset, termLength, initialTermId } = dependencies.spec;
@@ -123,7 +119,10 @@ export class ImageFeedback {
     this.#dependencies.state.isRejected = true;
   }
 
-  /** @param hasChanged whether the conductor has changed the image state since the last pass. @returns work count. */
+  /**
+   * Sends the feedback that is due. @param hasChanged whether the conductor changed the image state. @returns work
+   * count.
+   */
   work(now: CycleTime, hasChanged: boolean): number {
     const isStatusMessageDue = this.#isSmEnabled && this.smDeadlineNs - now.ns < 0;
     if (hasChanged) {
@@ -155,7 +154,9 @@ export class ImageFeedback {
     }
   }
 
-  /** Called before the socket closes, so that the sender does not wait for this receiver. @cold */
+  /**
+   * Sends a final status message before the socket closes, so that the sender stops waiting for this receiver. @cold
+   */
   sendLastStatusMessage(): void {
     this.isSendingEos = true;
     this.sendReceipt();

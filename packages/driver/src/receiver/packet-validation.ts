@@ -26,14 +26,15 @@ import {
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 
-/** The packet is dropped and counted. */
+/** The result for an invalid packet, which is dropped and counted. */
 export const INVALID_PACKET = -1;
-/** The packet is a heartbeat. */
+/** The result for a heartbeat packet. */
 export const HEARTBEAT_PACKET = 0;
 
 /**
- * Also gives the later frames the session, stream and term ids of the first, which select the image and the term.
- * They are not rejected, because Java's `offerBlock` checks only the first frame, and such a stream would stall.
+ * Validates a data packet and returns its length in the term. If a later frame has a different session, stream or term
+ * id than the first, those ids are overwritten. Rejecting it would stall the stream, because Java's `offerBlock` checks
+ * only the first frame.
  *
  * @param length of the datagram at `offset`: a multiple of 32 and not 0, as `isFrameValid` has checked.
  * @returns number of term bytes that the packet covers (more than the datagram if it contains padding),

@@ -44,7 +44,7 @@ export class PathKeepalive {
     this.#serve(target, endpoint, endpoint.now.ns);
   }
 
-  /** @param names the targets that the endpoint stops probing. By default, all targets. */
+  /** Stops an endpoint from probing the named targets, or by default all targets. */
   remove(endpoint: ReceiveChannelEndpoint, names: Iterable<string> = this.#targets.keys()): void {
     for (const name of names) {
       const endpoints = this.#targets.get(name)?.endpoints;
@@ -54,7 +54,9 @@ export class PathKeepalive {
     }
   }
 
-  /** @param address undefined if the name could not be resolved. The previous address then stays in use. */
+  /**
+   * Records the result of a name lookup. If it failed, `address` is undefined and the previous address stays in use.
+   */
   onResolved(name: string, address: SocketAddress | undefined, nowNs: number): void {
     const target = this.#targets.get(name);
     if (target === undefined) {

@@ -41,13 +41,11 @@ import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
 /**
- * A lower bound for the number of bytes that one pass may read from a socket. A socket with a larger receive buffer may
- * deliver as many bytes as that buffer holds.
+ * The minimum read budget per socket and duty cycle, in bytes. With a larger receive buffer, the budget is its size.
  */
 const MIN_LENGTH_PER_POLL = 128 * 1024;
 /**
- * A rejected stream counts as this many new streams. Its sender resends the SETUP, and each retry costs a round trip to
- * the conductor.
+ * The cost of a rejected stream in the new-stream quota. It is high because each resent SETUP involves the conductor.
  */
 const REJECTED_STREAM_COST = 8;
 
@@ -64,7 +62,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   readonly frames: ControlFrames;
   readonly transports: TransportTable;
   readonly dispatcher: DataPacketDispatcher;
-  /** Reads the sockets. */
+  /** The scheduler job that reads the sockets. */
   readonly job: Job;
   readonly now: CycleTime;
   readonly #dependencies: ReceiverDependencies;
@@ -337,7 +335,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     }
   }
 
-  /** @returns bytes accepted. */
+  /** Sends a frame on a socket. @returns the number of bytes accepted. */
   #transmit({ socket }: ReceiveTransport, { offset, frameLength }: Frame, target: SocketAddress): number {
     const { buffer } = this.frames;
     if (this.#events.isOn.FRAME_OUT) {
@@ -346,7 +344,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     return socket.send(buffer.bytes, offset, frameLength, target);
   }
 
-  /** Never throws: after an exception the socket would deliver the same datagram again. */
+  /** Handles one datagram. It never throws, because after an exception the socket would redeliver the datagram. */
   readonly #onDatagram: DatagramHandler = (bytes, offset, length, sourceAddress, sourcePort, transportIndex) => {
     const datagram = this.#datagram;
     this.#datagramCount = (this.#datagramCount + 1) | 0;

@@ -21,7 +21,7 @@ export class ReceiveTimestamp {
     this.#timestamp = new SendTimestamp(clock, offset);
   }
 
-  /** @param length of the datagram at `offset`, whose frames were validated. */
+  /** Timestamps the frames of a validated datagram. */
   writeTo(buffer: AtomicBuffer, offset: number, length: number): void {
     let at = 0;
     while (at < length) {
