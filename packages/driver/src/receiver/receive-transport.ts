@@ -29,8 +29,7 @@ export interface TransportOptions {
   readonly destinationId: number;
   readonly channel: UdpChannel;
   /**
-   * The address to bind to. If the channel specifies UDP port 0, this has the UDP port that `WildcardPortManager`
-   * returned for it.
+   * The address to bind to. If the channel specifies port 0, the port is the one that `WildcardPortManager` assigned.
    */
   readonly bindAddress: SocketAddress;
   /** In bytes; 0 keeps the default of the operating system. */
@@ -152,8 +151,8 @@ export function sendError(error: unknown, { address, port }: SocketAddress): Aer
 }
 
 // The transports of one receive channel endpoint, by index. A plain channel has one, with index 0. A multi-destination
-// subscription has one per destination, and reuses the indexes of removed ones. Sockets open asynchronously; `settle`
-// reports the result. Runs in the receiver.
+// subscription has one per destination, and reuses the indexes of removed ones. Sockets open asynchronously;
+// `pollOpening` reports the result. Runs in the receiver.
 
 export type OpenEndpointCommand = Extract<ReceiverCommand, { kind: 'open-receive-endpoint' }>;
 
@@ -164,14 +163,13 @@ export const MAX_RECEIVE_DESTINATIONS = 1024;
 export class TransportTable implements TransportSlots {
   /** Whether commands add and remove transports. */
   readonly isMultiDestination: boolean;
-  /** By index. Only this class changes it. */
+  /** The transports, by index. Only this class modifies the array. */
   readonly all: (ReceiveTransport | undefined)[] = [];
   readonly #dependencies: ReceiverDependencies;
   readonly #command: OpenEndpointCommand;
   readonly #onReadable: () => void;
   #openingCount = 0;
 
-  /** @param onReadable called when a datagram arrives at one of the sockets. */
   constructor(command: OpenEndpointCommand, dependencies: ReceiverDependencies, onReadable: () => void) {
     this.#onReadable = onReadable;
     this.isMultiDestination = command.channel.controlMode === 'manual';

@@ -13,7 +13,6 @@ import type { PeerKey } from '../security/keyring.ts';
 export class ReceivedDatagram {
   buffer: AtomicBuffer;
   offset = 0;
-  /** In bytes. */
   length = 0;
   /** Index of the receiving transport. */
   transportIndex = 0;

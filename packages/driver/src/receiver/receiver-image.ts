@@ -59,7 +59,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
   readonly #highest = new Int64Cell();
-  /** The reserved position, as it was last read. */
+  /** A cached copy of the position up to which the log's memory is reserved. */
   readonly #reservedPosition = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
@@ -73,7 +73,6 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   #isEndOfStream: boolean;
   #isDeactivated: boolean;
 
-  /** @param onDisconnected releases the image. */
   constructor(
     dependencies: ReceiverImageDependencies,
     timestamp: ReceiveTimestamp | undefined,
@@ -344,8 +343,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       credit.receivedLength += length;
       this.#state.receivedLength = credit.receivedLength;
     } else {
-      // The sender has sent more bytes than this receiver will ever send back as feedback. So the feedback no longer
-      // needs to be limited.
+      // Lift the feedback limit, because the sender has already sent more bytes than this receiver will ever send back.
       credit.hasResponded = true;
     }
   }

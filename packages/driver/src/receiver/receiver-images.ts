@@ -30,7 +30,7 @@ export class ReceiverImages {
     this.#dependencies = dependencies;
   }
 
-  /** @param endpoint undefined if it was closed in the meantime. */
+  /** Adds an image. If its endpoint was closed in the meantime (undefined), the image is reported as released. */
   add(spec: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint | undefined): void {
     if (endpoint === undefined) {
       this.#reportAddFailure(spec);

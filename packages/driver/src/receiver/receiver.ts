@@ -145,7 +145,7 @@ type Handlers = {
   readonly [K in ReceiverCommand['kind']]: (command: Extract<ReceiverCommand, { readonly kind: K }>) => void;
 };
 
-/** One row for each command. @source aeron-driver/ReceiverProxy */
+/** Returns the handler for each kind of command. @source aeron-driver/ReceiverProxy */
 function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, images: ReceiverImages): Handlers {
   return {
     'open-receive-endpoint': (command) => endpoints.open(command),
@@ -177,7 +177,6 @@ function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, images: Rec
   };
 }
 
-/** Executes a command with the handler of its row. */
 function executeReceiverCommand(handlers: Handlers, command: ReceiverCommand): void {
   // The handler fits the command kind, but the compiler can't infer that from the index.
   (handlers[command.kind] as (command: ReceiverCommand) => void)(command);

@@ -57,10 +57,7 @@ export interface DispatchedImage<Datagram> {
   readonly streamId: number;
   readonly sessionId: number;
   readonly isEndOfStream: boolean;
-  /**
-   * @param isWhole whether `canInsertAsOnePacket` has just accepted the datagram, so that its frames are already
-   * validated.
-   */
+  /** Inserts a packet. @param isWhole true if `canInsertAsOnePacket` has just validated its frames. */
   insertPacket(datagram: Datagram, isWhole?: boolean): void;
   /** Whether these datagrams may be passed to `insertPacket` as one packet. */
   canInsertAsOnePacket(datagram: Datagram): boolean;
@@ -88,7 +85,7 @@ export class DispatcherSession<Image> {
     this.sessionId = sessionId;
   }
 
-  /** @throws AssertionError if the table does not allow the transition. */
+  /** Changes the state. @throws AssertionError if `SESSION_TRANSITIONS` does not allow the transition. */
   enter(state: SessionState): void {
     const isAllowed = SESSION_TRANSITIONS[this.state].includes(state);
     assert(isAllowed, `invalid state transition: sessionId=${this.sessionId} from=${this.state} to=${state}`);

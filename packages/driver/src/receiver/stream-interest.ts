@@ -7,7 +7,10 @@ import { DispatcherSession, type SessionState } from './session-states.ts';
 
 /** Maximum number of tracked sessions that no subscription wants. Evicting one is harmless, since this is a cache. */
 export const MAX_UNWANTED_SESSIONS = 1024;
-/** Maximum number of sessions in cool-down. Any further session skips it, and may get a new image immediately. */
+/**
+ * The maximum number of sessions in cool-down. Further sessions skip the cool-down, and may get a new image
+ * immediately.
+ */
 export const MAX_COOL_DOWN_SESSIONS = 16_384;
 
 /** The states with a bounded number of sessions. */
@@ -44,7 +47,7 @@ export class StreamInterest<Image> {
     return this.isAllSessions || this.#subscribedSessionIds.has(sessionId);
   }
 
-  /** @param sessionId undefined for all sessions. */
+  /** Adds a subscription's interest in one session, or in all sessions if `sessionId` is undefined. */
   add(sessionId: number | undefined): void {
     if (sessionId === undefined) {
       this.isAllSessions = true;

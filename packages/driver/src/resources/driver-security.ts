@@ -14,14 +14,14 @@ import { NO_OWNER } from '../status/system-counters.ts';
 
 export type KeySettings = Pick<DriverConfig, 'securityKeyFile' | 'securityPeersFile'>;
 
-/** @returns undefined for a driver without security keys. */
+/** Returns the paths of the key file and the peers file, or undefined for a driver without security keys. */
 export function keyPaths({ securityKeyFile, securityPeersFile }: KeySettings): KeyPaths | undefined {
   return securityKeyFile === undefined || securityPeersFile === undefined
     ? undefined
     : { securityKeyFile, securityPeersFile };
 }
 
-/** @throws ConfigurationError if the driver has keys, and their files can't be used. */
+/** Checks the key files, if the driver has any. @throws ConfigurationError if they can't be used. */
 export function checkKeyFiles(files: Files, config: DriverConfig): void {
   const paths = keyPaths(config);
   if (paths !== undefined) {
@@ -29,7 +29,7 @@ export function checkKeyFiles(files: Files, config: DriverConfig): void {
   }
 }
 
-/** @throws ConfigurationError as `checkKeyFiles`. */
+/** Loads the keys into shared memory and allocates their counters. @throws ConfigurationError as `checkKeyFiles`. */
 export function createSharedSecurity(
   { files, cryptography }: Platform,
   config: DriverConfig,
@@ -69,8 +69,8 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
 }
 
 /**
- * @returns a function that the native-resource agent calls in each duty cycle. The function watches the key files, and
- * passes their changes on to all agents.
+ * Returns a function that checks the key files for changes, and publishes new keys to all agents. The native-resource
+ * agent calls it in each duty cycle.
  */
 export function keyReloader({ platform, onError, logger }: AgentResources, security: SharedSecurity): () => void {
   const sharedKeys = new SharedKeys(security.keyMemory);

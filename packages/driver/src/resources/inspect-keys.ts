@@ -35,7 +35,7 @@ export interface KeyInspection {
 }
 
 /**
- * @returns undefined for a driver without keys.
+ * Reads a driver's key files. @returns undefined for a driver without keys.
  * @throws ConfigurationError if the files can't be used.
  */
 export function inspectKeys(config: KeySettings, platform: Platform): KeyInspection | undefined {

@@ -20,7 +20,7 @@ const DIRECTORIES: Readonly<Record<LogKind, string>> = {
   image: IMAGES_DIRECTORY,
 };
 const FILE_SUFFIX = '.logbuffer';
-/** The space that one duty cycle reserves. In memory, that takes about a millisecond. */
+/** The file space that is allocated per duty cycle. On an in-memory file system, that takes about a millisecond. */
 const STEP_LENGTH = 2 * 1024 * 1024;
 
 type LogFileSettings = Pick<

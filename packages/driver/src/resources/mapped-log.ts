@@ -14,9 +14,7 @@ export class MappedLog {
   readonly metadata: AtomicBuffer;
   readonly #file: MappedFile;
 
-  /**
-   * @param file the mapped log file. The constructor does not read its contents, because a new file holds only zeros.
-   */
+  /** Wraps a mapped log file without reading its contents, because a new file holds only zeros. */
   constructor(file: MappedFile, termLength: number) {
     this.#file = file;
     this.path = file.path;
@@ -26,7 +24,7 @@ export class MappedLog {
     this.metadata = wrapMetadata(file);
   }
 
-  /** @throws AeronError LOG_BUFFER_CORRUPT if the file does not have the expected length. */
+  /** Maps a log file. @throws AeronError LOG_BUFFER_CORRUPT if it does not have the expected length. */
   static map(mapper: FileMapper, path: string, termLength: number, pageSize: number): MappedLog {
     const file = mapper.map(path, { access: 'read-write' });
     const expected = computeLogLength(termLength, pageSize);

@@ -57,7 +57,7 @@ export class NativeResourceAgent implements Agent {
   readonly #freeLimit: number;
   /** The deletions that are not known to have succeeded, oldest first. */
   readonly #toFree: { readonly log: LogId; readonly deletion: FileSync }[] = [];
-  /** The logs to create. They are created one after the other, so that each sees the space that is really left. */
+  /** The pending log creations. They run sequentially, so that each one sees the actual free space. */
   readonly #creations: Generator<void, void>[] = [];
   /** The name resolutions in progress. Each one has a timeout. */
   #resolutions: Resolution[] = [];
@@ -184,7 +184,7 @@ export class NativeResourceAgent implements Agent {
     return before - this.#resolutions.length;
   }
 
-  /** @returns whether the resolution is complete. */
+  /** Advances a resolution, and sends the response if it has finished. @returns whether it has finished. */
   #step({ requestId, resolution }: Resolution): boolean {
     try {
       const result = resolution.step();
@@ -208,7 +208,7 @@ export class NativeResourceAgent implements Agent {
       return 0; // return early, because `splice` would allocate an array in each pass
     }
     for (const { log, deletion } of this.#toFree.splice(0, this.#freeLimit)) {
-      // The state alone is not enough, because it changes only between event loop iterations.
+      // Also check whether the file exists, because `deletion.state` is updated only between event loop iterations.
       if (deletion.state === 'done' || !this.#dependencies.store.exists(log)) {
         continue;
       }

@@ -23,7 +23,7 @@ type ProxyResources = Pick<
 /** A request to the agent. Poll it until there is a result, or cancel it. */
 export interface NativeRequest<Result> {
   /**
-   * @returns undefined while the request is pending. When the result is available, only one call returns it.
+   * Returns the result, only once, or undefined while the request is pending.
    * @throws ControlProtocolError if the request has failed.
    */
   poll(): Result | undefined;
@@ -100,7 +100,7 @@ export class NativeResourceProxy {
     );
   }
 
-  /** @param text `host:port`. */
+  /** Requests the resolution of an address. @param text `host:port`. */
   resolveAddress(text: string, parameter: NameParameter, isReResolution: boolean): NativeRequest<ResolvedName> {
     return this.#request(
       (requestId) => ({ kind: 'resolve-address', requestId, text, parameter, isReResolution }),

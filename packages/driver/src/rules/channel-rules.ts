@@ -7,8 +7,6 @@ import { isSameSocketAddress, isWildcardAddress } from '../channels/ip-addresses
 import { parseChannel } from '../channels/parse-channel.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 
-// Requirements for destinations of publications and subscriptions. Pure.
-
 /** These parameters apply to the whole channel, not to a destination. */
 const CHANNEL_ONLY_PARAMETERS = ['mtu', 'rcv-wnd', 'so-rcvbuf', 'so-sndbuf', 'response-correlation-id'] as const;
 

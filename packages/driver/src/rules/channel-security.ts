@@ -30,7 +30,7 @@ export function securedMtuLength(mtuLength: number): number {
   return Math.max(2 * FRAME_ALIGNMENT, mtuLength - SECURITY_OVERHEAD);
 }
 
-/** @throws AeronError INVALID_URI if the encrypted frames would not fit into a datagram. */
+/** Checks the MTU. @throws AeronError INVALID_URI if encrypted frames of this length would not fit into a datagram. */
 export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: Config): void {
   const limit = securedMtuLength(MAX_UDP_PAYLOAD_LENGTH);
   if (mtuLength > limit && securityOf(channel, config) !== 'off') {

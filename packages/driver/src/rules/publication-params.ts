@@ -21,9 +21,9 @@ export interface SharedPublication {
   readonly start: StreamPosition;
 }
 
-/** A publication without entity tag. */
+/** The entity tag of a publication that has none. */
 export const NO_ENTITY_TAG = -1n;
-/** A publication without response channel. */
+/** The response correlation id of a publication without a response channel. */
 export const NO_RESPONSE_CORRELATION_ID = -1;
 /**
  * Stands for `response-correlation-id=prototype`: a publication that opens a response endpoint before the first
@@ -31,15 +31,15 @@ export const NO_RESPONSE_CORRELATION_ID = -1;
  */
 export const PROTOTYPE_RESPONSE_CORRELATION_ID = -2;
 
-/** Plain data. @source aeron-driver/PublicationParams */
+/** The parameters of a publication, as plain data. @source aeron-driver/PublicationParams */
 export interface PublicationParams {
   readonly termLength: number;
   readonly mtuLength: number;
   readonly publicationWindowLength: number;
-  /** Undefined: any free session id. */
+  /** Undefined means any free session id. */
   readonly sessionId: number | undefined;
   readonly entityTag: bigint;
-  /** Undefined: the start of a random term. */
+  /** The start position. Undefined means the start of a random term. */
   readonly position: StreamPosition | undefined;
   readonly lingerTimeoutNs: number;
   readonly untethered: UntetheredTimeouts;
@@ -82,7 +82,7 @@ export interface PublicationInfo {
   findByTagInMedium(entityTag: bigint): TaggedPublication | undefined;
 }
 
-/** @throws AeronError INVALID_URI naming the parameter. */
+/** Reads a publication's parameters from its URI. @throws AeronError INVALID_URI, which names the invalid one. */
 export function publicationParams(
   uri: ChannelUri,
   settings: PublicationSettings,
@@ -163,7 +163,7 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
 }
 
 /**
- * @param taggedLength the length used by the publication whose session is reused. The URI must not set a different one.
+ * Returns the term length or MTU from the URI, or else that of the tagged publication. If both exist, they must match.
  */
 function sharedLength(
   uri: ChannelUri,
@@ -188,7 +188,9 @@ function checkMtu(uri: ChannelUri, mtuLength: number, termLength: number): void 
   }
 }
 
-/** @param configuredLength the window length from the settings. 0 means half a term. */
+/**
+ * Returns the publication window length. @param configuredLength the default from the settings; 0 means half a term.
+ */
 function windowLength(uri: ChannelUri, configuredLength: number, termLength: number, mtuLength: number): number {
   const length = uriParameter(uri, 'publicationWindowLength');
   if (length === undefined) {

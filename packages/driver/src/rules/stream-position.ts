@@ -3,7 +3,6 @@
 import { type ChannelUri, startPositionProblem, uriParameter } from '@aeron/codecs/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 
-/** A position in a stream. */
 export interface StreamPosition {
   readonly initialTermId: number;
   readonly termId: number;

@@ -15,14 +15,13 @@ import {
 } from './untethered-timeouts.ts';
 
 /**
- * Whether the receiver counts as one of a group, in which other receivers may lose the same data. With `infer`, this is
- * derived from the channel.
+ * Whether the receiver is one of a group whose members may all lose the same data. `infer` derives it from the channel.
  */
 export type GroupConsideration = DriverConfig['receiverGroupConsideration'];
 
 /** @source aeron-driver/SubscriptionParams */
 export interface SubscriptionParams {
-  /** Undefined: any session. */
+  /** Undefined means any session. */
   readonly sessionId: number | undefined;
   readonly joinPosition: StreamPosition | undefined;
   readonly isReliable: boolean;
@@ -32,7 +31,7 @@ export interface SubscriptionParams {
   readonly isResponse: boolean;
   readonly group: GroupConsideration;
   readonly receiverWindowLength: number;
-  /** Undefined: a peer may have any number of images. */
+  /** The maximum number of images per peer. Undefined means unlimited. */
   readonly peerImages: number | undefined;
   /** The identity of the only publisher whose images the subscription gets. Undefined means any publisher. */
   readonly owner: string | undefined;
@@ -84,7 +83,7 @@ export function subscriptionParams(
   };
 }
 
-/** A window is at most half a term. */
+/** Limits a receiver window length to half a term. */
 export function receiverWindowLength(termLength: number, configuredLength: number): number {
   return Math.min(configuredLength, termLength / 2);
 }

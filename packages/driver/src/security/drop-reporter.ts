@@ -11,12 +11,15 @@ import { AeronError, type MessageText, plainText, withFields } from '@aeron/core
  */
 const REPEAT_INTERVAL_MS = 20_000;
 const MIN_LOG_INTERVAL_MS = 1000;
-/** The maximum number of distinct messages per subject. The error log keeps each message indefinitely. */
+/** The maximum number of distinct messages per drop reason. The error log keeps each message indefinitely. */
 const MAX_DISTINCT_MESSAGES = 16;
 const WATCHED_PEERS_MAX = 64;
-/** A peer makes 12 attempts in this time, so a lossy network is unlikely to drop all those for this driver's key. */
+/**
+ * The time over which a peer's handshakes are observed before a key mismatch is reported. A peer makes 12 attempts in
+ * this time, so even a lossy network is unlikely to drop all initiations for this driver's key.
+ */
 const KEY_MISMATCH_WINDOW_MS = 6000;
-/** Fewer initiations in that time are stray datagrams, and reveal nothing about the keys of a peer. */
+/** The minimum number of initiations for other keys before a mismatch is reported. Fewer may be stray datagrams. */
 const MIN_KEY_MISMATCHES = 4;
 
 const DROP_REASONS = {

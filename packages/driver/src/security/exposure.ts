@@ -25,10 +25,7 @@ export class ExposureGuard {
     this.#logger = logger;
   }
 
-  /**
-   * @param security the channel's `security` parameter.
-   * @returns the reason why a socket must not listen at the address, or undefined if it may.
-   */
+  /** Returns the reason why a socket must not listen at the address, or undefined if it may. */
   rejection(address: string, security: ChannelSecurity | undefined): MessageText | undefined {
     const { securityKeyFile, securityRequired } = this.#config;
     if (!securityRequired || (securityKeyFile !== undefined && security !== 'off') || isLoopback(address)) {

@@ -34,8 +34,8 @@ import {
 } from './wire.ts';
 
 /**
- * A token bucket can hold at least the tokens that it gains in this time. An idle agent sleeps this long, and then
- * needs tokens for all waiting datagrams together.
+ * A token bucket holds at least this many milliseconds' worth of tokens. An idle agent can sleep this long, and then
+ * needs tokens for all the datagrams that have queued up.
  */
 const BURST_MS = 20;
 const WINDOW_MS = 100;
@@ -74,8 +74,8 @@ export class TokenBucket {
 }
 
 /**
- * The rate limits for one class of source addresses, such as unknown peers or connected peers. They apply to the work
- * that precedes a handshake.
+ * The rate limits on mac1 checks and cookie replies for one class of source addresses, such as unknown or connected
+ * peers.
  */
 class RateLimitClass {
   readonly checks = new TokenBucket(CHECK_RATE);
@@ -124,7 +124,7 @@ export class FloodGuard {
     this.#crypto = crypto;
   }
 
-  /** Call it for each session that is established. */
+  /** Records the address of a peer that has established a session. */
   recordPeerAddress(address: string): void {
     if (this.#knownAddresses.size >= KNOWN_ADDRESSES_MAX) {
       this.#knownAddresses.clear();

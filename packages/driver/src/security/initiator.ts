@@ -40,7 +40,7 @@ import {
   RESPONSE_MAC1_OFFSET,
 } from './wire.ts';
 
-/** While the key of a peer is known, only every n-th attempt also tries the other keys. */
+/** Once a peer's key is known, only every n-th handshake attempt also tries the other trusted keys. */
 const FULL_ATTEMPT_INTERVAL = 3;
 /**
  * The maximum number of responses and cookies examined for one initiation. It bounds the work that forged replies can

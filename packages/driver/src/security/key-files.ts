@@ -27,7 +27,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Enough for about 15,000 keys. */
+/** The maximum file size, which is enough for about 15,000 keys. */
 export const KEY_FILE_LENGTH_MAX = 1024 * 1024;
 
 export interface KeyPaths {
@@ -40,7 +40,7 @@ export interface Keys extends KeyFile {
   readonly peers: readonly PeerEntry[];
 }
 
-/** @throws ConfigurationError if a file is missing, malformed, or accessible to other users. */
+/** Reads both key files. @throws ConfigurationError if one is missing, malformed, or accessible to other users. */
 export function readKeys(files: Files, paths: KeyPaths): Keys {
   const own = readPrivateKey(files, paths.securityKeyFile);
   const { peers, problems } = parsePeers(readPeersText(files, paths.securityPeersFile));
@@ -56,7 +56,7 @@ export function readKeys(files: Files, paths: KeyPaths): Keys {
   return { ...own, peers };
 }
 
-/** @throws ConfigurationError as `readKeys`. */
+/** Reads the private key file. @throws ConfigurationError as `readKeys`. */
 export function readPrivateKey(files: Files, path: string): KeyFile {
   // The file's group may have read access, because a mounted secret belongs to root, and the process reads it through
   // the group.
@@ -101,7 +101,7 @@ export class KeyFileWatch {
     this.#hooks = hooks;
   }
 
-  /** Reports a problem once, when it appears. @returns the keys if they may have changed. */
+  /** Re-reads the files, and reports each new problem once. @returns the keys if they may have changed. */
   check(): Keys | undefined {
     const { securityKeyFile, securityPeersFile } = this.#paths;
     const { files } = this.#platform;
@@ -150,7 +150,10 @@ export class KeyFileWatch {
     }
   }
 
-  /** Rejects the key of another cluster, because it would move the clients of this driver to that cluster. */
+  /**
+   * Reads the private key. It rejects a key for another cluster, which would move this driver's clients to that
+   * cluster.
+   */
   #readPrivateKey(): string {
     const path = this.#paths.securityKeyFile;
     const { privateKey, cluster } = readPrivateKey(this.#platform.files, path);

@@ -15,7 +15,7 @@ export interface SocketPolicy {
   /** Whether the socket is used by publications. */
   readonly isPublisher: boolean;
   /**
-   * If a peer has chosen the socket's address, this is the name of that peer's key. No other key may use the socket.
+   * If a peer chose the socket's remote address, the name of that peer's key. Handshakes with other keys are rejected.
    */
   readonly keyName?: string | undefined;
 }
@@ -111,7 +111,9 @@ export class Keyring {
     return this.#peers.size;
   }
 
-  /** Keys of other clusters are left out, so a peers file that several clusters share does not connect them. */
+  /**
+   * Replaces the trusted keys. Keys of other clusters are ignored, so that sharing a peers file does not link clusters.
+   */
   update({ privateKey, cluster, peers: listed }: Keys): void {
     const peers = listed.filter((entry) => entry.cluster === cluster);
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
@@ -220,12 +222,12 @@ export class Keyring {
 export const TIMESTAMPS_KEPT = 512;
 
 export class TimestampWindow {
-  /** Ascending. */
+  /** The accepted timestamps, in ascending order. */
   readonly #seen: number[] = [];
   #floor = Number.NEGATIVE_INFINITY;
   #nextOldMs = 0;
 
-  /** @returns whether to respond to the initiation. */
+  /** Records an initiation's timestamp. @returns whether to respond to the initiation. */
   accept(timestamp: number, nowMs: number): boolean {
     const seen = this.#seen;
     if (timestamp <= this.#floor) {
@@ -247,7 +249,9 @@ export class TimestampWindow {
     return true;
   }
 
-  /** Call it when the first data proves that the initiation was not a replay. */
+  /**
+   * Restarts the window at a too-old timestamp, once the first data has proved that the initiation was not a replay.
+   */
   confirm(timestamp: number): void {
     if (timestamp <= this.#floor) {
       this.#floor = Number.NEGATIVE_INFINITY;

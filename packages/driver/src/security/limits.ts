@@ -31,7 +31,7 @@ export const REJECT_AFTER_DATAGRAMS = 2 ** 30 - 1;
 export const KEEPALIVE_MS = 250;
 /** After this time without a response, the peer has probably lost the session, so a new handshake starts. */
 export const RESPONSE_TIMEOUT_MS = 1000;
-/** A link keeps attempting handshakes for this long after the driver last used it for a datagram. */
+/** A link is idle, and stops attempting handshakes, this long after the driver last sent or received on it. */
 export const LINK_IDLE_TIMEOUT_MS = 3000;
 /** The handshake retry backoff starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
@@ -52,7 +52,7 @@ export const INITIATION_REUSE_MS = 3000;
 export const RESPONSES_MAX = INITIATION_REUSE_MS / TICK_MS;
 /** A peer that has never responded is reported after this time. */
 export const NO_RESPONSE_REPORT_MS = 10_000;
-/** A server waits longer, because servers start one after another. A peer reports a rejected key immediately. */
+/** The same timeout for members and replicas. It is longer, because they may start at different times. */
 export const SERVER_NO_RESPONSE_REPORT_MS = 60_000;
 /** An initiation whose timestamp is older than its key's `TimestampWindow` gets a response at most this often. */
 export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
@@ -83,7 +83,7 @@ export const KEY_GUESS_RATE = 500;
  * connected peers.
  */
 export const RESERVED_RATE = 50;
-/** How many handshakes of each of the above kinds are allowed in a burst. */
+/** The burst size of each of the handshake rate limits above. */
 export const HANDSHAKE_BURST = 32;
 
 /**
@@ -102,7 +102,5 @@ export const SOURCE_CHECK_RATE = KEY_GUESS_RATE;
  * because it can present only `ADDRESS_RATE` of them.
  */
 export const SOURCE_COOKIE_REPLY_RATE = 2 * ADDRESS_RATE;
-/**
- * A failed handshake is charged as this many handshakes without a cookie, so that a flood soon has to present cookies.
- */
+/** A failed handshake costs this many tokens of `COOKIELESS_RATE`, so that an attacker soon has to present cookies. */
 export const FAILED_HANDSHAKE_COST = 10;

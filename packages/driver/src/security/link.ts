@@ -19,7 +19,7 @@ import {
 import type { TransportKeys } from './noise.ts';
 import { COUNTER_OFFSET, canonicalHost, DATA_OFFSET, Kind, putHeader, putInt32 } from './wire.ts';
 
-/** For times that are not set. */
+/** The value of a time that is not set. */
 export const NEVER = -1;
 
 export class Link {
@@ -116,7 +116,7 @@ export function socketAddress(address: string, port: number): SocketAddress {
 }
 
 export interface SessionInfo {
-  /** The numbers by which this socket and the peer find the session. */
+  /** The session ids: `index` was assigned by this socket, and `remoteIndex` by the peer. */
   readonly index: number;
   readonly remoteIndex: number;
   readonly own: OwnKey;
@@ -206,7 +206,7 @@ export class ReplayWindow {
     return this.highest - counter <= REPLAY_WINDOW_LENGTH && (word & (1 << (counter & 31))) === 0;
   }
 
-  /** Call it only for a fresh counter of an authentic datagram. */
+  /** Marks a counter as received. The counter must be fresh, and its datagram authenticated. */
   accept(counter: number): void {
     const words = this.#words;
     const last = counter >> 5;

@@ -25,7 +25,7 @@ export interface TransportKeys {
 
 export interface Initiation {
   readonly message: Uint8Array;
-  /** Can be called again after a forged response. */
+  /** Reads the handshake response. It can be called again if a response was forged. */
   readResponse(message: Uint8Array): { readonly payload: Uint8Array; readonly keys: TransportKeys } | undefined;
 }
 
@@ -123,7 +123,7 @@ class SymmetricState {
     return new SymmetricState(crypto, name, name).mixHash(prologue).mixHash(responderKey);
   }
 
-  /** The copy has no cipher key before its first `mixKey`. */
+  /** Copies the state without the cipher key, which the next `mixKey` sets. */
   copy(): SymmetricState {
     return new SymmetricState(this.#crypto, this.#chainingKey, this.#hash);
   }

@@ -42,7 +42,7 @@ interface SentResponse {
 }
 
 export class HandshakeResponder {
-  /** By the index in the initiation. */
+  /** The sent responses, keyed by the index in their initiation. */
   readonly #sent = new Map<number, SentResponse>();
   readonly #table: LinkTable;
   readonly #initiator: HandshakeInitiator;
@@ -211,8 +211,9 @@ export class HandshakeResponder {
   }
 
   /**
-   * Whether a client may have reached this socket through a published UDP port that the settings do not declare. An
-   * attacker who forwards datagrams looks the same, so the client must have named the cluster. See ADR 276.
+   * Whether to accept a client that addressed another port or host, because it may have come through a published
+   * container port. A relay attack looks the same, so this requires keys that are bound to a named cluster. See
+   * ADR 276.
    */
   #isPublished(own: OwnKey, { role }: Origin['peer']): boolean {
     const { isPublishedToClients } = this.#table.dependencies;

@@ -40,7 +40,7 @@ export interface SecurityDependencies {
   readonly isPortable: boolean;
   readonly onError: (error: Error) => void;
   readonly logger?: ComponentLogger;
-  /** Each as `outside:inside`. */
+  /** The port mappings, each as `outside:inside`. */
   readonly publishedPorts?: readonly string[];
   readonly isPublishedToClients?: boolean;
 }

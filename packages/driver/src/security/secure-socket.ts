@@ -66,7 +66,10 @@ export class SecureSocket implements DatagramSocket {
   #openedCount = 0;
   /** The costly datagrams of this poll. They include all delivered datagrams. */
   #costlyCount = 0;
-  /** The datagrams that the preceding full polls skipped. They count, because callers poll again immediately. */
+  /**
+   * The number of datagrams skipped by the directly preceding polls that reached their limit. It counts towards
+   * `MAX_SKIPPED_PER_POLL`, because callers repeat such a poll immediately.
+   */
   #skippedBefore = 0;
 
   constructor(table: LinkTable) {
@@ -117,7 +120,7 @@ export class SecureSocket implements DatagramSocket {
     return this.#socket.burstLength;
   }
 
-  /** @returns the number of bytes that were delivered or dropped. Dropped bytes count, because dropping is work too. */
+  /** Decrypts and delivers datagrams. @returns the bytes delivered or dropped, because dropping counts as work too. */
   poll(handler: DatagramHandler, context: number, limit: number): number {
     this.#handler = handler;
     this.#arrivedCount = 0;

@@ -34,7 +34,7 @@ export class SharedKeys {
     this.#text = new Uint8Array(memory, TEXT_OFFSET);
   }
 
-  /** @returns false if the lock is taken. */
+  /** Publishes the keys to all agents. @returns false if the lock is taken. */
   write({ privateKey, cluster, peers }: Keys): boolean {
     const words = this.#words;
     if (Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
@@ -49,7 +49,7 @@ export class SharedKeys {
   }
 
   /**
-   * @returns the keys, or undefined if they have not changed since this object last read them, or if the lock is taken.
+   * Reads the keys. @returns undefined if they are unchanged since this object's last read, or if the lock is taken.
    */
   readChanged(): Keys | undefined {
     const words = this.#words;
@@ -93,8 +93,6 @@ function hashOf(text: string): number {
 function slotOf(hash: number): number {
   return (hash ^ (hash >>> 16)) & (SLOT_COUNT - 1);
 }
-
-// The state shared by the threads of a secured driver.
 
 export type CounterName = keyof typeof SECURITY_COUNTERS;
 

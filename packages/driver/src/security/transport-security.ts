@@ -51,7 +51,7 @@ export class TransportSecurity {
     };
   }
 
-  /** Call it at the start of each duty cycle. */
+  /** Updates the clock and runs the timers. Call it at the start of each duty cycle. */
   onDutyCycle(): void {
     const { socketDependencies } = this;
     socketDependencies.readClock();

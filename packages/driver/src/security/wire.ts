@@ -77,7 +77,7 @@ export function decodeInitiationPayload(bytes: Uint8Array): InitiationPayload {
   };
 }
 
-/** 0 index (4), 4 flag, 5 zero (3). */
+/** Encodes a response payload: index (offset 0, 4 bytes), flag (offset 4, 1 byte), and 3 zero bytes. */
 export function encodeResponsePayload({ index, sendsForClients }: ResponsePayload): Uint8Array {
   const bytes = new Uint8Array(8);
   putInt32(bytes, 0, index);
@@ -100,7 +100,7 @@ export function putHeader(bytes: Uint8Array, offset: number, kind: number, index
   putInt32(bytes, offset + MARK_OFFSET, MARK | (kind << 8));
 }
 
-/** @returns 0 if the datagram has no valid header. */
+/** Returns the `Kind` of a datagram, or 0 if it has no valid header. */
 export function datagramKindOf(bytes: Uint8Array, offset: number, length: number): number {
   const word = length < HEADER_LENGTH ? 0 : getInt32(bytes, offset + MARK_OFFSET);
   return (word & ~0xff00) === MARK ? word >> 8 : 0;
@@ -139,7 +139,7 @@ export const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
 /** The addresses of `isLoopback`, as results of `canonicalHost`. */
 export const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
 
-/** One string for all spellings of a numeric address: the 32 hexadecimal digits of its IPv6 form, without scope. */
+/** Normalises an IP address to the 32 hexadecimal digits of its IPv6 form, without the scope. */
 export function canonicalHost(address: string): string {
   const digits = toHexString(parseIpAddress(address) ?? new Uint8Array(16));
   return digits.length === 8 ? IPV4_HOST + digits : digits;
