@@ -19,16 +19,15 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { type ArchiveToolContext, listSegmentFiles, unknownRecording } from './tool-context.ts';
 
-/** The header fields of a catalog entry, which are not part of the recording's description. */
+/** The header fields of a catalog entry, which are not part of the recording's descriptor. */
 export interface EntryInfo {
-  /** Bytes of the description with its padding. */
+  /** The length of the descriptor in bytes, including padding. */
   readonly length: number;
-  /** The checksum as it is stored. */
   readonly checksum: number;
 }
 
 export interface CatalogView {
-  /** Bytes of the file. */
+  /** The length of the file in bytes. */
   readonly capacity: number;
   readonly version: number;
   /** The recordings in all states, sorted by id. */

@@ -9,9 +9,9 @@ import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import type { FrameCursor } from '../storage/frame-cursor.ts';
 
 export class ChecksumStats {
-  /** Whether anything has this checksum. Otherwise the recording was made with another algorithm, or with none. */
+  /** Whether the descriptor or any frame matches the checksum. If not, another algorithm or none was used. */
   isUsed: boolean;
-  /** Whether everything has it. */
+  /** Whether the descriptor and all frames match the checksum. */
   isComplete: boolean;
   readonly #checksum: Checksum;
   readonly #sessionId: number;
@@ -38,7 +38,7 @@ export class ChecksumStats {
     this.isComplete = false;
     const value = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
     if (value === this.#suspect?.value) {
-      // A value that repeats is a session id. The catalog has only the last one of an extended recording.
+      // A repeated value is an earlier session id, not a checksum. The catalog stores only the latest session id.
       this.#earlierSessionId = value;
       this.#suspect = undefined;
     } else if (value !== this.#sessionId && value !== this.#earlierSessionId) {

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The commands `compact` and `delete-orphaned-segments`, which delete files that no recording needs. Both ask the user
- * first.
- */
+/** The commands `compact` and `delete-orphaned-segments`, which delete unneeded files after a confirmation. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { checkArgument, Expect } from '@aeron/core/internal';
 import { segmentBasePosition, segmentFileName } from '../common/segment-files.ts';
@@ -55,8 +52,8 @@ export async function deleteOrphanedSegments(call: ArchiveToolContext, recording
   }
   await whileStopped(call, () => {
     const segments = listSegmentFiles(call).list();
-    // The catalog is read after the user's answer, because an archive may have changed it meanwhile. Corrupt entries
-    // are skipped, because they do not say which files are needed.
+    // Read the catalog after the confirmation, because an archive may have changed it in the meantime. Skip corrupt
+    // entries, because their positions can't be trusted.
     const chosen = readCatalog(call).recordings.filter(
       (each) =>
         (recordingId === undefined || each.recordingId === recordingId) && descriptorProblem(each) === undefined,

@@ -44,7 +44,7 @@ export function descriptorInfo(recording: RecordingDescriptor): object {
   return { ...recording, state: stateName(recording.state) };
 }
 
-/** Prints who owns the directory, and the length of the catalog. */
+/** Prints the mark file header and the catalog capacity. */
 export function printArchive(call: ArchiveToolContext): void {
   const { markFile, header } = readOwner(call);
   const now = localTime(call.platform.clock.epochMs()).slice(11);
@@ -128,7 +128,6 @@ export function localTime(epochMs: number): string {
 
 // Messages as the Java tools print them: `[Name](sbeTemplateId=…|…):field=value|text='value'`.
 
-/** The fields that identify a message in the text. */
 export interface SbeTextRow {
   readonly name: string;
   readonly templateId: number;
@@ -137,10 +136,7 @@ export interface SbeTextRow {
   readonly blockLength: number;
 }
 
-/**
- * Formats a message as the Java tools print it.
- * @param fields the fields of the message, in the order of the schema.
- */
+/** Formats a message as the Java tools print it. `fields` must be in schema order. */
 export function sbeText(row: SbeTextRow, fields: object): string {
   const { name, templateId, schemaId, schemaVersion, blockLength } = row;
   const ids = `sbeTemplateId=${templateId}|sbeSchemaId=${schemaId}|sbeSchemaVersion=${schemaVersion}`;
@@ -153,8 +149,7 @@ export function sbeText(row: SbeTextRow, fields: object): string {
 // `errors`: prints the error log of the archive, and that of its media driver.
 
 /**
- * @throws AeronError if the CnC file of the media driver is missing. The archive's errors are still printed in that
- * case.
+ * Prints both error logs. @throws AeronError, after printing the archive's log, if the driver's CnC file is missing.
  */
 export function printErrors(call: ArchiveToolContext): void {
   checkToolContext(call);

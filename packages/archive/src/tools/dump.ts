@@ -73,7 +73,7 @@ async function dumpRecording(
   frame.close();
 }
 
-/** -1 while the recording is active. */
+/** The recorded length in bytes; -1 while the recording is active. */
 function streamLengthOf({ startPosition, stopPosition }: RecordingDescriptor): number {
   return stopPosition === NULL_POSITION ? NULL_POSITION : stopPosition - startPosition;
 }

@@ -25,7 +25,7 @@ export function list(call: ArchiveToolContext): void {
   for (const recording of recordings.filter(({ state }) => state !== RecordingState.DELETED)) {
     const { recordingId, streamId, startPosition, startTimestamp, stopTimestamp, originalChannel } = recording;
     const status = statusOf(recording, isRunning);
-    // The catalog does not have the end of an active recording.
+    // An active recording has no stop position, so scan its last segment.
     const endPosition =
       isActive(recording) && status !== 'corrupt'
         ? findIntactEnd(store, recording, segments.get(recordingId)?.at(-1) ?? 0).position

@@ -31,7 +31,7 @@ interface MigrationStep {
   readonly version: number;
   /** Computes the position for the new name of a segment file from the number in its old name. */
   readonly newPosition?: (recording: RecordingDescriptor, number: number) => number;
-  /** Whether the catalog gets the layout with entries of any length. */
+  /** Whether the step converts the catalog to variable-length entries. */
   readonly convertsCatalog?: boolean;
 }
 
@@ -95,21 +95,19 @@ function runStep(
     replaceFile(platform.files, journal, encodeVersionedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
-    // The renames are ordered so that each target name is free when it is needed. So if the target exists, an
-    // interrupted run has already done this rename.
+    // The renames are ordered so that each target is free. If it exists, an interrupted run already did this rename.
     if (platform.files.kind(`${directory}/${target}`) === 'none') {
       platform.files.rename(`${directory}/${source}`, `${directory}/${target}`);
       call.print(`renamed ${source} to ${target}`);
     }
   }
-  // A power failure does not require this sync on a disk that stores the renames of a directory in order, as the
-  // simulated one does. Another file system could store the new catalog before the new names of the segments.
+  // Sync the renames first, because some file systems could otherwise persist the new catalog before them.
   platform.files.syncDirectory(directory);
   updateCatalog(call, version, convertsCatalog === true);
   writeMarkVersion(call, version);
 }
 
-/** Lists the renames from the highest position down, because a file's new name can be the old name of the next file. */
+/** Lists the renames in descending order, because a file's new name can be the old name of the next file. */
 function planRenames(call: ArchiveToolContext, newPosition: MigrationStep['newPosition']): readonly Rename[] {
   if (newPosition === undefined) {
     return [];

@@ -78,10 +78,7 @@ function plan(
   return planRetention(recordings, limits, platform.clock.epochMs());
 }
 
-/**
- * Applies the deletions. The catalog is changed before the files are deleted, so an interruption leaves only unused
- * files, which do no harm.
- */
+/** Updates the catalog before it deletes the files, so that an interruption leaves only harmless unused files. */
 function applyDeletions(call: ArchiveToolContext, deletions: readonly RetentionDeletion[]): void {
   const { files } = call.platform;
   changeCatalog(call, (catalog) => {

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The context in which a command of archive-tool runs. An application that uses the tool as a library supplies its own
- * context, which needs no terminal.
- */
+/** The context of an archive-tool command. Library users supply their own, which needs no terminal. */
 
 import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
 import {
@@ -30,7 +27,7 @@ import { commitFilePath } from '../storage/commit-file.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 
-/** The directory that a tool works on, and its dialogue with the user. */
+/** The directory that a tool works on, and its callbacks for output and prompts. */
 export interface ArchiveToolContext {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
   /** The archive directory. */
@@ -69,7 +66,7 @@ export const FRAME_OPTIONS = {
   checksum: Expect.either(Expect.text, Expect.function),
 };
 
-/** Each public command begins with this. @throws AeronError INVALID_ARGUMENT. */
+/** Validates the context of a public command. @throws AeronError INVALID_ARGUMENT. */
 export function checkToolContext(call: ArchiveToolContext): void {
   checkOptions('call', call, TOOL_CONTEXT);
 }
@@ -110,8 +107,7 @@ export function startProgress(
   return progress;
 }
 
-// Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running
-// archive.
+// The contents of an archive's mark file.
 
 export interface ArchiveOwner {
   readonly markFile: string;
@@ -142,7 +138,7 @@ export function readOwner(call: ArchiveToolContext): ArchiveOwner {
   return { markFile, header, errorLog: buffer.slice(header.headerLength, Math.max(0, errorLogLength)) };
 }
 
-/** Whether an archive is running in the directory, as far as can be told. */
+/** Whether an archive appears to be running in the directory. */
 export function isArchiveRunning(call: ArchiveToolContext): boolean {
   const unlock = lockDirectory(call);
   unlock?.();
@@ -151,7 +147,7 @@ export function isArchiveRunning(call: ArchiveToolContext): boolean {
 
 /**
  * Runs an action that must not happen while an archive is running. The mark file is locked, so that no archive of this
- * project can start meanwhile.
+ * implementation can start meanwhile.
  *
  * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
  */

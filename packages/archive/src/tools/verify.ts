@@ -34,7 +34,7 @@ export interface VerifyOptions {
   readonly recordingId?: number | undefined;
   /** Check all segments, not only the last one of each recording. */
   readonly isComplete?: boolean;
-  /** Compare the checksums of frames and descriptions. A string is read as in the setting `recordChecksum`. */
+  /** Verifies the checksums of frames and descriptors. A string is a name, as in the setting `recordChecksum`. */
   readonly checksum?: string | Checksum | undefined;
 }
 
@@ -125,7 +125,7 @@ class Verifier {
 
   #checksumProblemOf(recording: RecordingDescriptor, checksumStats: ChecksumStats | undefined): string | undefined {
     const { recordingId } = recording;
-    // A description without a checksum has 0 in its place.
+    // A stored value of 0 means that the descriptor has no checksum.
     if (checksumStats?.isUsed && (this.#unmatchedDescriptions.get(recordingId) ?? 0) !== 0) {
       return `(recordingId=${recordingId}) ERR: invalid Catalog checksum`;
     }
@@ -205,10 +205,7 @@ class Verifier {
     return problem && this.#textAt(recording, position, problem);
   }
 
-  /**
-   * Finds the end of the frames in the last segment. If a frame may be incomplete, it asks the user before truncating
-   * that frame.
-   */
+  /** Finds the end of the frames in the last segment. Asks the user before truncating an incomplete frame. */
   async #computeStopPosition(recording: RecordingDescriptor, checksum: Checksum | undefined): Promise<number> {
     const { recordingId, startPosition, stopPosition } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);
@@ -239,7 +236,7 @@ class Verifier {
   }
 }
 
-/** The id and the stored checksum of each recording whose description has another checksum. */
+/** The id and the stored checksum of each recording whose descriptor does not match that checksum. */
 function findUnmatched(call: ArchiveToolContext, checksum: Checksum): [number, number | undefined][] {
   const content = new AtomicBuffer(call.platform.files.read(`${call.directory}/${CATALOG_FILE_NAME}`));
   const { entries } = readCatalog(call);

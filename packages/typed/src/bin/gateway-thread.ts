@@ -40,16 +40,13 @@ void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, o
   return { server: { closed, close, closeNow: () => undefined }, info: listener.url };
 });
 
-/**
- * Connects the gateway to the cluster. The gateway uses the media driver of its member, and so has that member's
- * security key.
- */
+/** Connects the gateway to the cluster through its member's media driver, and thus with the member's security key. */
 async function connectAsMember(
   { sources, encodedCredentials }: GatewayData,
   onError: ErrorHandler,
   signal: AbortSignal,
 ) {
-  // These modules take several MiB. Importing them here saves that in a gateway that never connects.
+  // Import lazily, which saves several MiB in a gateway that never connects.
   const { DriverShutdownError } = await import('@aeron/client/internal');
   const { ClusterClient } = await import('@aeron/cluster/client');
   const { formatIngressEndpoints, memberFromAddress, parseMemberAddresses, storedMembers } = await import(

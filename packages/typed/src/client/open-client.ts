@@ -35,7 +35,7 @@ export interface ClientParams {
   readonly signal: AbortSignal | undefined;
   /** The maximum bytes of messages in one request or response. This length must fit the channels. */
   readonly batchLength: number;
-  /** How the client reports outages. If this is absent, it reports none. */
+  /** Options for logging outages. If absent, outages are not logged. */
   readonly outages?: OutageOptions;
   readonly onClose?: () => Promise<void> | undefined;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The checks and the limits that a WebSocket and an HTTP request have in common. See ADR 283 and
+ * The checks and limits shared by WebSockets and HTTP requests. See ADR 283 and
  * docs/internals/typed-services.md#the-gateway.
  */
 
@@ -20,7 +20,7 @@ import { type Bearer, familyOf, Tokens, type VerifiedToken } from './tokens.ts';
 import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
 
 const WARNING_INTERVAL_MS = 60_000;
-/** A typical request head is not charged to the caller's memory, because the connection count bounds the total. */
+/** Header bytes that are exempt from the caller's memory quota. The connection limit already bounds their total. */
 const FREE_HEAD_BYTES = 4096;
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
 
@@ -34,7 +34,7 @@ export class AccessControl {
   readonly connections: GatewayQuotas;
   readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
   readonly opens: OpenRateLimiter;
-  /** Shares the time for encoding and writing JSON among callers. */
+  /** Schedules the CPU time for encoding and writing JSON fairly among callers. */
   readonly slices: TimeSlices;
   readonly conversions = new SerialQueues();
   readonly accesses = new Set<ClientAccess>();
@@ -73,7 +73,7 @@ export class AccessControl {
     }
   }
 
-  /** @returns why a request must not be served, regardless of its token. */
+  /** Checks the source address, host and origin of a request. @returns the rejection, if any. */
   rejectionOf({ headers, socket }: IncomingMessage): CallError | undefined {
     const { needsTokens, origins, proxies, tls } = this.config;
     const { host = '', origin, 'sec-fetch-site': site } = headers;
@@ -93,8 +93,7 @@ export class AccessControl {
         'a gateway without tokens rejects proxied requests. Declare the proxy in proxies (--gateway-proxies)',
       );
     }
-    // A browser sends no `Origin` header for an image, a script or a frame. Then `Sec-Fetch-Site` tells whether the
-    // request comes from another site.
+    // Browsers send no `Origin` for an image, script or frame, so use `Sec-Fetch-Site` to detect cross-site requests.
     const isAllowed =
       origin === undefined
         ? needsTokens || site === undefined || site === 'none' || site === 'same-origin'
@@ -114,7 +113,7 @@ export class AccessControl {
     return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
   }
 
-  /** Whether a request is known to come through a proxy. Any client can claim that, so it must grant nothing. */
+  /** Whether a request has proxy headers. Any client can send them, so this must not grant any permission. */
   isProxied({ headers }: IncomingMessage): boolean {
     return PROXY_HEADERS.some((name) => name in headers);
   }
@@ -136,7 +135,7 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
   caller: string | undefined;
   protected readonly accessControl: AccessControl;
   readonly #line: SocketState;
-  /** A chunked body can end with trailers, which may be as long as a head. */
+  /** Memory reserved for the trailers of a chunked body, which may be as large as the headers. */
   readonly #trailerBytes: number;
 
   constructor(accessControl: AccessControl, line: SocketState, request: IncomingMessage) {
@@ -155,7 +154,7 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
   /** Closes the WebSocket or request, and tells the client why. */
   abstract end(reason: CallError): void;
 
-  /** @throws CallError. */
+  /** Verifies the token, and charges this connection to its caller. @throws CallError. */
   async admit(token: string | undefined): Promise<VerifiedToken> {
     const verified = await this.accessControl.tokens.admit(this, token).catch((error: CallError) => {
       if (error.code === 'UNAUTHENTICATED') {
@@ -176,12 +175,7 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
     return verified;
   }
 
-  /**
-   * Counts bytes in memory against the caller's quota.
-   *
-   * @param length the number of bytes. A negative number releases bytes.
-   * @throws CallError LIMIT_REACHED.
-   */
+  /** Charges bytes to the caller's memory quota, or releases them if negative. @throws CallError LIMIT_REACHED. */
   hold(length: number): void {
     if (this.caller !== undefined && length !== 0 && this.#line.requests.has(this)) {
       this.accessControl.buffers.add(this.caller, this, length);

@@ -10,9 +10,9 @@ import type { CallError } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { rejection } from './rejection.ts';
 
-/** A caller may hold three times as much as remains free. So a single caller can take three quarters of the limit. */
+/** A caller may use at most three times the remaining free capacity: three quarters of the limit if it is alone. */
 const USED_PER_FREE = 3;
-/** The gateway is full when less than this fraction is free, which new connections need to present their tokens. */
+/** The fraction of capacity that is kept free, so that new connections can authenticate. */
 const FREE_FRACTION = 1 / 16;
 
 /** A WebSocket or an HTTP request. */
@@ -40,9 +40,7 @@ export class GatewayQuotas {
   }
 
   /**
-   * Adds to a holder's amount. If capacity is low, it is taken from callers that hold more than this one will.
-   *
-   * @param amount negative to release.
+   * Adds `amount`, which may be negative, to a holder. When capacity is low, evicts holders of larger callers.
    * @throws CallError LIMIT_REACHED, in which case nothing is added.
    */
   add(caller: string, holder: QuotaHolder, amount: number): void {
@@ -92,7 +90,7 @@ export class GatewayQuotas {
   }
 }
 
-/** Of equal items it returns the last, so that a caller loses its newest connection first. */
+/** Returns the largest item, or the last of several, so that a caller's newest connection is evicted first. */
 function largestOf<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number): Item | undefined {
   let largest: Item | undefined;
   for (const item of items) {
@@ -131,10 +129,7 @@ export class OpenRateLimiter {
   }
 }
 
-/**
- * Keeps one queue for each name, and runs the tasks of a queue one after the other. So a flood of tasks delays only the
- * tasks with the same name.
- */
+/** One serial task queue per name, so that a flood of tasks delays only the tasks with the same name. */
 export class SerialQueues {
   readonly #last = new Map<string, Promise<unknown>>();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public keys of an identity provider, from a file or a URL. */
+/** The JWKS (public keys) of an identity provider, from a file or a URL. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AeronError, ConfigurationError, withFields } from '@aeron/base/internal';
 import { errorMessageOf } from '@aeron/service-protocol/internal';
@@ -17,22 +17,15 @@ import { type OnError, TransientRejection } from './rejection.ts';
 import { WatchedFiles } from './watched-files.ts';
 
 const REFRESH_MS = 60_000;
-/**
- * The minimum time between two fetches of the keys. Any client can cause a fetch with a token that names an unknown
- * key, and must not be able to flood the provider that way.
- */
+/** The minimum interval between JWKS fetches, so that tokens with unknown keys can't flood the provider. */
 const COOLDOWN_MS = 2000;
-/** A token waits at most this long for a fetch, because a thin client soon disconnects from an unresponsive gateway. */
+/** The timeout for a JWKS fetch during verification. A thin client soon disconnects from an unresponsive gateway. */
 const MAX_WAIT_MS = 3000;
 
 export interface ProviderKeys {
-  /** Searches the known keys, and never waits for the provider. */
+  /** Looks up a key in the cached JWKS, without waiting for the provider. */
   readonly find: JWTVerifyGetKey;
-  /**
-   * Waits for a fetch that starts after this call. A file has no such method, because each `check` reads it.
-   *
-   * @returns false if the provider did not respond in time.
-   */
+  /** Waits for a new fetch of the JWKS. Absent for a file, which each `check` reads. @returns false on timeout. */
   refresh?(): Promise<boolean>;
   /** @returns whether the keys have changed since the last call. */
   check(): boolean;
@@ -84,17 +77,14 @@ export async function verifyWithAny(
   );
 }
 
-/**
- * The keys at a URL. The library's own cache never expires, and only this class triggers a reload. So the known keys
- * stay in use while the provider is down.
- */
+/** A JWKS from a URL. Only this class triggers reloads, so the cached keys stay in use while the provider is down. */
 class FetchedKeys implements ProviderKeys {
   readonly #url: string;
   readonly #onError: OnError;
   readonly #keys: ReturnType<typeof createRemoteJWKSet>;
   #fetchedMs = Number.NEGATIVE_INFINITY;
   #fetching: Promise<boolean> | undefined;
-  /** The result of the fetch that has not started yet. All tokens that wait share it. */
+  /** The next fetch, which has not started yet. All waiting verifications share it. */
   #next: Promise<boolean> | undefined;
   #isDown = false;
   #checkedText: string | undefined;
@@ -111,7 +101,7 @@ class FetchedKeys implements ProviderKeys {
 
   refresh(): Promise<boolean> {
     const timeout = () => sleep(MAX_WAIT_MS, false, { ref: false });
-    // At startup, all clients connect together. The first fetch serves them all, so that none waits for the cool-down.
+    // At startup, join the first fetch, so that clients that connect together don't wait for the cool-down.
     if (!this.#keys.fresh && this.#fetching !== undefined) {
       return Promise.race([this.#fetching, timeout()]);
     }

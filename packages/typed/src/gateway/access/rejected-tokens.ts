@@ -29,7 +29,7 @@ export class RejectedTokens {
     }
   }
 
-  /** Logs the rejections since the last log message, unless that is less than a minute old. */
+  /** Logs a summary of the rejections, at most once a minute. */
   report(nowMs: number): void {
     if (this.#count === 0 || nowMs < this.#nextReportMs) {
       return;

@@ -21,10 +21,7 @@ export class TransientRejection extends CallError {
   }
 }
 
-/**
- * Returns a `CallError` unchanged. Any other error is a fault of the gateway: it is reported to the operator, and the
- * client gets an error without its message.
- */
+/** Returns a `CallError` unchanged. Any other error is logged, and replaced by a generic error for the client. */
 export function asCallError(thrown: unknown, onError: OnError): CallError {
   if (thrown instanceof CallError) {
     return thrown;
@@ -35,15 +32,12 @@ export function asCallError(thrown: unknown, onError: OnError): CallError {
   });
 }
 
-/**
- * The message without the code and the outcome, which travel in separate fields. It is truncated, because it may quote
- * what a client has sent.
- */
+/** The error's text without code and outcome. It is truncated, because it may quote client input. */
 export function rejectionMessage({ text }: CallError): string {
   return text.slice(0, MAX_TEXT_LENGTH);
 }
 
-/** @returns undefined unless the client requests a newer version than this release has. */
+/** Returns a rejection if the client requests a newer format version than this release supports. */
 export function versionRejection(format: Format, version: number): CallError | undefined {
   const error = newerVersionError(format, version);
   return error && rejection('FORMAT_TOO_NEW', error.message);

@@ -1,39 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Limits the number of TCP connections. A connection that no caller uses is called unused. An unused connection has a
- * deadline, and a full gateway closes one to accept a new connection. If the gateway rejected the new connection
- * instead, idle connections could lock out all clients. See docs/internals/typed-services.md#the-gateway.
+ * Limits the number of TCP connections. A connection is unused while it has no authenticated request or WebSocket. An
+ * unused connection has a deadline, and a full gateway closes one to accept a new connection. If the gateway rejected
+ * the new connection instead, idle connections could lock out all clients. See
+ * docs/internals/typed-services.md#the-gateway.
  */
 import type { Socket } from 'node:net';
 import { parseIpAddress } from '@aeron/codecs/internal';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 
-/**
- * Added to the idle time. The HTTP server announces the idle time to the client and closes the connection soon after
- * that time, so this deadline comes a little later.
- */
+/** Added to the idle timeout, so that the HTTP server's own keep-alive timeout expires first. */
 const IDLE_SLACK_MS = 5000;
 
 export interface SocketState {
   readonly key: string;
   readonly socket: Socket;
   readonly network: string;
-  /** The requests on this connection that have no response yet, whether or not their caller is known. */
+  /** The pending requests on this connection, authenticated or not. */
   readonly requests: Set<{ readonly caller: string | undefined; readonly headBytes: number; onClose(): void }>;
   useCount: number;
   deadlineMs: number;
 }
 
-/**
- * Identifies a connection by its addresses. A TLS socket has no public link to its TCP socket, but both have the same
- * addresses.
- */
+/** Identifies a connection by its addresses, which are the only public link from a TLS socket to its TCP socket. */
 const socketKeyOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
 
-/**
- * Returns the network of an address: an IPv4 address itself, or the first 64 bits of an IPv6 address. A single host can
- * use all IPv6 addresses that share those bits.
- */
+/** The network of an address: the IPv4 address itself, or the IPv6 /64 prefix, which one host may own entirely. */
 export function networkOf(address: string): string {
   return address.includes('.') ? address : (parseIpAddress(address)?.subarray(0, 8).join() ?? '');
 }
@@ -48,11 +40,7 @@ export class Sockets {
     this.#maxCount = maxCount;
   }
 
-  /**
-   * Registers a new connection.
-   *
-   * @returns false if the limit was reached, and an unused connection was closed to free a slot.
-   */
+  /** Registers a new connection. @returns false if an unused connection had to be closed to free a slot. */
   add(socket: Socket): boolean {
     if (socket.remoteAddress === undefined) {
       socket.destroy(); // the peer has reset it already
@@ -93,7 +81,7 @@ export class Sockets {
     }
   }
 
-  /** Closes the unused connections whose deadlines are not after this time. */
+  /** Closes the unused connections whose deadline has passed. */
   expire(nowMs: number): void {
     for (const lines of this.#unused.values()) {
       for (const socketState of lines) {

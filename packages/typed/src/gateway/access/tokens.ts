@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the caller that a token names. When a token expires or is revoked, this module closes the connections and
- * requests that use the token. See ADR 283.
+ * Verifies tokens and identifies their callers. When a token expires or is revoked, this module closes the connections
+ * and requests that use the token. See ADR 283.
  */
 
 import { createPublicKey, type KeyObject } from 'node:crypto';
@@ -26,28 +26,20 @@ import { type ProviderKeys, providerKeys, verifyWithAny } from './provider-keys.
 import { asCallError, type OnError, rejection, TransientRejection } from './rejection.ts';
 import { WatchedFiles } from './watched-files.ts';
 
-/**
- * The prefix for the users of an identity provider. The name of a key has no colon, so the two kinds of names can't
- * collide.
- */
+/** The prefix for an identity provider's users. Key names have no colon, so the two can't collide. */
 const USER_PREFIX = 'user:';
-/**
- * The accepted signature algorithms. None uses a shared secret, so a public key can't be mistaken for such a secret.
- */
+/** The accepted signature algorithms. All are asymmetric, which prevents key confusion attacks. */
 const ALGORITHMS = ['EdDSA', 'Ed25519', ...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((n) => kind + n))];
 /** How far the clock of an issuer may be ahead. This applies only to the claim `nbf`. The expiry is checked exactly. */
 const CLOCK_TOLERANCE_S = 60;
-/**
- * How many signatures are checked concurrently for one network. A check takes several event loop iterations, so one at
- * a time would be too slow for many clients behind one address.
- */
+/** Concurrent signature checks per network. One would be too slow for many clients behind the same address. */
 const CHECKS_PER_NETWORK = 8;
-/** The header is parsed before its signature is verified, and each value takes far more memory than its text. */
+/** Limits the JWT header, which is parsed before verification and takes far more memory once parsed. */
 const MAX_HEADER_VALUES = 32;
 const MAX_CACHED_COUNT = 1024;
-/** The maximum number of tokens that wait for new keys. Any client can send such a token and disconnect. */
+/** The maximum number of tokens that wait for a key refresh. Any client can send such a token and disconnect. */
 const MAX_WAITING_COUNT = 256;
-/** The first of these claims that a token has names its audience. The access tokens of some providers have no `aud`. */
+/** The claims that can name the audience, in order of precedence. Some providers' access tokens have no `aud`. */
 const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
 
 /** A token whose signature is valid. */
@@ -61,7 +53,7 @@ export interface VerifiedToken {
   readonly key?: string | undefined;
 }
 
-/** A WebSocket, or an HTTP request. */
+/** The holder of a token: a WebSocket or an HTTP request. */
 export interface Bearer {
   /** The remote address of the socket. */
   readonly address: string;
@@ -80,7 +72,7 @@ function unauthenticated(problem: string, caller?: string): CallError {
   return problem === EXPIRED ? new TransientRejection('expired', text) : rejection('UNAUTHENTICATED', text);
 }
 
-/** The key of a token is not in the peers file as it was last read. */
+/** Thrown if the token's signing key is not in the loaded peers file. */
 class UnknownPeerRejection extends CallError {
   constructor() {
     const text = "the token's key is revoked, or was never in the gateway's peers file";
@@ -97,16 +89,15 @@ export class Tokens {
   readonly #revoked: WatchedFiles<Set<string>> | undefined;
   readonly #providerKeys: ProviderKeys | undefined;
   readonly #bearers = new Map<Bearer, VerifiedToken>();
-  /**
-   * The queues of signature checks. Each network has its own, so a flood of forged tokens delays only the network that
-   * sends it.
-   */
+  /** Signature checks are queued per network, so that a flood of forged tokens delays only its own network. */
   readonly #verificationQueues = new SerialQueues();
   #checkCount = 0;
   #waitingCount = 0;
-  /** The tokens that wait until `check` has read the files again. */
+  /** Resumes the verifications that wait for `check` to reload the files. */
   readonly #awaitingFiles: (() => void)[] = [];
-  /** The cluster of the member's key. If the member has none, the first keys in the peers file decide. */
+  /**
+   * The cluster that the member's key names. Without a member key, it is taken from the first load of the peers file.
+   */
   #cluster: string | undefined;
   /** The tokens whose signatures have been verified. A new map replaces this one when the keys change. */
   #cache = new Map<string, VerifiedToken>();
@@ -135,10 +126,8 @@ export class Tokens {
   }
 
   /**
-   * Checks a token, and keeps watching it for expiry and revocation until `release`. If the bearer already has a token,
-   * the new token replaces it.
-   *
-   * @throws CallError UNAUTHENTICATED or UNAVAILABLE.
+   * Verifies a token, which replaces the bearer's previous one, and watches it for expiry and revocation until
+   * `release`. @throws CallError UNAUTHENTICATED or UNAVAILABLE.
    */
   async admit(bearer: Bearer, token: string | undefined): Promise<VerifiedToken> {
     if (!this.#config.needsTokens) {
@@ -220,8 +209,8 @@ export class Tokens {
   }
 
   /**
-   * Verifies a token. If its key is unknown, the key may be new, so the token is rejected only after the keys were read
-   * again. It waits for that outside the queues, where it would delay the valid tokens of its network.
+   * Verifies a token. If its key is unknown, reloads the keys and retries. The wait happens outside the verification
+   * queues, so that it does not delay valid tokens from the same network.
    */
   async #withCurrentKeys(bearer: Bearer, token: string): Promise<VerifiedToken> {
     let refresh: Promise<boolean> | undefined;
@@ -229,7 +218,7 @@ export class Tokens {
       return await this.#enqueueVerification(bearer, token);
     } catch (error) {
       if (error instanceof TransientRejection && error.reason === 'unknown-key') {
-        // The fetch starts even if this token may not wait, or an attacker's tokens could keep a new key unknown.
+        // Start the fetch even if the wait limit is reached. Otherwise an attacker could block the loading of new keys.
         refresh = this.#providerKeys?.refresh?.();
       } else if (!(error instanceof UnknownPeerRejection)) {
         throw error;
@@ -284,8 +273,7 @@ export class Tokens {
   }
 
   /**
-   * Verifies a token that was signed with a key from the peers file. The caller's name comes from that file, not from
-   * the token, so the holder of a key can't pose as another caller.
+   * Verifies a token signed by a key in the peers file. The file supplies the caller's name, so it can't be spoofed.
    */
   async #verifyByKey(token: string, key: string): Promise<VerifiedToken> {
     const entry = this.#peers?.value.get(key);
@@ -314,7 +302,7 @@ export class Tokens {
       throw unauthenticated(`the token is for a different audience: ${found} audience=${audience}`);
     }
     const name = payload[claim];
-    // A name must be usable within one line of the revocation file, and of a log.
+    // The name must fit on one line of the revocation file or a log.
     if (typeof name !== 'string' || !isValidName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
       throw unauthenticated(`the token has no usable name: claim=${claim}`);
     }
@@ -348,7 +336,7 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   return clusters[0];
 }
 
-/** A gateway without tokens belongs to no named cluster, so it must not confirm the calls that are meant for one. */
+/** Rejects a token for a named cluster. A gateway without tokens belongs to none, so the client has the wrong one. */
 function rejectNamedCluster(token: string | undefined): void {
   let audience: unknown;
   try {
@@ -363,7 +351,7 @@ function rejectNamedCluster(token: string | undefined): void {
 }
 
 /**
- * Parses the revocation file. Each line names a caller, a token id or a token. A line is added both with and without
+ * Parses the revocation file. Each line names a caller, a token id or a token. Each line is added both with and without
  * its trailing comment, because a name may contain `#`.
  */
 function parseRevocations(text: string): Set<string> {
@@ -374,10 +362,8 @@ function parseRevocations(text: string): Set<string> {
 }
 
 /**
- * Returns a token without its signature. Revocations compare only this part. Otherwise the holder of a revoked token
- * could keep using it, by writing the same signature in another form.
- *
- * @returns '' unless the string has three parts.
+ * Returns a token without its signature, or '' if it is malformed. Revocations compare only this part, because
+ * re-encoding the signature would otherwise bypass them.
  */
 function signedPartOf(token: string): string {
   return /^[^.]+\.[^.]+\.(?=[^.]+$)/.exec(token)?.[0] ?? '';

@@ -1,41 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds the memory and the time for connections and requests that have no caller yet. Node does not report its
- * parsers' memory use, so each is charged its maximum. See docs/internals/typed-services.md#the-gateway.
+ * Bounds the memory and the time for unauthenticated connections and requests. Node does not report its parsers' memory
+ * use, so each is charged its worst case. See docs/internals/typed-services.md#the-gateway.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { FairQueue } from '../relay/fair-queue.ts';
 
-/** The objects of a connection, and an incomplete head or frame. */
+/** The memory charged per connection: its objects, plus incomplete headers or an incomplete frame. */
 const CONNECTION_BYTES = 2 * GATEWAY_LIMITS.headBytes;
-/** A socket from which nothing is read yet. */
+/** The memory charged for an accepted socket that is not being read yet. */
 const ACCEPTED_BYTES = 2048;
 const TLS_BYTES = 32 * 1024;
-/** OpenSSL keeps an incomplete ClientHello of up to 128 KiB, which is this much more than the two above. */
+/** Extra memory charged during a TLS handshake, because OpenSSL buffers a ClientHello of up to 128 KiB. */
 const HANDSHAKE_BYTES = 64 * 1024;
-/** Node reads this much from a socket in one read. */
+/** The size of one socket read in Node. */
 const READ_BYTES = 64 * 1024;
 const STRING_OVERHEAD_BYTES = 32;
 /** This many new connections may deliver their requests in one event loop iteration before the others are paused. */
 const ARRIVALS_PER_ITERATION = 2;
 /**
- * One read can hold 10,000 chunks or frames, and parsers can't be interrupted. If a new connection has sent more than a
- * head, and that made an event loop iteration long, its network's new connections wait for a multiple of that time.
+ * One read can hold 10,000 chunks or frames, and parsing can't be interrupted. If a new connection sends more than the
+ * header limit and an event loop iteration takes this long, its network is throttled for a multiple of that time.
  */
 const LONG_ITERATION_MS = 4;
 const PAUSE_PER_WORK = 3;
 const MAX_PAUSE_MS = 200;
 /**
- * Node accepts one connection per event loop iteration, and the kernel's queue is not fair. So while connections
- * arrive, a network with this many holders gets one in `ACCEPT_ITERATION_COUNT` iterations. The rest quickly drain that
- * queue.
+ * A network with this many pending connections is congested. While connections arrive, it is read only once every
+ * `ACCEPT_ITERATION_COUNT` event loop iterations. The other iterations drain the kernel's unfair accept queue, from
+ * which Node takes one connection per iteration.
  */
 const CONGESTED_COUNT = 32;
 const ACCEPT_ITERATION_COUNT = 16;
 
-/** A connection that has sent no request yet, or a request. */
+/** A connection without a request yet, or an unauthenticated request. */
 interface PendingConnection {
   readonly network: string;
 }
@@ -46,7 +46,7 @@ interface Network {
   readonly holders: Map<PendingConnection, { readonly socket: Socket; readonly bytes: number }>;
 }
 
-/** The memory that the head of a request takes. Node keeps a second copy of each name, in lower case. */
+/** The memory used by a request's URL and headers. Node keeps a second, lower-case copy of each header name. */
 export function headBytesOf({ url = '', rawHeaders }: IncomingMessage): number {
   const charBytes = ({ length }: string, index: number) => STRING_OVERHEAD_BYTES + (index % 2 === 0 ? 2 : 1) * length;
   return rawHeaders.reduce((sum, text, index) => sum + charBytes(text, index), url.length);
@@ -67,7 +67,7 @@ export class Unauthenticated {
   #hasAccepted = false;
   #iterationCount = 0;
   readonly #throttledNetworks = new Set<string>();
-  /** The first connection of this event loop iteration that has sent more than a head. */
+  /** The first connection in this event loop iteration that sent more than the header limit. */
   #longArrival: { readonly network: string; readonly startMs: number } | undefined;
   #arrivalCount = 0;
   #turn: NodeJS.Immediate | undefined;
@@ -78,7 +78,7 @@ export class Unauthenticated {
     this.#onFull = onFull;
   }
 
-  /** @param beginHandshake only with TLS. It is called when the connection is scheduled. */
+  /** Tracks a new connection. With TLS, `beginHandshake` is called once the connection's network is scheduled. */
   addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
     const begin = (): void => {
@@ -102,7 +102,7 @@ export class Unauthenticated {
     }
   }
 
-  /** @param socket the socket from which the HTTP parser reads. With TLS, it exists only after the handshake. */
+  /** Waits for the first request on `socket`, which the HTTP parser reads. With TLS, call it after the handshake. */
   awaitRequest(connection: PendingConnection, socket: Socket): void {
     this.#reading.set(connection, socket);
     if (this.#throttledNetworks.has(connection.network)) {
@@ -118,8 +118,8 @@ export class Unauthenticated {
   }
 
   /**
-   * Records that a connection has sent a request, valid or not. If many new connections do that together, only one
-   * proceeds per event loop iteration. Otherwise the callers would wait until all those requests are parsed.
+   * Records a connection's first request, valid or not. In a burst of new connections, only one proceeds per event loop
+   * iteration, so that parsing them does not stall authenticated callers.
    */
   onArrival(connection: PendingConnection & { readonly socket: Socket }): void {
     if (!this.remove(connection)) {
@@ -134,7 +134,7 @@ export class Unauthenticated {
     }
   }
 
-  /** @returns whether the holder was counted. */
+  /** Stops tracking a connection or request. @returns whether it was tracked. */
   remove(holder: PendingConnection): boolean {
     const network = this.#networks.get(holder.network);
     const held = network?.holders.get(holder);
@@ -153,7 +153,7 @@ export class Unauthenticated {
     return true;
   }
 
-  /** Frees capacity by closing the oldest connections of the network that holds most. */
+  /** Charges `bytes` to a holder. Over the limit, closes the oldest connections of the network that uses the most. */
   #add(holder: PendingConnection, socket: Socket, bytes: number): void {
     const network = this.#networks.get(holder.network) ?? { bytes: 0, holders: new Map() };
     this.#networks.set(holder.network, network);

@@ -32,17 +32,12 @@ export class WatchedFiles<Value> {
     }
   }
 
-  /**
-   * Reads the files again. It reports each problem only once, when the problem appears.
-   *
-   * @returns whether the value has changed.
-   */
+  /** Rereads the files, and reports each new problem once. @returns whether the value has changed. */
   check(onError: OnError): boolean {
     try {
       const texts = this.#paths.map(readText);
       const text = texts.join();
-      // The files are read twice. If the two contents differ, the files are being written, so the change is ignored for
-      // now.
+      // Read twice, and ignore the change for now if the contents differ: the files are still being written.
       const hasChanged = text !== this.#text && text === this.#paths.map(readText).join();
       if (hasChanged) {
         this.value = this.#parse(...texts);

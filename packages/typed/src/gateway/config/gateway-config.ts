@@ -27,15 +27,11 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
   /** As in a URL, so an IPv6 address has brackets. */
   readonly host: string;
   readonly port: number;
-  /**
-   * True if the user has not chosen the TCP port. If that port is taken, the gateway uses a free one, so that the
-   * member can still start.
-   */
+  /** True if the user chose no port. If the default port is taken, the gateway then falls back to a free one. */
   readonly isDefaultPort: boolean;
   /**
-   * Whether the gateway opens its session with the cluster before its first client connects. The first clients of a
-   * gateway often come from a member that stops, and their calls would wait for that session. Only the default gateway
-   * waits for a client, because many members never get one there, and the session costs memory and wake-ups.
+   * Whether the gateway opens its cluster session at startup, so that clients that fail over to it need not wait. A
+   * gateway on the default address connects lazily, because it often has no clients and a session costs memory and CPU.
    */
   readonly connectsAtStart: boolean;
   readonly needsTokens: boolean;
@@ -44,7 +40,7 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
   readonly origins: readonly string[];
   readonly maxConnections: number;
   readonly service: ServiceDescription;
-  /** The name of the channel to `serveInputChecks`. */
+  /** The name of the BroadcastChannel on which `serveInputChecks` listens. */
   readonly checkChannel: string;
 }
 
@@ -194,15 +190,12 @@ function networkOf(text: string): Network {
   return [address, prefixLength, family];
 }
 
-/**
- * Checks the names and types of options. A misspelled option must be rejected, or the gateway could run without its
- * list of revoked tokens, for example.
- */
+/** Checks option names and types. A misspelled name could otherwise silently disable, for example, revocations. */
 function checkOptions(path: string, options: object, kinds: Readonly<Record<string, Kind>>): void {
   rejectUnknownDeclaration(path, { ...options }, Object.keys(kinds));
   for (const [name, [expected, accepts]] of Object.entries(kinds)) {
     const value: unknown = Reflect.get(options, name);
-    // The error never shows bytes, because a buffer that was given in place of a path may be a private key.
+    // Never print bytes, because a buffer passed in place of a path may be a private key.
     check(accepts(value), `expected ${expected}: ${path}.${name}=${ArrayBuffer.isView(value) ? 'bytes' : value}`);
   }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks the inputs of commands that arrive over HTTP. Our own client applies a command's schema before it sends the
- * input (docs/internals/typed-services.md#validation). For HTTP, the thread that has the schemas does so instead.
- * Otherwise the log would get the fields that the schema strips, and each member would compute its own value for a
- * random default. See docs/internals/typed-services.md#the-gateway.
+ * Validates the inputs of commands that arrive over HTTP. The TypeScript client applies a command's schema before it
+ * sends the input (docs/internals/typed-services.md#validation). For HTTP, the thread that has the schemas does so
+ * instead. Otherwise the log would get the fields that the schema strips, and each member would compute its own value
+ * for a random default. See docs/internals/typed-services.md#the-gateway.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 import { nodePlatform } from '@aeron/core/internal';
@@ -30,11 +30,7 @@ export interface InputCheckResponse {
   readonly durationMs: number;
 }
 
-/**
- * Serves the input checks that the configured gateway requests, even after the gateway's thread has restarted.
- *
- * @returns a function that stops serving them.
- */
+/** Serves the gateway's input checks, even across restarts of its thread. @returns a function that stops serving. */
 export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
   const channel = new BroadcastChannel(checkChannel);
   channel.onmessage = (event) => {
@@ -50,7 +46,7 @@ function responseOf(
   rules: Rules,
   { version, name, input, hasKey }: InputCheckRequest,
 ): Omit<InputCheckResponse, 'durationMs'> {
-  // The permission was checked for this version only, so the schema of no other version may run.
+  // Permissions were checked for this service version only, so use only this version's schema.
   const running = versionsOf(rules).find((each) => each.version === version);
   if (running === undefined) {
     return {

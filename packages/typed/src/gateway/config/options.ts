@@ -29,10 +29,7 @@ export interface GatewayOptions {
   readonly peersFile?: string | undefined;
   /** Accepts the tokens of an identity provider too. */
   readonly provider?: IdentityProvider | undefined;
-  /**
-   * A file of the callers and tokens that the gateway rejects. Each line is the name of a caller, or the `jti` of a
-   * token.
-   */
+  /** A file of revoked callers and tokens. Each line is the name of a caller, or the `jti` of a token. */
   readonly revokedFile?: string | undefined;
   /**
    * The maximum number of connections; default 10,000. The gateway never takes more than half of the file descriptors
@@ -47,7 +44,7 @@ export interface IdentityProvider {
   readonly jwks: string;
   /** The `iss` that a token must have. */
   readonly issuer: string;
-  /** The `aud` that a token must have. In a token without `aud`, `client_id` counts, or else `azp`. */
+  /** The required audience. It is compared with `aud`, or, if that is missing, with `client_id` or else `azp`. */
   readonly audience: string;
   /**
    * The claim that names the user; default `sub`. The caller's name is `user:` followed by the claim's value, so it

@@ -6,13 +6,13 @@ import { toJsonSchema } from '@valibot/to-json-schema';
 export interface CallDescription {
   readonly name: string;
   readonly input: JsonSchema;
-  /** Whether all versions have the same schema for the call, and no permission that runs before it. */
+  /** Whether the call has the same schema in all versions, and needs no permission in any of them. */
   readonly isUnguarded: boolean;
 }
 
 export interface ServiceDescription {
   readonly version: number;
-  /** The highest limit of all versions. */
+  /** The maximum of `maxInputValues` over all versions. */
   readonly maxInputValues: number;
   readonly commands: readonly CallDescription[];
   readonly queries: readonly CallDescription[];
@@ -34,10 +34,7 @@ const tagged = (tag: string, text: object) => ({
   additionalProperties: false,
 });
 
-/**
- * The JSON schemas for the types that JSON does not have, keyed by the `expects` field of a Valibot schema.
- * `http/json.ts` parses these forms.
- */
+/** JSON schemas for the tagged types of `http/json.ts`, keyed by the `expects` field of a Valibot schema. */
 const TAGGED = new Map([
   ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],
   ['Date', tagged('$date', { format: 'date-time' })],
@@ -58,10 +55,7 @@ export function describeService(rules: Rules): ServiceDescription {
   return { version: rules.version, maxInputValues, commands: callsOf('commands'), queries: callsOf('queries'), errors };
 }
 
-/**
- * Converts a schema to JSON Schema. The result is only documentation, so a schema that can't be converted must not keep
- * a member from starting.
- */
+/** Converts a schema to JSON Schema. The result is only documentation, so a failure must not prevent startup. */
 function jsonSchemaOf(schema: Schema): JsonSchema {
   const { vendor, jsonSchema } = schema['~standard'] as Described;
   try {

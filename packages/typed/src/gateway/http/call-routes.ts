@@ -22,11 +22,9 @@ import { idempotencyKey, type Parameter, type Route, type RouteCall, route } fro
 import { ANY_VALUE } from './topic-routes.ts';
 
 /**
- * The built-in calls that get no dedicated route, because they carry records or belong to a session. A call that
- * belongs to a session does not suit HTTP: all requests of a caller share one session, which no other gateway knows.
- * Calls with a field `reader` also belong to a session, so they get no route either.
- *
- * The routes for topics and work use these calls internally.
+ * The built-in calls without a route: they carry encoded records or depend on a session, as do calls with a `reader`
+ * field. Over HTTP, all requests of a caller share one session, which is local to one gateway. The topic and work
+ * routes use these calls internally.
  */
 const WITHOUT_ROUTE: readonly string[] = [
   'hello',
@@ -41,7 +39,7 @@ const WITHOUT_ROUTE: readonly string[] = [
   'aeron.finish',
 ];
 const REQUEST_TYPES: Partial<Record<BuiltInName, number>> = { status: STATUS, activate: ACTIVATE, setLimit: SET_LIMIT };
-/** The defaults for fields that a request omits. A field has a default only if that value can do no harm. */
+/** The defaults for omitted request fields. Only fields with a harmless default are listed. */
 const DEFAULTS: Readonly<Record<string, unknown>> = {
   after: '',
   maxBytes: BATCH_LENGTH,
@@ -50,9 +48,9 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   isRedriven: false,
   isForced: false,
 };
-/** A shorter input of a query costs less to parse than a precheck does. */
+/** The minimum query input length for a permission precheck. Parsing a shorter input is cheaper than the precheck. */
 const MIN_PRECHECKED_LENGTH = 1024;
-/** How long the gateway remembers the running version, for commands that need no permission. */
+/** How long the running service version is cached, for commands that need no permission. */
 const VERSION_LIFETIME_MS = 1000;
 const knownVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
 const KEY = idempotencyKey(
@@ -166,8 +164,8 @@ async function precheck({ link, signal, exchange }: RouteCall, name: string, key
 }
 
 /**
- * Like {@link precheck}. Before the first version is active, there are no permissions to check, so it waits for that.
- * It saves the round trip for a command that has no permission in any version.
+ * Like {@link precheck}, but waits until the service has an active version. Skips the round trip for a command that
+ * needs no permission in any version.
  */
 async function precheckCommand(call: RouteCall, command: CallDescription, key: string | undefined): Promise<number> {
   const { link } = call;
@@ -181,7 +179,7 @@ async function precheckCommand(call: RouteCall, command: CallDescription, key: s
     knownVersions.set(link, { version, untilMs: link.nowMs() + VERSION_LIFETIME_MS });
     return version;
   }
-  // The service registers a client only once it has a version.
+  // Registration completes only once the service has an active version.
   await link.calls.register(() => ({ signal: call.signal }));
   return precheck(call, name, key);
 }

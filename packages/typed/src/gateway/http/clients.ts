@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Keeps one ordinary client for each caller that uses HTTP. Such a client reaches the relay through an in-process pipe,
- * which replaces a WebSocket.
- */
+/** Keeps one thin client per HTTP caller. Each reaches the relay through an in-process pipe instead of a WebSocket. */
 import { AeronError, isAeronError } from '@aeron/base/internal';
 import { CallError, encodeControlFrame, errorMessageOf } from '@aeron/service-protocol/internal';
 import {
@@ -43,12 +40,11 @@ export class Clients {
 
   constructor(acceptor: RelayAcceptor, onError: OnError) {
     this.#acceptor = acceptor;
-    // A restore of the cluster is not reported here, because each of thousands of clients would report it. The requests
-    // that the restore aborts get their own errors.
+    // Don't log a cluster restore, which thousands of clients would report. Aborted requests get their own errors.
     this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_INCARNATION_CHANGED') || onError(error));
   }
 
-  /** @throws CallError. */
+  /** Runs `run` with the caller's client, which is opened on demand. @throws CallError. */
   async use<Result>(caller: string, run: (client: Client) => Promise<Result>): Promise<Result> {
     const entry = this.#entries.get(caller) ?? this.#open(caller);
     entry.useCount++;
@@ -56,8 +52,7 @@ export class Clients {
     try {
       return await run(await entry.opened);
     } catch (error) {
-      // After the cluster rejects the caller, this transport never connects again. Discard it, so that the next request
-      // opens a new one.
+      // A rejected transport never reconnects. Discard it, so that the next request opens a new one.
       if (isAeronError((error as Error).cause, 'AUTHENTICATION_REJECTED') && this.#entries.get(caller) === entry) {
         this.#remove(caller);
       }
@@ -94,8 +89,7 @@ export class Clients {
     const opened = openGatewayTransport(config).then(
       (transport) => {
         signal.addEventListener('abort', () => void transport.close());
-        // The client registers with the service only at its first command, so a caller that only reads costs the
-        // service no memory.
+        // Registration is deferred until the first command, so a read-only caller costs the service no memory.
         return { transport, link: new TopicLink(transport, new Calls(transport)) };
       },
       (error) => {
@@ -109,10 +103,7 @@ export class Clients {
   }
 }
 
-/**
- * Connects a client to the relay within this thread. Neither end may be called back while it is sending, so every
- * delivery to the client is deferred to a microtask.
- */
+/** Connects a client to the relay in this thread. Deliveries use microtasks, because neither end is re-entrant. */
 function pipeTo(acceptor: RelayAcceptor, caller: string): OpenFrameSocket {
   return (listener) => {
     const socket = {

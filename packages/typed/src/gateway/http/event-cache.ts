@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encodes messages as server-sent events, once for all streams. A stream finds only the events of records that the
- * cluster has given to that stream, so this cache decides nothing about permissions.
+ * Encodes messages as server-sent events, once for all streams. A lookup needs the records that the cluster sent to
+ * that stream, so the cache cannot bypass permissions.
  */
 import { type RecordBatch, recordEndOf } from '@aeron/service-protocol/internal';
 import { batchToJson } from './messages.ts';
 import { JSON_GROWTH, type Steps } from './packed-json.ts';
 
-/** The memory for all entries, and for those that are only kept for streams that may come later. */
+/** The memory limits for all entries, and for entries that no stream currently uses. */
 const MAX_LENGTH = 32 * 1024 ** 2;
 const MAX_UNUSED_LENGTH = 8 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 2048;
 const MESSAGE_OVERHEAD_LENGTH = 512;
 
 export interface EventUser {
-  /** The cache has dropped an entry that this stream has yet to send. The stream now is charged for that memory. */
+  /** Called when the cache evicts an entry that this stream has yet to send. The stream is then charged for it. */
   onDropped(length: number): void;
 }
 
@@ -23,19 +23,19 @@ export interface Events {
   readonly key: string;
   readonly records: Uint8Array;
   readonly users: Set<EventUser>;
-  /** The encoded events, or else the work that is left to encode them. Any user can continue that work. */
+  /** The encoded events, or the unfinished encoding, which any stream can advance. */
   value: Uint8Array | Steps<Uint8Array>;
   length: number;
 }
 
 export class EventCache {
-  /** Both are ordered by age. */
+  /** `#entries` and `#unused` are both ordered oldest first. */
   readonly #entries = new Map<string, Events>();
   readonly #unused = new Set<Events>();
   #length = 0;
   #unusedLength = 0;
 
-  /** Call `trim` once the user has recorded the entry. */
+  /** Returns the entry for a batch, and creates it if needed. Call `trim` after storing the result. */
   acquire(topic: string, batch: RecordBatch, user: EventUser): Events {
     const key = `${batch.offset} ${batch.timeMs} ${batch.fingerprint} ${batch.records.length} ${topic}`;
     let entry = this.#entries.get(key);
@@ -75,7 +75,7 @@ export class EventCache {
     return next.value;
   }
 
-  /** Drops the oldest entries until the rest fits, first those that no stream needs. */
+  /** Evicts the oldest entries, unused ones first, until the cache is within its limits. */
   trim(): void {
     if (this.#unusedLength > MAX_UNUSED_LENGTH || this.#length > MAX_LENGTH) {
       this.#dropWhile(this.#unused, () => this.#unusedLength > MAX_UNUSED_LENGTH / 2 || this.#length > MAX_LENGTH);
@@ -115,7 +115,7 @@ function* encode(topic: string, batch: RecordBatch): Steps<Uint8Array> {
   const messages = yield* batchToJson(topic, batch);
   const text = messages.map(({ checkpoint, json }) => `id: ${checkpoint}\ndata: ${json}\n\n`).join('');
   yield;
-  // The buffer is not from Node's pool, where it would keep its neighbours in memory.
+  // Avoid Node's buffer pool, because a pooled buffer would keep its whole slab in memory.
   const bytes = Buffer.allocUnsafeSlow(Buffer.byteLength(text));
   bytes.write(text);
   return bytes;

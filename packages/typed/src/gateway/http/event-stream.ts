@@ -34,7 +34,7 @@ import type { ReadSelection } from './route.ts';
 
 /** The maximum size of one read. This is small, because small messages grow many times larger as JSON. */
 const READ_LENGTH = 32 * 1024;
-/** The maximum size of one write. Only these bytes count for the caller, while the cache has the whole events. */
+/** The maximum size of one write. The caller's quota is charged only for this, not for the cached events. */
 const WRITE_LENGTH = 64 * 1024;
 /** A stream immediately sends messages of up to this length. Larger ones wait for a time slice. */
 const INLINE_LENGTH = 1024;
@@ -44,7 +44,6 @@ const RECONNECT_MS = 1000;
 const REPAIR_WAIT_MS = 100;
 const PING = encodeControlFrame({ type: 'ping' });
 
-/** What all event streams of a gateway share. */
 export interface StreamDependencies {
   readonly acceptor: RelayAcceptor;
   readonly slices: TimeSlices;
@@ -63,7 +62,7 @@ export class EventStream implements Peer, Task, EventUser {
   /** Where the next read starts. Undefined until the first response. */
   #cursor: TopicCursor | undefined;
   #readId = 0;
-  /** Whether the next read waits for the socket, or for a repair. */
+  /** Whether the next read is deferred until the socket drains or a topic repair finishes. */
   #isPaused = false;
   #ageMs = 0;
   /** The events of the last read, and how many of them are encoded. */
@@ -157,7 +156,7 @@ export class EventStream implements Peer, Task, EventUser {
       parts.push(bytes.length > capacity ? bytes.subarray(0, capacity) : bytes);
       capacity -= bytes.length;
     }
-    // A view keeps its whole entry in memory. That is safe only inside an event, where the socket ends with the stream.
+    // A view retains its whole cache entry. Use one only mid-event, when a stream failure also destroys the socket.
     const view = capacity < 0 && parts.length === 1 ? parts[0] : undefined;
     if (parts.length > 0 && !this.#exchange.hasEnded) {
       this.#exchange.stream(view ?? Buffer.concat(parts), capacity >= 0, this.#onSent);
@@ -208,8 +207,8 @@ export class EventStream implements Peer, Task, EventUser {
   readonly #read = (): void => {
     const { topic, from, only } = this.#wanted;
     const cursor = this.#cursor;
-    // The first read never waits for messages, so a rejection can still be sent as an HTTP status. That read is kept
-    // short, because the gateway does not share it with other readers.
+    // The first read never waits, so that an error can still be sent as an HTTP status. It is also kept small, because
+    // the gateway does not share it with other readers.
     const [reader, maxBytes] = cursor === undefined ? [null, 0] : [1, READ_LENGTH];
     const input = { topic, from: cursor ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
     const fields = requestFields({

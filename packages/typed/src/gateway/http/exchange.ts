@@ -16,7 +16,7 @@ export const STREAM_TYPE = 'text/event-stream';
  * learn the outcome of its request.
  */
 const FREE_LENGTH = 4096;
-/** What a chunk of a body takes in memory besides its bytes. */
+/** The memory overhead per body chunk. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const CLIENT_DISCONNECTED = rejection('ABORTED', 'the client disconnected');
 
@@ -25,9 +25,7 @@ export class Exchange extends ClientAccess {
   readonly response: ServerResponse;
   /** The writer of an event stream, if the response is one. It is closed when the response ends. */
   source: { close(): void } | undefined;
-  /**
-   * Aborts `signal`. Node creates the signal only when it is first read, which saves much memory for an event stream.
-   */
+  /** Aborts `signal`. Node creates the signal lazily, which saves much memory for an event stream. */
   readonly #ending = new AbortController();
   #isRunning = true;
   #isClosed = false;
@@ -49,10 +47,7 @@ export class Exchange extends ClientAccess {
     return this.#ending.signal;
   }
 
-  /**
-   * Runs the work for this request. The request counts against the caller's quotas until the work finishes. Otherwise a
-   * client could escape all limits by hanging up.
-   */
+  /** Runs the request, which counts against the caller's quotas until the work ends, even if the client disconnects. */
   async run(work: () => Promise<void>): Promise<void> {
     try {
       await work();
@@ -65,10 +60,7 @@ export class Exchange extends ClientAccess {
     }
   }
 
-  /**
-   * Records that the request is about to change something. If the gateway aborts the request from now on, the error has
-   * the outcome `unknown`.
-   */
+  /** Marks the start of a write. If the gateway aborts the request from now on, the outcome is `unknown`. */
   beginChange(): void {
     this.signal.throwIfAborted();
     this.#mayHaveApplied = true;
@@ -93,7 +85,7 @@ export class Exchange extends ClientAccess {
     }
   }
 
-  /** @throws CallError. */
+  /** Reads the whole request body. @throws CallError. */
   body(): Promise<Buffer> {
     const { request, signal } = this;
     const chunks: Buffer[] = [];
@@ -118,10 +110,7 @@ export class Exchange extends ClientAccess {
     });
   }
 
-  /**
-   * Discards what is left of the body. Otherwise its first chunks would stay in memory without a charge, for as long as
-   * the request waits.
-   */
+  /** Discards the unread body, which would otherwise stay in memory, uncounted, while the request waits. */
   dropBody(): void {
     this.request.resume();
   }
@@ -137,18 +126,13 @@ export class Exchange extends ClientAccess {
       this.end(asCallError(error, this.accessControl.onError));
       return;
     }
-    // The connection is kept alive only for a known caller. The connection of an unknown caller has a short deadline,
-    // which could expire during its next request.
+    // Use keep-alive only for authenticated callers. Other connections have a deadline that could hit the next request.
     this.response.shouldKeepAlive &&= this.caller !== undefined;
     this.response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': length });
     this.#finish(json);
   }
 
-  /**
-   * Encodes messages as JSON in the caller's time slices, and sends the response.
-   *
-   * @param length the bytes of the messages.
-   */
+  /** Encodes messages of `length` bytes as JSON in the caller's time slices, and sends the response. */
   async respondInSteps(length: number, steps: Steps<string>): Promise<void> {
     const { caller = '', accessControl } = this;
     const finish = () =>
@@ -194,7 +178,7 @@ export class Exchange extends ClientAccess {
     }
     this.#timer = this.#deadline();
     this.#isInEvent = !isEndOfEvent;
-    // Uncorking writes to the socket now, and not in the next tick, so that the caller is charged for that time.
+    // Uncork to write now instead of in the next tick, so that the CPU time counts towards the caller's time slice.
     response.cork();
     response.write(bytes, () => {
       if (!this.hasEnded) {
@@ -214,7 +198,7 @@ export class Exchange extends ClientAccess {
       return;
     }
     if (this.#isInEvent) {
-      // Any further event would complete the part that was sent, and the client would resume after a missed message.
+      // An error event would terminate the partial event, and the client would resume after a message that it missed.
       this.#finish('');
       this.request.socket.destroy();
       return;

@@ -87,7 +87,7 @@ export class HttpApi {
       return exchange.respond(200, '{}');
     }
     checkVersion(String(request.headers['aeron-version'] ?? 1));
-    // Parsed text can take many times its length. So nothing is parsed before a wait, unless it is charged.
+    // Parsed input can be many times larger than its text, so parse nothing before an await unless it is charged.
     const { caller } = await exchange.admit(tokenOf(request, search));
     if (path === '/openapi.json' && request.method === 'GET') {
       return exchange.respond(200, this.#openApi);
@@ -138,11 +138,7 @@ export class HttpApi {
     return [found, values];
   }
 
-  /**
-   * Finds the route for a request.
-   *
-   * @returns the route, and the values of its path parameters.
-   */
+  /** Finds the route for a request. @returns the route, and the values of its path parameters. */
   #find({ request: { method }, response }: Exchange, path: string): [Route, object] {
     const parts = splitUrlPart(path, '/', 'path').map((part) => encodeSegment(decoded(part)));
     const [matches] = this.#router.match('ALL', parts.join('/'));
@@ -159,10 +155,7 @@ export class HttpApi {
   }
 }
 
-/**
- * Sets the CORS headers. The access control has already accepted the origin. The gateway ignores cookies, so the
- * headers never allow credentials.
- */
+/** Sets the CORS headers for an accepted origin. They never allow credentials, since the gateway ignores cookies. */
 function allowOrigin({ request: { method, headers }, response }: Exchange): 'preflight' | 'request' {
   if (headers.origin === undefined) {
     return 'request';
@@ -200,8 +193,7 @@ function splitUrlPart(text: string, separator: string, what: 'path' | 'query'): 
 }
 
 /**
- * Decodes a query as `URLSearchParams` does. That class builds a string with many plus signs from as many strings,
- * which take 16 times its length.
+ * Decodes a query string. Avoids `URLSearchParams`, where a value with many `+` takes 16 times its length in memory.
  */
 function parseQuery(search: string): [name: string, value: string][] {
   const rejectionMessage = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
@@ -252,9 +244,8 @@ function queryValuesOf({ parameters }: Route, search: string): object {
 }
 
 /**
- * Returns the route's header parameters. Unless the route is a query, the result includes the request's idempotency key
- * even if the route has no such parameter. The check of the parameters then rejects the request, so the client can't
- * rely on a key that has no effect.
+ * Returns the route's header parameters. For a write, it always includes `idempotency-key`, so that a route without
+ * support for the key rejects the request instead of ignoring the key.
  */
 function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMessage): object {
   const names = Object.keys(parameters).filter((name) => parameters[name]?.in === 'header');
@@ -262,10 +253,7 @@ function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMes
   return Object.fromEntries(given.map((name) => [name, decodeUtf8Header(String(headers[name]))]));
 }
 
-/**
- * Decodes a header as UTF-8 if it is valid UTF-8. Node reads headers as Latin-1, but an idempotency key must be the
- * same string as when our own client sends it.
- */
+/** Decodes a header as UTF-8 if valid. Node uses Latin-1, but idempotency keys must match those of other clients. */
 function decodeUtf8Header(header: string): string {
   const bytes = Buffer.from(header, 'latin1');
   return isUtf8(bytes) ? bytes.toString() : header;

@@ -11,8 +11,8 @@ import type { InputCheckRequest, InputCheckResponse } from '../config/input-chec
 import type { Exchange } from './exchange.ts';
 
 /**
- * After a check, the checker pauses three times as long as the check took. So input checks use at most a quarter of the
- * time of the service's thread. The limit is needed because they run outside the cluster's admission.
+ * The ratio of pause to check time, which limits input checks to a quarter of the service thread's time. They need
+ * their own limit because they bypass the cluster's admission control.
  */
 const PAUSE_PER_WORK = 3;
 const MIN_PAUSE_MS = 4;

@@ -8,9 +8,9 @@ import { isDate } from 'node:util/types';
 import { errorMessageOf, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from '@aeron/service-protocol/internal';
 import { rejection } from '../access/rejection.ts';
 
-/** The maximum number of values in a JSON text. No value with more fits into a message. */
+/** The maximum number of values in a JSON document. More would not fit into a message. */
 const MAX_VALUE_COUNT = 65_536;
-/** The maximum heap that a parsed value takes besides its text. */
+/** The maximum heap overhead per parsed value. */
 const VALUE_HEAP_BYTES = 128;
 const [OPEN_BRACE, OPEN_BRACKET, CLOSE_BRACE, CLOSE_BRACKET, COMMA, COLON, QUOTE, BACKSLASH] = Buffer.from('{[}],:"\\');
 const [SPACE, DIGIT_9] = [0x20, 0x39];
@@ -26,7 +26,7 @@ const PARSERS: Readonly<Record<string, (text: string) => unknown>> = {
   $number: (text) => (/^(NaN|-?Infinity)$/.test(text) ? Number(text) : undefined),
 };
 
-/** Parses a time in ISO 8601. It must have a time zone, or its meaning would depend on the gateway that receives it. */
+/** Parses an ISO 8601 time. A time zone is required, so that the result does not depend on the gateway's host. */
 export function parseTime(text: string): Date | undefined {
   const isTime = /^([+-]\d\d)?\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(text) && !Number.isNaN(Date.parse(text));
   return isTime ? new Date(text) : undefined;
@@ -90,7 +90,7 @@ export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): 
   return VALUE_HEAP_BYTES * Math.ceil(count + slotCount / SLOTS_PER_VALUE);
 }
 
-/** Only a malformed text has more names than values, and those are not kept. */
+/** Records an integer property name. Names beyond the value count occur only in malformed JSON, and are dropped. */
 function addName(names: string[] | undefined, digits: string, valueCount: number): void {
   if (digits !== '' && names !== undefined && names.length < valueCount) {
     names.push(digits);
@@ -119,7 +119,7 @@ function stringEndOf(bytes: Buffer, start: number): number {
   return at;
 }
 
-/** @returns the string at this position if it is a short integer, and otherwise ''. A digit may be an escape. */
+/** Returns the JSON string at `start` if it is a short integer, otherwise ''. Handles `\u003N` escapes. */
 function digitsAt(bytes: Buffer, start: number): string {
   let digits = '';
   for (let at = start; bytes[at] !== QUOTE; at++) {
@@ -181,7 +181,7 @@ export function requireDepth(depth: number): void {
   }
 }
 
-/** Whether an object with only this field stands for a type that JSON does not have. */
+/** Whether the name is a type tag, such as `$bigint`. */
 export function isTag(name: string): boolean {
   return TAG.test(name);
 }

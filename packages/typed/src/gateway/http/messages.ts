@@ -21,11 +21,7 @@ import { objectOf } from './route.ts';
 
 export const text = (description: string): JsonSchema => ({ type: 'string', description });
 
-/**
- * Returns the JSON schema for a list of messages.
- *
- * @param more additional fields that each message of this list has.
- */
+/** Returns the JSON schema for a list of messages, each with the additional fields in `more`. */
 export function messagesSchemaOf(more: Record<string, JsonSchema>): JsonSchema {
   const always = {
     offset: COUNT.schema,
@@ -51,7 +47,7 @@ export interface JsonMessage {
   readonly json: string;
 }
 
-/** @param more at least one further field. */
+/** Encodes one message as JSON. `more` adds fields, and must not be empty. */
 export function* messageToJson(
   topic: string,
   record: DecodedRecord,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts MessagePack to JSON text in short steps. A large value is never decoded in one step: that can take a second
- * of the thread's time, and fifty times the value's length of its heap.
+ * Converts MessagePack to JSON text in short steps. A large value is never decoded in one step: that can block the
+ * thread for a second, and use fifty times the value's length in heap.
  */
 import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from '@aeron/service-protocol/internal';
@@ -9,14 +9,14 @@ import { isTag, requireDepth, toJson } from './json.ts';
 
 /** One step decodes about this many bytes, or one longer string. */
 const STEP_LENGTH = 1024;
-/** The strings of this many fields are joined, because each takes far more memory than its characters. */
+/** Field strings are joined in groups of this size, because each separate string has a large memory overhead. */
 const JOIN_COUNT = 64;
 const [FIXED_MAP, FIXED_ARRAY, ARRAY_16, MAP_16] = [0x80, 0x90, 0xdc, 0xde];
 const [STRING_16, STRING_32] = [0xda, 0xdb];
 const NIL = 0xc0;
 const MALFORMED = 'the stored value is not valid MessagePack';
 
-/** JSON takes at most about this many times the length of a long record. */
+/** The approximate maximum ratio of JSON length to record length, for large records. */
 export const JSON_GROWTH = 8;
 
 /** Work that can be interrupted at each `yield`. */
@@ -63,7 +63,7 @@ function* arrayToJson(items: Uint8Array, depth: number): Steps<string> {
 function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
   const parts: string[] = [];
   const fields: string[] = [];
-  /** The name that all fields so far have had; empty if they differ. */
+  /** The key shared by all fields so far; empty once the keys differ. */
   let onlyName: string | undefined;
   for (let start = 0, end = 0; start < items.length; start = end) {
     const keyEnd = endOf(items, start);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Bounds what Node's HTTP parser keeps of a request before the gateway inspects it. */
+/** Limits the memory that Node's HTTP parser holds for a request before the gateway inspects it. */
 import { IncomingMessage } from 'node:http';
 import type { SocketState } from '../access/sockets.ts';
 import { headBytesOf } from '../access/unauthenticated.ts';
@@ -11,7 +11,7 @@ const MAX_EARLY_CHUNK_COUNT = 32;
 export class Request extends IncomingMessage {
   /** This field is only declared, because Node sets it before any field of this class could be initialized. */
   declare offersUpgrade: boolean;
-  /** The part of the body that arrived before the body is read. */
+  /** The body chunks that arrived before the gateway started reading the body. */
   #earlyChunks: Buffer[] = [];
 
   /**
@@ -32,10 +32,7 @@ export class Request extends IncomingMessage {
     this.offersUpgrade = isOffered;
   }
 
-  /**
-   * Stops reading from the socket until the body is read. Chunks that have arrived already are joined, because a chunk
-   * of one byte takes hundreds of bytes of memory.
-   */
+  /** Applies back pressure until the body is read. Early chunks are joined, since each costs hundreds of bytes. */
   override push(chunk: Buffer | null): boolean {
     if (chunk === null || this.readableFlowing) {
       this.#flush();
@@ -59,7 +56,7 @@ export class Request extends IncomingMessage {
   }
 }
 
-/** Whether a connection may have this request in addition to its pending requests. */
+/** Whether the connection's limits allow one more pipelined request. */
 export function hasCapacityFor({ requests }: SocketState, request: IncomingMessage): boolean {
   let waitingBytes = 0;
   for (const { caller, headBytes } of requests) {

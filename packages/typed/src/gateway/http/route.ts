@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Defines a route, which is one row of the table of routes. The router, the input checks and the OpenAPI document all
- * read these rows.
- */
+/** The definition of a route. The router, the input checks and the OpenAPI document are all derived from it. */
 import { parseDurationMs } from '@aeron/base/internal';
 import {
   type CallInput,
@@ -67,11 +64,7 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   readonly result: JsonSchema;
   /** Returns the topic, start and filter to follow if the client accepts an event stream. */
   streamOf?(input: RouteInput<Named>): ReadSelection;
-  /**
-   * Handles a request.
-   *
-   * @returns a value for `JSON.stringify`. It is ignored if the route sent the response itself.
-   */
+  /** Handles a request. @returns a value for `JSON.stringify`, which is ignored if the route has already responded. */
   run(call: RouteCall, input: RouteInput<Named>): Promise<unknown>;
 }
 
@@ -111,7 +104,7 @@ export function duration(minMs: number, maxMs: number): Field<number | string> {
   );
 }
 
-/** The duration for which a request may wait. It is below a minute, because proxies end a request after that time. */
+/** The long-poll duration of a request. It is below one minute, which is the usual timeout of proxies. */
 export const WAIT = duration(0, MAX_WAIT_MS);
 
 export const POSITION = field<string>(
@@ -132,11 +125,7 @@ export function parsePosition(text: string): Start | undefined {
   return offset !== undefined ? { offset: Number(offset) } : COUNT.accepts(timeMs) ? { timeMs } : parseCheckpoint(text);
 }
 
-/**
- * Checks the parameters from one part of a request, such as the query or the body, and adds the defaults.
- *
- * @throws CallError INVALID_INPUT.
- */
+/** Validates the parameters from one part of a request, and adds the defaults. @throws CallError INVALID_INPUT. */
 export function checkParameters(parameters: RouteParameters, cursor: Parameter['in'], given: unknown): object {
   const rows = Object.entries(parameters).filter(([, row]) => row.in === cursor);
   const checked = rows.filter(([name, row]) => !('default' in row) || Object.hasOwn(Object(given), name));
@@ -155,7 +144,7 @@ export interface Waiting {
   readonly isLongPoll: true;
 }
 
-/** Runs the queries of a reader that waits on the leader. @returns undefined on timeout. */
+/** Runs a long poll against the leader. @returns undefined on timeout. */
 export async function longPoll<Result>(
   { link, signal }: { readonly link: TopicLink; readonly signal: AbortSignal },
   waitMs: number,

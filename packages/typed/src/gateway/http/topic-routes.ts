@@ -60,7 +60,7 @@ export const OF_TOPIC = {
   topic: { in: 'path', kind: TOPIC_NAME, doc: 'A topic, $events, or TOPIC%2FCONSUMER%2Fdead for dead letters.' },
 } as const;
 
-/** The topic that each client opened last. With it, consecutive publishes to one topic need only one call each. */
+/** Caches the topic that each client opened last, so that consecutive publishes to it need only one call each. */
 const lastOpened = new WeakMap<TopicLink, { readonly opened: OpenedTopic; readonly untilMs: number }>();
 
 const publish = route({
@@ -128,7 +128,7 @@ const publish = route({
   },
 });
 
-/** @param checkMessage throws for an invalid message, which must not create the topic. */
+/** Opens a topic, or creates it. `checkMessage` throws for an invalid message, which must not create the topic. */
 async function open(
   { link, signal }: RouteCall,
   topic: string,
@@ -194,7 +194,7 @@ const read = route({
 });
 
 function readSelectionOf(topic: string, cursor: string, only: string | undefined): ReadSelection {
-  // The list is checked before the request waits for the leader, because it takes many times the memory of its text.
+  // Validate the list before waiting for the leader, because the split list takes far more memory than its text.
   const names = only?.split(',') ?? null;
   const count = names?.length;
   if (!EVENT_NAMES.accepts(names)) {
@@ -207,8 +207,7 @@ async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<R
   const { link, signal } = call;
   const readAt = (from: Read['from']): Read => ({ ...input, from, maxBytes: link.readLength });
   let result = await link.query('aeron.read', readAt(input.from), { signal });
-  // One read skips only a limited number of events that the caller does not want or may not see. So keep reading until
-  // there is a message, or the end is reached.
+  // One read skips only a limited number of filtered events, so keep reading until a message or the end.
   if (result.batches.length === 0 && result.next.offset > result.start.offset) {
     const end = await link.query('aeron.locate', { topic: input.topic, from: 'now' }, { signal });
     while (result.batches.length === 0 && result.next.offset < end.offset) {

@@ -48,8 +48,7 @@ const MAX_COUNT = 1000;
 /** The maximum number of takes whose receipts one report may contain. Each take needs its own command. */
 const MAX_REPORTED_TAKES = 100;
 /**
- * The minimum timeout for a take. Even messages that are ready take some time to arrive, because the leader may first
- * have to tell the other members about them.
+ * The minimum wait for a take. Even available messages take time, because the leader may have to replicate the lease.
  */
 const MIN_WAIT_MS = 250;
 const PATH = '/topics/{topic}/consumers/{consumer}';
@@ -64,7 +63,7 @@ const DEADLINE = {
   doc: 'A message is redelivered unless it is acknowledged, failed or extended within this time.',
 } as const;
 
-/** The input of a take that stops its worker. It asks for no messages, and renews no lease. */
+/** The input of a final take, which stops the worker without requesting messages or renewing a lease. */
 const LAST_TAKE = {
   received: 0,
   isStopping: true,
@@ -174,11 +173,7 @@ function* takenToJson(messages: readonly Steps<string>[]): Steps<string> {
   return `{"messages":[${texts.join()}]}`;
 }
 
-/**
- * Sends one take that acknowledges the lease, extends the lease, and stops the worker.
- *
- * @returns the leased messages.
- */
+/** Sends one take that confirms and extends the lease, and stops the worker. @returns the leased messages. */
 async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
   const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;
   const repeats = new Map(leased.redeliveries.map((repeat) => [repeat.index, repeat]));
@@ -189,9 +184,9 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     released: [{ lease, ids: unread }],
-    // Extending the messages reveals which of them went to other workers in the meantime, because the response lists
-    // those in `lost`. A possible poison message gets `isIsolated`, so that it is blamed if this worker is lost. Only
-    // then can it become a dead letter.
+    // The response to the extension lists in `lost` the messages that went to other workers in the meantime.
+    // `isIsolated` makes a lost worker count as a failure of a suspected poison message, so that it can become a dead
+    // letter.
     extended: shown.map(([index, id]) => ({
       lease,
       id,
@@ -217,7 +212,7 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
 }
 
 /**
- * Reports on messages. It sends one command on behalf of each worker that took them, so that the cluster can remove the
+ * Reports the outcome of messages, with one command per worker that took them, so that the cluster can remove the
  * workers that are done.
  *
  * @returns the receipts of the messages whose leases were lost.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The one TCP port of a gateway. */
+/** Listens on the gateway's single TCP port. */
 
 import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -133,10 +133,10 @@ export async function listen(
   };
 }
 
-/** Counts each connection from its first byte, which may be that of a TLS handshake. */
+/** Tracks each connection from the moment that it is accepted, before any TLS handshake. */
 function watchConnections(server: Server, accessControl: AccessControl): void {
   const { sockets, unauthenticated, config } = accessControl;
-  // Node's own listener starts the handshake, which costs many times more than accepting. So it is queued.
+  // Take over Node's listener that starts the TLS handshake, so that the expensive handshakes can be queued.
   const [beginHandshake] =
     config.tls === undefined ? [] : (server.listeners('connection') as ((socket: Socket) => void)[]);
   if (beginHandshake !== undefined) {
@@ -169,14 +169,14 @@ function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; r
       throw new Error('the key does not match the certificate');
     }
     createSecureContext({ cert, key });
-    // Each renegotiation would cost the gateway a signature, and the client almost nothing.
+    // Disable renegotiation, which costs the gateway a signature and the client almost nothing.
     return { cert, key, secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
   });
   const server = createSecureServer({ ...SERVER_OPTIONS, pauseOnConnect: true, ...files.value });
   return { server, renewCertificate: () => files.check(onError) && server.setSecureContext(files.value) };
 }
 
-/** @returns the port. */
+/** Binds the server, falling back to a free port if the default one is taken. @returns the port. */
 async function bind(server: Server, config: GatewayConfig, onError: OnError): Promise<number> {
   const { host, port, isDefaultPort } = config;
   try {
@@ -199,10 +199,7 @@ async function bind(server: Server, config: GatewayConfig, onError: OnError): Pr
   }
 }
 
-/**
- * Returns the process's limit of file descriptors. The gateway must leave some to the member, which fails if it can't
- * open its files. Only Linux reports the limit cheaply, so it is assumed on other systems.
- */
+/** The process's file descriptor limit, which the gateway shares with the member. Only Linux reports it cheaply. */
 function descriptorLimit(): number {
   const text = existsSync(PROCESS_LIMITS) ? readFileSync(PROCESS_LIMITS, 'latin1') : '';
   const assumed = process.platform === 'darwin' ? 10_240 : Number.POSITIVE_INFINITY;

@@ -10,8 +10,8 @@ export const LIVENESS_INTERVAL_MS = 1000;
 const PING_CHECK_COUNT = 3;
 export const DEAD_CHECK_COUNT = 10;
 /**
- * This many of the last `DEAD_CHECK_COUNT` checks must have found new segments. A few prove nothing, because a tunnel
- * acknowledges the last responses to a dead client, and may send rare keep-alives itself.
+ * The number of the last `DEAD_CHECK_COUNT` checks that must see new TCP segments for an idle client to count as alive.
+ * A few prove nothing, because a tunnel may send ACKs and occasional keep-alives for a dead client.
  */
 const MIN_KEEPALIVE_COUNT = 5;
 
@@ -45,7 +45,7 @@ export class Liveness {
     }
   }
 
-  /** Call it every LIVENESS_INTERVAL_MS. @returns false if the client counts as dead. */
+  /** Checks the client. Call it every LIVENESS_INTERVAL_MS. @returns false if the client is considered dead. */
   check(): boolean {
     const socket = this.#socket;
     const count = ++this.#idleCount;

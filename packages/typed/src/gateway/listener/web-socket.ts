@@ -27,30 +27,24 @@ import { DEAD_CHECK_COUNT, LIVENESS_INTERVAL_MS, Liveness } from './liveness.ts'
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 const [SPLIT_KIND] = encodeControlFrame({ type: 'split' });
 const PONG = encodeControlFrame({ type: 'pong' });
-/** A part of this length crosses a network of 40 kbit/s before the client times out. */
+/** Large responses are split into parts of this size, which arrive before the client's timeout even at 40 kbit/s. */
 const RESPONSE_PART_LENGTH = 16 * 1024;
 /** The maximum length of a WebSocket ping or pong, on the wire. */
 const MAX_PING_LENGTH = 131;
 /** The maximum number of bytes that a client may send before its token is accepted. */
 const MAX_UNAUTHENTICATED_LENGTH = 2 * MAX_TOKEN_LENGTH;
-/** What a chunk from the socket takes in memory besides its bytes. It matters if a client sends single bytes. */
+/** The memory overhead per socket chunk. It matters if a client sends single bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const MAX_CONTROL_VALUES = 64;
 /** The time for a client to read why it was rejected. */
 const LINGER_MS = 1000;
-/**
- * A closed connection no longer counts against any caller's quota. So it lingers only if at most this many bytes are
- * still unsent.
- */
+/** The maximum unsent bytes with which a closed connection may linger, since they no longer count against a quota. */
 const MAX_LINGER_LENGTH = 32 * 1024;
 /** The heap that an unsent frame takes in addition to its bytes. */
 const FRAME_OVERHEAD_LENGTH = 512;
 const NORMAL_CLOSURE = 1000;
 
-/**
- * The length of a client's frame on the wire. It includes the mask and the header, which is longer for a longer
- * payload.
- */
+/** The wire length of a client's frame, including the variable-length header and the mask. */
 const wireLengthOf = ({ length }: Uint8Array): number => length + (length < 126 ? 6 : length < 65_536 ? 8 : 14);
 const uncork = (socket: Socket): void => socket.uncork();
 
@@ -59,10 +53,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   readonly #socket: Socket;
   readonly #acceptor: RelayAcceptor;
   #connection: Connection | undefined;
-  /**
-   * The number of `open` frames whose responses have not been sent yet. It is limited, so that a client that does not
-   * read can't pile up responses.
-   */
+  /** The number of `open` frames with unsent responses. It is limited in case the client does not read. */
   #openCount = 0;
   #opening: Promise<void> | undefined;
   #unauthenticatedLength = 0;
@@ -220,10 +211,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     this.#checks ??= setInterval(() => this.#check(), LIVENESS_INTERVAL_MS);
   }
 
-  /**
-   * Responds to a ping, unless data is still waiting to be sent. Otherwise pongs would pile up for a client that does
-   * not read. The waiting data tells the client that the gateway is alive, just as a pong would.
-   */
+  /** Responds to a ping unless data is waiting to be sent. That data also proves liveness, and pongs can't pile up. */
   #onPing(data: Buffer): void {
     if (this.#webSocket.bufferedAmount === 0) {
       this.#cork();
@@ -232,13 +220,12 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   }
 
   /**
-   * Counts the bytes of an incomplete frame against the caller's quota. The library limits only a single frame, whereas
-   * this limits the sum over all connections of a caller.
+   * Charges an incomplete frame to the caller's quota. `ws` limits only one frame, not the sum over all connections.
    */
   #afterChunk(length: number): void {
     const leftLength = Math.max(0, this.#partLength + length - this.#completedLength);
-    // The headers of fragments are not known here, so `leftLength` can be too high. After a complete message it is
-    // capped at the chunk's length, so that the error does not add up over many messages.
+    // `pendingLength` can be too high, because fragment headers are not subtracted. Cap it at the chunk length after
+    // each complete message, so that the error does not accumulate.
     const partLength = this.#completedLength > 0 ? Math.min(leftLength, length) : leftLength;
     this.#completedLength = 0;
     this.#liveness.onData();
@@ -267,7 +254,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     }
   }
 
-  /** Makes all frames of this event loop iteration share one system call. */
+  /** Corks the socket until the next tick, so that consecutive frames share one system call. */
   #cork(): void {
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();
