@@ -54,10 +54,7 @@ import { Requester, type RequesterOptions } from './requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './responder.ts';
 import { runWithReconnect } from './run-with-reconnect.ts';
 
-/**
- * The function that {@link Aeron.run} calls with each client. `signal` aborts when the client closes or the run is
- * cancelled.
- */
+/** The callback of {@link Aeron.run}. `signal` aborts when the client closes or the run is cancelled. */
 export type AeronRunCallback<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
 
 const NO_KEY = new Uint8Array(0);
@@ -167,10 +164,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     }
   }
 
-  /**
-   * Whether the client was closed, by the application or by a fatal error. All its publications and subscriptions are
-   * then closed too.
-   */
+  /** Whether the application or a fatal error closed the client, with all its publications and subscriptions. */
   get isClosed(): boolean {
     return !this.#conductor.callbacks.guard.isActive;
   }
@@ -195,12 +189,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.waitSchedule;
   }
 
-  /** @internal The object through which our other packages wait for the delivery of offered messages. */
+  /** @internal Tracks the delivery of offered messages, for the other packages of this project. */
   get deliveries(): DeliveryTracker {
     return this.#conductor.deliveries;
   }
 
-  /** @internal Whether the driver has sent an event, so that an agent that invokes this client should do so now. */
+  /** @internal Whether driver events are pending, in which case the invoking agent should invoke this client now. */
   get hasDriverEvents(): boolean {
     return this.#conductor.hasDriverEvents;
   }
@@ -269,11 +263,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#checkedCommands.send('ADD_PUBLICATION', { streamId, channel });
   }
 
-  /**
-   * Like `addExclusivePublication`, but without waiting for the driver.
-   *
-   * @returns the registration id, for `getExclusivePublication`.
-   */
+  /** Like `addExclusivePublication`, but does not wait. @returns the registration id, for `getExclusivePublication`. */
   asyncAddExclusivePublication(channel: string, streamId: number): number {
     return this.#checkedCommands.send('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel });
   }
@@ -422,7 +412,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /** @returns an id that is unique among all clients of the driver. @throws AeronError CLOSED. */
+  /** Returns an id that is unique among all clients of the driver. @throws AeronError CLOSED. */
   nextCorrelationId(): number {
     this.#conductor.callbacks.guard.ensureActive();
     return this.#conductor.proxy.nextCorrelationId();
@@ -458,10 +448,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return !this.isClosed && commands.find(id) !== undefined;
   }
 
-  /**
-   * Whether any command is still awaiting the driver's response, including the commands that `close` calls send. False
-   * when the client is closed.
-   */
+  /** Whether any command, including those from `close` calls, awaits the driver's response. False once closed. */
   hasActiveCommands(): boolean {
     return !this.isClosed && this.#conductor.commands.pendingCount > 0;
   }
@@ -494,11 +481,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.callbacks.unavailableCounterHandlers.remove(idOrHandler);
   }
 
-  /**
-   * Adds a handler that is called when the client closes, for whatever reason.
-   *
-   * @returns an id for `removeCloseHandler`.
-   */
+  /** Adds a handler for when the client closes, for any reason. @returns an id for `removeCloseHandler`. */
   addCloseHandler(handler: () => void): number {
     checkArgument('handler', handler, Expect.function);
     const id = this.#handlerId();
@@ -592,8 +575,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Runs an async call, and yields to the event loop from time to time. Without that, an application that keeps
-   * retrying an immediately failing call would block the event loop.
+   * Runs an async call and periodically yields, so that retrying a call that fails immediately cannot block the loop.
    */
   #call<T>(call: () => Promise<T>): Promise<T> {
     return this.waitSchedule.yielder.settleFairly(call());

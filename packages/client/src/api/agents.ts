@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Agrona's runner and idle strategies, with Java's names and arguments, for the agents of an application. */
+/** Agrona's agent runner and idle strategies for applications, with the same names and arguments as in Java. */
 import {
   type Agent,
   type ErrorHandler,

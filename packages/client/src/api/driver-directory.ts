@@ -137,16 +137,12 @@ export class DriverDirectory {
     }));
   }
 
-  /**
-   * Time since the driver's last heartbeat. Infinity after the driver has shut down.
-   *
-   * @throws AeronError as `driverInfo`.
-   */
+  /** Time since the driver's last heartbeat, or Infinity after its shutdown. @throws AeronError as `driverInfo`. */
   get driverHeartbeatAgeMs(): number {
     return heartbeatAgeMs(this.driverInfo().heartbeatTimestampMs, this.#platform.clock.epochMs());
   }
 
-  /** @returns an id that is unique among all clients of the driver. @throws AeronError as `driverInfo`. */
+  /** Returns an id that is unique among all clients of the driver. @throws AeronError as `driverInfo`. */
   nextCorrelationId(): number {
     return this.#withCnc((cnc) => new ManyToOneRingBuffer(cnc.toDriver).nextCorrelationId());
   }

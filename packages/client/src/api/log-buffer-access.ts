@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Java's package `logbuffer` for tools and tests: the layouts of logs and frames, and how to read a term. The client
- * and the driver use the functions behind these directly.
- */
+/** The equivalent of Java's `logbuffer` package, for tools and tests: log and frame layouts, and a term reader. */
 import {
   activeTermCount,
   activeTransportCount,
@@ -137,7 +134,7 @@ export const LogBufferDescriptor = {
   ): bigint => metadata.getBigInt64Volatile(tailOffset(partitionIndex)),
   /** The term id of a raw tail. */
   termId: (rawTail: bigint): number => Number(rawTail >> 32n),
-  /** The term offset of a raw tail, but at most the term length. */
+  /** The term offset of a raw tail, capped at the term length. */
   termOffset: (rawTail: bigint, termBufferLength: number): number =>
     Math.min(Number(BigInt.asUintN(32, rawTail)), termBufferLength),
 
@@ -203,7 +200,7 @@ export class TermReader {
     return count;
   }
 
-  /** Moves the header to the next frame. @returns false if there is no complete one. */
+  /** Advances the header to the next frame. Returns false if that frame is not complete. */
   #nextFrame(term: AtomicBuffer): boolean {
     const { offset } = this;
     const frameLength = offset < term.capacity ? frameLengthVolatile(term, offset) : 0;

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Subscriptions and publications as Node streams and as web streams. */
+/**
+ * Subscriptions and publications as Node streams and web streams.
+ *
+ * Readable streams are pull-based, so a slow consumer back-pressures the publisher. A write completes when the log
+ * accepts the chunk. A chunk that exceeds the maximum message length is sent as several messages.
+ */
 
 import { Readable, Writable } from 'node:stream';
 import { ReadableStream, WritableStream } from 'node:stream/web';
@@ -19,9 +24,6 @@ import type { Message } from '../subscription/message.ts';
 import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
 import { MESSAGES_OPTIONS } from '../subscription/message-iterator.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-
-// A subscription as a Node or web readable stream. Both are pull-based: a message is read when the stream has capacity
-// for it. A slow consumer slows down the publisher through flow control, and memory stays bounded.
 
 /** Options of a readable stream. */
 export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
@@ -124,10 +126,6 @@ async function finish(iterator: MessageIterator, subscription: Subscription, clo
   }
 }
 
-// A publication as a Node or web writable stream. A write completes when the log has accepted the chunk, so `pipe` and
-// `pipeline` run at the speed of the subscribers. A chunk that exceeds the maximum message length is sent as several
-// messages.
-
 /** The part of a publication that a stream uses. */
 export interface WritablePublication {
   readonly channel: string;
@@ -228,7 +226,6 @@ export function writableStream(
   );
 }
 
-/** Publishes chunks, one at a time. */
 class ChunkWriter {
   readonly #publication: WritablePublication;
   readonly #closesPublication: boolean;
@@ -251,7 +248,7 @@ class ChunkWriter {
     for (let offset = 0; offset < chunk.length; offset += maxMessageLength) {
       this.#abort.signal.throwIfAborted();
       const length = Math.min(maxMessageLength, chunk.length - offset);
-      // Usually this succeeds, and nothing is allocated for waiting.
+      // Try a plain offer first, which usually succeeds and allocates nothing.
       if (this.#publication.offer(chunk, offset, length) < 0) {
         await this.#publication.offerAsync(chunk.subarray(offset, offset + length), this.#waitOptions);
       }

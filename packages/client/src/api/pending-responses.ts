@@ -8,18 +8,13 @@ import type { AwaitableMessage } from '../publication/offer-queue.ts';
 
 /** Once a requester has this many pending responses, its further requests are not read. */
 const MAX_COUNT_PER_REQUESTER = 256;
-/**
- * Once all pending responses use this many bytes, requests are read only from identities that have no pending response.
- */
+/** Above this many bytes of pending responses, requests are read only from identities with no pending response. */
 const HIGH_WATER_MARK_BYTES = 16 * 1024 * 1024;
-/**
- * Once this many responses are pending, no requests are read at all. This limit is a count and not a size, so that
- * large responses to one identity can't block the other identities.
- */
+/** The hard limit on pending responses. It is a count, so that one identity's large responses cannot block others. */
 const MAX_COUNT = 4096;
 /**
- * The extra memory of a pending response, in bytes: its promises, its timer and its queue entry, plus the block of
- * Node's buffer pool that its request keeps alive.
+ * The memory overhead per pending response: its promises, timer and queue entry, plus the Node buffer pool block that
+ * its request retains.
  */
 const OVERHEAD_LENGTH = 2048 + 8192;
 
@@ -32,10 +27,7 @@ export function estimateResponseBytes(request: { readonly length: number }, resp
   return OVERHEAD_LENGTH + request.length + responseByteLength(response);
 }
 
-/**
- * The length of a response. It accepts any value, because a handler may return anything. An invalid response is
- * reported later, by the offer.
- */
+/** The length of any value that a handler returns. An invalid response is reported later, when it is offered. */
 function responseByteLength(message: unknown): number {
   if (Array.isArray(message)) {
     return message.reduce((sum, part) => sum + responseByteLength(part), 0);
@@ -62,7 +54,7 @@ export class PendingResponses<Stream extends RequesterInfo> {
     this.#length += length;
   }
 
-  /** @returns whether a stream may have become readable. */
+  /** Stops counting a response. Returns whether a throttled stream may have become readable. */
   remove(stream: Stream, length: number): boolean {
     const wasAboveHighWaterMark = this.#length >= HIGH_WATER_MARK_BYTES;
     const wasFull = adjustCount(this.#counts, stream, -1) === MAX_COUNT_PER_REQUESTER - 1;
@@ -84,7 +76,6 @@ export class PendingResponses<Stream extends RequesterInfo> {
   }
 }
 
-/** @returns the new count. */
 function adjustCount<Key>(counts: Map<Key, number>, key: Key, amount: 1 | -1): number {
   const count = (counts.get(key) ?? 0) + amount;
   if (count === 0) {

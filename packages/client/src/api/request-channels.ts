@@ -28,7 +28,6 @@ export interface RequestChannels {
   readonly responseStreamId: number;
 }
 
-/** Adds parameters to a channel. */
 export function withParameters(channel: string, parameters: Readonly<Record<string, string | number>>): string {
   const uri = ChannelUri.parse(channel);
   for (const [name, value] of Object.entries(parameters)) {
@@ -37,12 +36,7 @@ export function withParameters(channel: string, parameters: Readonly<Record<stri
   return uri.toString();
 }
 
-/**
- * Checks the channels.
- *
- * @returns whether they are IPC channels, and the channel for responses.
- * @throws ConfigurationError when a UDP channel has no response channel.
- */
+/** Validates the channels, and resolves the response channel. @throws ConfigurationError if UDP has none. */
 export function checkRequestChannels(channels: RequestChannels): { isIpc: boolean; responseChannel: string } {
   checkOptions('channels', channels, {
     requestChannel: Expect.required(Expect.text),
@@ -60,17 +54,12 @@ export function checkRequestChannels(channels: RequestChannels): { isIpc: boolea
   return { isIpc, responseChannel: responseChannel ?? requestChannel };
 }
 
-// The fast path of requests and responses. It creates no promise and no closure as long as flow control accepts the
-// message.
+// The reserved value for `offerNow`. It is a module variable, so that the fast path allocates no closure.
 
 let currentValue = 0n;
 const supplyCurrentValue = (): bigint => currentValue;
 
-/**
- * Tries to publish a message immediately.
- * @returns false if the caller must use `offerAsync` instead.
- * @throws as `offer`.
- */
+/** Tries to publish immediately. Returns false if the caller must use `offerAsync`. @throws as `offer`. */
 export function offerNow(publication: Publication, message: AwaitableMessage, reservedValue: bigint): boolean {
   currentValue = reservedValue;
   return !publication.hasPendingOffers && publication.offer(message, supplyCurrentValue) >= 0;

@@ -161,10 +161,7 @@ export class Requester {
     this.close();
   }
 
-  /**
-   * Sends a request that could not be published immediately. Until the request is sent, its timeout and its signal are
-   * handled by `offerAsync`, because the timeout error of that call says why the offer failed.
-   */
+  /** Sends a back-pressured request. `offerAsync` handles the timeout until then, because its error names the cause. */
   async #sendLater(message: AwaitableMessage, request: OutstandingRequest): Promise<void> {
     const { key, timeoutMs, signal } = request;
     const reservedValueSupplier = (): bigint => {

@@ -242,7 +242,7 @@ export class FrozenCopier {
       return value | 0;
     }
     this.heapBytes += HEAP.number;
-    const canonical = Number.isNaN(value) ? Number.NaN : value; // canonicalised because NaN bit patterns differ between CPUs
+    const canonical = Number.isNaN(value) ? Number.NaN : value; // NaN bits differ between CPUs
     float.setFloat64(0, canonical);
     this.hash = mixHashWord(mixHashWord(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
     return canonical;

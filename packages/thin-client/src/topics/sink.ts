@@ -3,9 +3,8 @@
  * A sink runs a command for each message of a topic. Each command carries a `SinkStep`, with which the members advance
  * the consumer in the same log entry. So the client holds no important state.
  *
- * Whenever the client is unsure which commands have run, it acquires the consumer's name again. That fences the
- * commands that are still in flight, and tells the client where to continue. See
- * docs/internals/typed-services.md#consumers.
+ * Whenever the client is unsure which commands have run, it reacquires the consumer. That fences the commands that are
+ * still in flight, and tells the client where to continue. See docs/internals/typed-services.md#consumers.
  */
 import { AeronError, captureAsyncContext, fail, withFields } from '@aeron/base/internal';
 import {
@@ -27,8 +26,8 @@ import { hasCode, type TopicPosition } from './topic-link.ts';
 
 const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
 /**
- * The maximum number of commands in flight. If one command fails, all later ones are wasted. So a sink first sends a
- * single command, and doubles the number after each group that succeeds.
+ * The maximum number of commands in flight. The window starts at 1 and doubles on success, because one failure
+ * invalidates all later commands.
  */
 const MAX_WINDOW_COUNT = 512;
 const MIN_WAIT_MS = 100;
@@ -37,10 +36,7 @@ const MAX_WAIT_MS = 10_000;
 const TRANSIENT_CODES = ['FENCED', 'OUT_OF_ORDER'];
 /** These errors are not caused by the message, so the sink warns and retries. */
 const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
-/**
- * Errors that need no report when the sink releases the consumer's name. Either the sink no longer holds the name, or
- * the cluster releases it when the session ends.
- */
+/** Errors to ignore on release: either the sink already lost the consumer, or the end of the session releases it. */
 const RELEASED_CODES = [
   ...TRANSIENT_CODES,
   ...WAITING_CODES,
@@ -61,10 +57,7 @@ export interface SinkOptions<Value> {
    * `errorHandler` gets a warning.
    */
   readonly onRejected?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
-  /**
-   * Stops the sink. The promise of `sink` resolves when the commands in flight have completed. Another instance can
-   * then take over.
-   */
+  /** Stops the sink, so that another instance can take over. `sink` resolves when its in-flight commands complete. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -156,10 +149,7 @@ class Sink {
     }
   }
 
-  /**
-   * Tries to acquire the consumer's name. If that succeeds, this method sends commands until an error occurs. If
-   * another instance holds the name, the method only waits until the name is free.
-   */
+  /** Acquires the consumer and sends commands until an error occurs, or waits until another instance releases it. */
   async #serve(): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, from, signal } = this.#params;
@@ -199,12 +189,7 @@ class Sink {
     }
   }
 
-  /**
-   * Sends one command for each message.
-   *
-   * @returns the offset after the messages.
-   * @throws the error of the first message that is not done.
-   */
+  /** Sends one command per message, and returns the next offset. @throws the first unprocessed message's error. */
   async #send(messages: readonly Message[], epoch: number, firstOffset: number): Promise<number> {
     const { link } = this.#source;
     const { name, schema } = this.#target;
@@ -228,11 +213,7 @@ class Sink {
     return to;
   }
 
-  /**
-   * Handles the failure of a message's command. If the service rejected the command, the message counts as done.
-   *
-   * @throws for every other error, because the message is then not done.
-   */
+  /** Handles a failed command. A rejection by the service counts as processed, and any other error is rethrown. */
   async #onError(error: CallError, message: Message): Promise<void> {
     const { topic, consumer } = this.#named;
     const { code, outcome } = error;
@@ -258,15 +239,14 @@ class Sink {
     try {
       await this.#inContext(() => onRejected(error, message));
     } catch (cause) {
-      // The error is wrapped, so that it is not mistaken for an error of the sink's own calls, after which the sink
-      // would continue.
+      // Wrap the error, so that it is not mistaken for a retriable error from the sink's own calls.
       throw new AeronError('CLUSTER', withFields`onRejected threw: offset=${offset}: ${errorMessageOf(cause)}`, {
         cause,
       });
     }
   }
 
-  /** @throws the error, unless the sink can continue. */
+  /** Backs off after a retriable error, and rethrows any other error. */
   async #recoverFrom(error: CallError): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, signal } = this.#params;
@@ -279,7 +259,7 @@ class Sink {
     if (WAITING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
       this.#warnedCode = error.code;
       const details = withFields`topic=${topic} consumer=${consumer} code=${error.code}`;
-      // The message of INCARNATION_CHANGED is replaced, because its advice is for loops that end, and a sink continues.
+      // Replace the message of INCARNATION_CHANGED, because its advice does not apply to a sink, which continues.
       const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
       this.#source.link.warn(
         'SINK_INTERRUPTED',
@@ -304,10 +284,7 @@ class Sink {
     );
   }
 
-  /**
-   * Releases the consumer's name. The command that does this also stores an offset, which must be the final one. So the
-   * sink first acquires a new epoch, after which no command that is still in flight can move the consumer.
-   */
+  /** Commits the final offset and releases the consumer. It first acquires a new epoch, to fence in-flight commands. */
   async #release(error: string | null): Promise<void> {
     const acquired = await this.#acquire(null);
     if (acquired !== null) {

@@ -41,29 +41,20 @@ import {
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type CallOptions, type Calls, invalid, resultOf, type SendRequestOptions } from '../session/calls.ts';
 
-/**
- * When a client, a loop or a worker stops, it waits this long for the cluster to acknowledge its published messages,
- * positions and results.
- */
+/** How long a stopping client, loop or worker waits for acknowledgement of its messages, positions and results. */
 const LINGER_MS = 5000;
 const DEFAULT_GRACE_MS = 5000;
 const FULL_DISK_WAIT_MS = 1000;
-/**
- * The loops of one client share this budget for the bytes that they request. It bounds the memory that the leader may
- * need for the client's reads.
- */
+/** The total bytes that a client's loops may request. It bounds the leader's memory for the client's reads. */
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
 const BATCHES_PER_PUBLISH = 4;
 /** The bytes that a publish command needs besides its records, for its fields and the name of the topic. */
 const PUBLISH_OVERHEAD_LENGTH = 1024;
-/**
- * How long to wait before retrying a read of messages that are being repaired. A member usually fetches a corrupt batch
- * from another member within a few such waits, and gives up after some seconds.
- */
+/** The retry delay for a read of messages under repair. A repair usually takes a few such delays. */
 const REPAIR_WAIT_MS = 100;
-/** A start time may be this far in the future, because it may come from a machine whose clock is a little ahead. */
+/** The allowed clock skew: how far in the future a start time may be. */
 const FUTURE_SLACK_MS = 1000;
 
 /**
@@ -86,21 +77,15 @@ export class TopicLink {
   /** The bytes of messages that fit one request or response. */
   readonly batchLength: number;
   readonly origin: InstanceOrigin;
-  /**
-   * Functions that each stop one worker or consumer. If that worker or consumer still has running handlers, the
-   * function returns a promise to await.
-   */
+  /** The stop function of each worker and consumer. It returns a promise if handlers are still running. */
   readonly handlers = new Set<() => Promise<unknown> | undefined>();
-  /**
-   * Functions to run before the client closes. Each sends messages, positions or results that the cluster does not have
-   * yet.
-   */
+  /** Functions that flush unsent messages, positions or results before the client closes. */
   readonly beforeClose = new Set<() => Promise<unknown>>();
   /** Maps each command method of the client to the name and the schema of the service's command. */
   readonly commands = new Map<unknown, { readonly name: string; readonly schema: Schema }>();
   isClosing = false;
   loopCount = 0;
-  /** When the last session ended. At that point the cluster releases the consumer names that the session held. */
+  /** When the last session closed, at which point the cluster released the consumers that the session held. */
   sessionLostMs = Number.NEGATIVE_INFINITY;
   readonly #transport: CallTransport;
   #lastReader = 0;
@@ -119,18 +104,15 @@ export class TopicLink {
     });
   }
 
-  /**
-   * The number of bytes that one read asks for. Reads are large, because each costs the leader a round trip to its
-   * followers. The leader returns less if its stream to the client requires that.
-   */
+  /** The maximum bytes per read. Reads are large, because each costs the leader a round trip to its followers. */
   get readLength(): number {
     const loopLength = Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
     return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
   }
 
   /**
-   * The maximum bytes of records in one publish command. Commands are large, because the fixed cost of a log entry is
-   * about that of 100 KiB of data.
+   * The maximum bytes of records per publish command. It is large, because a log entry costs as much as 100 KiB of
+   * data.
    */
   get publishLength(): number {
     const requestLength = this.#transport.maxRequestBytes();
@@ -152,7 +134,7 @@ export class TopicLink {
     return this.host.turns.yieldIfDue();
   }
 
-  /** @returns a function that cancels the timer. */
+  /** Starts a timer, and returns a function that cancels it. */
   after(delayMs: number, run: () => void): () => void {
     return this.host.after(Math.min(Math.max(0, delayMs), 2 ** 31 - 1), run);
   }
@@ -176,10 +158,7 @@ export class TopicLink {
     return ended;
   }
 
-  /**
-   * Sends a command that reports finished work. While the cluster's disk is full, the command is retried for as long as
-   * `isWanted` returns true.
-   */
+  /** Sends a command that reports finished work. It retries DISK_FULL for as long as the callback returns true. */
   async sendResult<Name extends BuiltInCommand>(
     name: Name,
     input: CallInput<Name>,
@@ -207,7 +186,7 @@ export class TopicLink {
     }
   }
 
-  /** @throws CallError READ_ONLY at a standby. */
+  /** Throws CallError READ_ONLY if the client is connected to a standby. */
   requireLeader(what: string): void {
     if (this.isStandby) {
       resultOf(what, { code: 'READ_ONLY', message: '' }, 'not-applied');
@@ -224,10 +203,7 @@ export class TopicLink {
     return resultCodecOf(name).unpack(result);
   }
 
-  /**
-   * Sends a built-in query. If the member is repairing messages that the query needs, this waits and retries. The
-   * client reports nothing, because the member reports the corruption itself.
-   */
+  /** Sends a built-in query, and silently retries while the member repairs the messages that it needs. */
   async query<Name extends BuiltInQuery>(
     name: Name,
     input: CallInput<Name>,
@@ -249,10 +225,7 @@ export class TopicLink {
     return new Promise((resolve) => this.after(REPAIR_WAIT_MS, resolve));
   }
 
-  /**
-   * Resolves a time, an age or a checkpoint to an offset with a query. A command can't do that itself, because commands
-   * never read files.
-   */
+  /** Resolves a time, an age or a checkpoint to an offset. This takes a query, because commands never read files. */
   async locate(topic: string, from: StartOrAge, options?: SendRequestOptions): Promise<KnownStart> {
     return isKnown(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
   }
@@ -291,17 +264,14 @@ export class TopicLink {
     return resultCodecOf(name).unpack(fields);
   }
 
-  /**
-   * Tells the leader to discard a loop. A failure is ignored: either the leader is gone, or it discards the loop when
-   * the session ends.
-   */
+  /** Cancels a reader on the leader. Errors are ignored, because the reader is also discarded when the session ends. */
   stop(reader: number): void {
     if (!this.isStandby && !this.isClosing) {
       this.query('aeron.stop', { reader }).catch(() => undefined);
     }
   }
 
-  /** All rows of a paginated list. */
+  /** Fetches all rows of a paginated list. */
   async pages<Row>(
     page: (cursor: CallInput<'aeron.topics'>) => Promise<readonly Row[]>,
     keyOf: (row: Row) => string,
@@ -338,10 +308,7 @@ export class TopicLink {
     };
   }
 
-  /**
-   * Waits for `pending`, but for at most `limitMs`. Use it for calls that only report finished work, so that the
-   * process can exit even while the cluster has no leader.
-   */
+  /** Waits for `pending` for at most `limitMs`, so that the process can exit even while the cluster has no leader. */
   async linger(pending: Promise<unknown>, limitMs = LINGER_MS): Promise<void> {
     let cancel = (): void => undefined;
     const overdue = new Promise<void>((resolve) => {
@@ -350,7 +317,7 @@ export class TopicLink {
     await Promise.race([pending, overdue]).finally(cancel);
   }
 
-  /** @returns what to await before the client closes; undefined if there is nothing. */
+  /** Stops all handlers and flushes their results. Returns undefined if there is nothing to wait for. */
   finish(grace: Duration = DEFAULT_GRACE_MS): Promise<void> | undefined {
     const graceMs = boundedMs('grace', grace, 0);
     this.isClosing = true;

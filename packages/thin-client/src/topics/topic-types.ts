@@ -21,26 +21,23 @@ import type { TopicPosition } from './topic-link.ts';
 
 /** The settings of a topic. Null removes a limit. */
 export interface TopicSettingsOptions {
-  /** Messages are deleted at this age, or up to a sixteenth later. At least 1 s. Default: never. */
+  /** The retention time, at least 1 s. Deletion may be late by up to 1/16 of this time. Default: unlimited. */
   readonly maxAge?: Duration | null | undefined;
-  /** Beyond this size, the oldest eighth of the topic is deleted. At least 1 MiB. Default: no limit. */
+  /** The size limit, at least 1 MiB. When it is exceeded, the oldest 1/8 of the topic is deleted. Default: none. */
   readonly maxBytes?: Size | null | undefined;
   /**
    * Keeps messages, however old they are, until every named consumer has handled them. If the kept messages fill the
    * topic to `maxBytes`, publishing fails.
    */
   readonly keepUnread?: boolean | undefined;
-  /** The minimum time for which the topic remembers a message's `id`, to drop duplicates; default 2 minutes. */
+  /** The minimum time for which messages are deduplicated by `id`; default 2 minutes. */
   readonly duplicateWindow?: Duration | undefined;
   /**
    * The kind of messages that the topic accepts. It rejects others, because its readers could not decode them. Default:
    * the encoding of the first message.
    */
   readonly encoding?: TopicEncoding | undefined;
-  /**
-   * The topic's ACLs, which list the callers that have each permission. An ACL that is left out stays as it is, and
-   * null removes it.
-   */
+  /** The callers that have each permission. An omitted ACL is unchanged, and null removes an ACL. */
   readonly access?: TopicAccess | undefined;
 }
 
@@ -58,13 +55,13 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
    * set the encoding.
    */
   readonly encoding?: TopicEncoding | null | undefined;
-  /** With false, a topic that does not exist is an error. Default: true, unless `owner` is given. */
+  /** Whether to create the topic if it does not exist. Default: true, unless `owner` is given. */
   readonly create?: boolean | undefined;
   /**
    * The caller that must own the topic. This matters because an owner can read all messages and change the ACLs.
    *
-   * Without this option, a topic that another client owns is rejected in two cases. The first is that you pass
-   * `access`. The second is that this call could have created the topic, but the other client used the name first.
+   * Without this option, another client's topic is rejected only if you pass `access`, or if this call could have
+   * created the topic but the other client created it first.
    */
   readonly owner?: string | undefined;
 }
@@ -72,9 +69,9 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
 /** The options of `publish`. */
 export interface PublishOptions extends MessageOptions, CallOptions {}
 
-/** The options that all loops have. */
+/** The options common to all `read` and `consume` loops. */
 export interface LoopOptions<Name = never> {
-  /** For the events of a service: only those with these names, at most 64. The others are not sent. */
+  /** Filters a service's events by name, on the server. At most 64 names. */
   readonly only?: readonly Name[] | undefined;
   /** Stops the loop, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
@@ -82,9 +79,9 @@ export interface LoopOptions<Name = never> {
 
 /** The options of `read`. */
 export interface ReadOptions<Name = never> extends LoopOptions<Name> {
-  /** Default: `start`. */
+  /** The position at which the loop starts. Default: `start`. */
   readonly from?: TopicPosition | undefined;
-  /** The loop ends before this position. Default: it continues with new messages. */
+  /** The exclusive end position. By default, the loop keeps waiting for new messages. */
   readonly end?: TopicPosition | undefined;
 }
 
@@ -94,11 +91,11 @@ export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
   readonly from?: Exclude<TopicPosition, string> | 'start' | 'now' | undefined;
   /**
    * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. The
-   * function is called each time that this instance acquires the consumer's name, and its result replaces the position
-   * stored in the cluster.
+   * function is called each time that this instance acquires the consumer, and its result replaces the position stored
+   * in the cluster.
    *
-   * A later instance gets a higher `epoch`. To lock out earlier instances, store the epoch in this function, and check
-   * it in each transaction.
+   * A later instance gets a higher `epoch`. To fence earlier instances, store the epoch in this function, and check it
+   * in each transaction.
    */
   readonly checkpoint?:
     | ((acquired: { readonly epoch: number }) => Promise<string | null | undefined> | string | null | undefined)
@@ -123,12 +120,9 @@ export interface WorkOptions {
   readonly maxDeliveries?: number | undefined;
   /** The retry delay after the first failure; default 1 s. It doubles with each further failure, and has jitter. */
   readonly backoff?: Duration | undefined;
-  /** The maximum retry delay; default 5 minutes, or 16 times `backoff` if that is more. */
+  /** The maximum retry delay. Default: the greater of 5 minutes and 16 times `backoff`. */
   readonly maxBackoff?: Duration | undefined;
-  /**
-   * Called for each failed delivery, and so for each redelivery of a message. By default, the client's `errorHandler`
-   * gets the error.
-   */
+  /** Called for each failed delivery. By default, the client's `errorHandler` gets the error. */
   readonly onError?: ((error: unknown, delivery: FailedDelivery) => void) | undefined;
   /** Stops the worker. It takes no more messages, and `work` resolves when the running handlers have finished. */
   readonly signal?: AbortSignal | undefined;
@@ -143,10 +137,7 @@ export type NameOf<Body> = Body extends { readonly name: infer Name } ? Name : n
  */
 export type Only<Body, Name> = Body extends { readonly name: unknown } ? Extract<Body, { readonly name: Name }> : Body;
 
-/**
- * Handles a message of a shared consumer. The message is done if the handler returns, and has failed if the handler
- * throws.
- */
+/** Handles a message of a shared consumer. Returning acknowledges the message, and throwing fails the delivery. */
 export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unknown;
 
 /**
@@ -157,31 +148,31 @@ export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unk
 export interface ReadableTopic<Body> {
   readonly name: string;
   /**
-   * The messages in order, without a gap. The cluster stores nothing about this loop.
+   * Yields the messages in order, without gaps. The cluster does not store the loop's position.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, MESSAGES_DELETED, MESSAGES_CORRUPT, INVALID_VALUE, INCARNATION_CHANGED.
    */
   read<Name extends NameOf<Body> = NameOf<Body>>(
     options?: ReadOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
-  /** Like `read`, but each step has all messages that have arrived together, and at least one. @throws as `read`. */
+  /** Like `read`, but yields non-empty arrays of the messages that arrived together. @throws as `read`. */
   readBatches<Name extends NameOf<Body> = NameOf<Body>>(
     options?: ReadOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>[], void>;
   /**
-   * The newest message; undefined if there is none.
+   * Returns the newest message, or undefined if the topic is empty.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   last(options?: CallOptions): Promise<Stored<Body> | undefined>;
   /**
-   * The topic's settings, offsets and size.
+   * Returns the topic's settings, offsets and size.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   info(options?: CallOptions): Promise<TopicInfo>;
   /**
-   * The topic's named consumers, with their lag.
+   * Lists the topic's named consumers, with their lag.
    *
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
@@ -191,9 +182,9 @@ export interface ReadableTopic<Body> {
 /** The calls for named consumers. */
 export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /**
-   * Yields the messages in order, to the one instance that holds the consumer's name. Other instances wait, and one of
-   * them takes over when the active instance stops. A message is done when the loop asks for the next one. After a
-   * crash, the last messages can be redelivered.
+   * Yields the messages in order, to the consumer's one active instance. Other instances wait, and one of them takes
+   * over when the active instance stops. A message is acknowledged when the loop requests the next one. After a crash,
+   * the last messages can be redelivered.
    *
    * @throws CallError FENCED, UNKNOWN_CONSUMER; otherwise as `read`.
    */
@@ -201,11 +192,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     consumer: string,
     options?: ConsumeOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
-  /**
-   * Like `consume`, but yields arrays. Each array holds the messages that have arrived together, and is never empty.
-   *
-   * @throws as `consume`.
-   */
+  /** Like `consume`, but yields non-empty arrays of the messages that arrived together. @throws as `consume`. */
   consumeBatches<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
     options?: ConsumeOptions<Name>,
@@ -218,11 +205,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    * message.
    */
   work(consumer: string, handle: WorkHandler<Body>): Promise<void>;
-  /**
-   * Like `work(consumer, handle)`, but takes options for concurrency, deadlines and retries.
-   *
-   * @throws as without options.
-   */
+  /** Like `work(consumer, handle)`, with options for concurrency, deadlines and retries. @throws as that overload. */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
   /**
    * Moves a consumer to another position in the topic. Its running instances continue from there.
@@ -274,7 +257,7 @@ export interface ManagedTopic {
   delete(options?: CallOptions): Promise<Deletion>;
 }
 
-/** The contents of a dead letter. One that does not fit the schema has `invalid` in place of its value. */
+/** The contents of a dead letter. If it does not match the schema, it has `invalid` instead of a value. */
 export type DeadLetter<Body> =
   Body extends Contents<unknown>
     ?
@@ -301,15 +284,16 @@ export interface Topic<Output = Bytes, Input = Uint8Array | string>
    * `orders.sink('intake', client.place)`. One instance is active, and the others wait. It continues through failovers
    * and restores, and resolves when the signal has fired or the client is closed.
    *
-   * @throws CallError if the command can't run for a message, whose offset is then in `data`. That message is not done.
+   * @throws CallError if the command can't run for a message, whose offset is then in `data`. The consumer does not
+   * advance past that message.
    */
   sink(consumer: string, command: (input: Output) => Promise<unknown>, options?: SinkOptions<Output>): Promise<void>;
 }
 
-/** A message of a topic, as a loop gets it. */
+/** A topic message, as `read` and `consume` yield it. */
 export type Message<Value = Bytes> = Stored<Contents<Value>>;
 
-/** A message of a topic, as the handler of a worker gets it. */
+/** A topic message, as a worker's handler receives it. */
 export type WorkMessage<Value = Bytes> = MessageInfo & Contents<Value> & Delivered;
 
 /** The calls for topics. A client has them if its service supports topics. */
@@ -326,7 +310,7 @@ export interface TopicCalls {
     options?: TopicOptions<S>,
   ): Promise<S extends Schema ? Topic<OutputOf<S>, InputOf<S>> : Topic>;
   /**
-   * The topics that this client may use, sorted by name.
+   * Lists the topics that this client may use, sorted by name.
    *
    * @throws CallError with a code that any call can have, such as TIMEOUT or CLOSED.
    */

@@ -270,10 +270,7 @@ class TopicHandle {
   }
 }
 
-/**
- * Parses the option `from` of a consumer. A checkpoint is rejected, because one that was read at application startup is
- * out of date by the time that this instance takes over.
- */
+/** Parses a consumer's `from` option. It rejects a checkpoint, which could be stale when this instance takes over. */
 function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
   const start = parseStart(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
@@ -284,10 +281,7 @@ function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
   return start;
 }
 
-/**
- * Throws FORBIDDEN if the topic has an unexpected owner. Otherwise an application could send its messages to an unknown
- * caller that was merely the first to use the topic's name.
- */
+/** Throws FORBIDDEN if the topic has an unexpected owner, who could have squatted the name to read the messages. */
 export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
   const expectsOwn = access !== undefined || (create && ownership === 'contested');
   if (owner === undefined ? expectsOwn && ownership !== 'trusted' : owner !== info.owner) {

@@ -25,10 +25,7 @@ import type { InFlightMessage } from './delivery.ts';
 import { type Source, untilAborted } from './reading.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/**
- * A lease lasts this much longer than the deadline, so that the worker can report a missed deadline before the lease
- * expires.
- */
+/** How much a lease outlasts the deadline, so that the worker can report a missed deadline before the lease expires. */
 export const LEASE_SLACK_MS = 1000;
 /** Upper bounds for encoded lengths in a report: of a message id, and of any other entry without its error message. */
 const ID_LENGTH = 9;
@@ -44,10 +41,10 @@ export interface Membership {
 }
 
 export interface WorkerListener {
-  /** Called when a take is being sent. @returns the credit that the take gives. */
+  /** Called before an `aeron.take` command is sent. Returns the flow-control credit to include in it. */
   onTake(): Pick<Credit, 'concurrency' | 'prefetchCount' | 'keyBatchLength'>;
   onLeased(leased: Leased): void;
-  /** Called when a take gets its response. All leases that had not yet expired now last until `endMs`. */
+  /** Called when `aeron.take` is acknowledged. All unexpired leases now last until `endMs`. */
   onRenewed(endMs: number): void;
   /** Called when a call gets its response. */
   onProgress(): void;
@@ -55,7 +52,7 @@ export interface WorkerListener {
 }
 
 interface Extension extends ExtendedMessage {
-  /** Receives the time from which the extension counts, or undefined if the worker has lost the message. */
+  /** Resolves with the start time of the extension, or with undefined if the worker lost the message. */
   readonly resolve: (sentMs: number | undefined) => void;
 }
 
@@ -64,11 +61,11 @@ type IdList = { readonly lease: number; readonly ids: number[] }[];
 export class WorkerLink {
   /** The number of commands that await a response. */
   pendingCount = 0;
-  /** Whether a take must be sent even if there are no results to report. */
+  /** Whether `aeron.take` must be sent even if there are no results to report. */
   needsTake = false;
-  /** When the leases were last renewed, assuming that the last take reaches the cluster. */
+  /** When the leases were last renewed, assuming that the last `aeron.take` reaches the cluster. */
   renewedMs = 0;
-  /** The duration of the last take. */
+  /** The round-trip time of the last `aeron.take`. */
   requestMs = 0;
   readonly #source: Source;
   readonly #params: Membership;
@@ -81,14 +78,11 @@ export class WorkerLink {
   readonly #released: IdList = [];
   readonly #failed: FailedMessage[] = [];
   readonly #extended: Extension[] = [];
-  /** Whether takes can be sent. */
+  /** Whether the worker has joined and not yet closed, so that it can send commands. */
   #isOpen = false;
   #received = 0;
   #reader: number | undefined;
-  /**
-   * The maximum length of a lease that this worker asks for. It is lowered if a whole lease did not fit into the
-   * leader's response.
-   */
+  /** The maximum lease size to request. It is lowered when a lease does not fit into the leader's response. */
   #maxBytes = NO_TIMEOUT;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
@@ -157,7 +151,7 @@ export class WorkerLink {
     }
   }
 
-  /** Stops receiving leases. If a lease is still in flight to this worker, the next take releases it. */
+  /** Stops receiving leases. The next `aeron.take` releases any lease that is still in flight to this worker. */
   stop(): void {
     if (!this.#stopping.signal.aborted) {
       this.#stopping.abort();
@@ -168,7 +162,7 @@ export class WorkerLink {
     }
   }
 
-  /** Stops sending. */
+  /** Stops sending commands, and cancels the pending lease extensions. */
   close(): void {
     this.#isOpen = false;
     for (const { resolve } of this.#extended.splice(0)) {
@@ -188,7 +182,7 @@ export class WorkerLink {
     this.#failed.push({ lease: batch.lease, id, ...info });
   }
 
-  /** @returns the time from which the duration counts; undefined if the worker must not continue with the message. */
+  /** Queues a lease extension. Resolves with its start time, or with undefined if the worker lost the message. */
   extend({ batch, id }: InFlightMessage, durationMs: number, isIsolated: boolean): Promise<number | undefined> {
     return new Promise((resolve) => {
       this.#extended.push({ lease: batch.lease, id, durationMs: withSlack(durationMs), isIsolated, resolve });
@@ -199,8 +193,8 @@ export class WorkerLink {
   }
 
   /**
-   * Marks a message as done, and stores what its handler has published, in one command. The command is separate from
-   * the takes, so that a rejection affects no other message.
+   * Atomically acknowledges a message and appends its handler's output. This is a separate command from `aeron.take`,
+   * so that a rejection affects no other message.
    */
   finish({ batch, id, outputs, followsSimpleAck }: InFlightMessage, onRejected: (error: CallError) => void): void {
     while (followsSimpleAck && this.#isOpen && this.#done.length > 0) {
@@ -217,7 +211,7 @@ export class WorkerLink {
     const { link } = this.#source;
     const capacity = { length: link.batchLength };
     const done = takeIds(this.#done, capacity);
-    // Failures are reported only after all done messages, because the cluster must get the results of a key in order.
+    // Report failures only after all acknowledgements, because the cluster must get a key's results in order.
     const failed = this.#done.length > 0 ? [] : takeEntries(this.#failed, capacity, ({ error }) => 3 * error.length);
     const extended = takeEntries(this.#extended, capacity, () => 0);
     const sentMs = Math.floor(link.nowMs());

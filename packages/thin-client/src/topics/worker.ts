@@ -23,17 +23,11 @@ import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/**
- * Limits prefetching. A worker prefetches as many messages as it can handle during one request to the cluster. If a
- * request takes longer than this time, the worker prefetches only for this time.
- */
+/** A worker prefetches as many messages as it can handle in one round trip, with the round trip capped at this time. */
 const MAX_PREFETCH_MS = 20;
-/**
- * A message whose handler has not started is released after this time, or after a quarter of the deadline if that is
- * shorter.
- */
+/** How long a message may stay queued before it is released, unless a quarter of the deadline is shorter. */
 const MAX_QUEUED_MS = 1000;
-/** A busy worker collects its results for at most this long, whether or not its earlier takes got responses. */
+/** The maximum time for which a busy worker batches results before it reports them. */
 const REPORT_MS = 20;
 const MAX_PENDING_COUNT = 2;
 /** A timer that is this late shows that the event loop was blocked, perhaps by the handler of another message. */
@@ -41,10 +35,7 @@ const BLOCKED_MS = 250;
 /** The weight of the latest handler call in the moving average of handler durations. */
 const SMOOTHING = 0.1;
 const MIN_HANDLER_MS = 0.001;
-/**
- * The error messages for messages that are redelivered for a reason that no earlier worker could report. The worker
- * that gets such a message reports the reason instead.
- */
+/** The error texts for redeliveries that the previous worker could not report. The next worker reports them. */
 const UNREPORTED: Partial<Record<RedeliveryReason, string>> = {
   lost: 'its worker crashed, or was stalled or disconnected for longer than the deadline',
   order: 'an earlier message with the same key had to be redelivered',
@@ -81,17 +72,14 @@ export class Worker implements WorkerListener, DeliveryHost {
   readonly #possiblePoisons = new Set<InFlightMessage>();
   /** The handlers that have returned a promise, and are not overdue. */
   readonly #running = new Set<InFlightMessage>();
-  /**
-   * The number of concurrency slots that are reserved for a possible poison message, and so are closed to other
-   * messages.
-   */
+  /** The number of concurrency slots that are reserved for a possible poison message. */
   #reservedCount = 0;
   /** The conditions that `#until` waits for, each with the function that resolves its promise. */
   readonly #waits = new Map<() => boolean, () => void>();
   #handlerMs = NO_TIMEOUT;
-  /** When the worker's leases end. Each acknowledged take renews all leases, and so moves this time forward. */
+  /** When the worker's leases expire. Each acknowledged `aeron.take` renews them all. */
   #leaseEndMs = 0;
-  /** When the worker began to collect the results that it has not yet sent. */
+  /** When the current batch of unreported results was started. */
   #collectingMs = 0;
   #isScheduled = false;
   #isYielding = false;
@@ -119,8 +107,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#stop();
       return this.#running.size > 0 || this.#isStarting ? handled : undefined;
     };
-    // The message of a handler that still runs is not released. It keeps its lease, so no other worker gets it before
-    // the deadline.
+    // A message whose handler is still running keeps its lease, so that no other worker gets it before the deadline.
     const finish = (): Promise<void> => {
       this.#stop();
       this.#running.forEach((inFlight) => void this.#giveUp(inFlight, 'its client was closed'));
@@ -228,7 +215,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#leaseEndMs = Math.max(this.#leaseEndMs, endMs);
   }
 
-  /** Schedules `#step` after the pending microtasks, so that results that arrive together share one take. */
+  /** Schedules `#step` after the pending microtasks, so that concurrent results share one `aeron.take`. */
   onProgress(): void {
     if (!this.#isScheduled) {
       this.#isScheduled = true;
@@ -347,7 +334,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     return hasStarted;
   }
 
-  /** @returns the time after the call of the handler. */
+  /** Starts a message's handler, and returns the time at which the handler returned. */
   #begin(inFlight: InFlightMessage, startMs: number): number {
     const { link, topic, decode } = this.#source;
     const { consumer, handle, deadlineMs } = this.#params;
@@ -393,10 +380,8 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /**
-   * Records the result of a handler. A success counts even after the deadline. A late failure is ignored, because the
-   * missed deadline was already reported as a failure.
-   *
-   * @returns the current time.
+   * Records a handler's result and returns the current time. A late success counts, but a late failure is ignored,
+   * because the missed deadline was already reported.
    */
   #end(inFlight: InFlightMessage, startMs: number): number {
     const { choice, follower, outputs } = inFlight;
@@ -509,11 +494,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.onProgress();
   }
 
-  /**
-   * Releases the messages that arrived at or before `limitMs` and whose handlers have not started.
-   *
-   * @returns the arrival time of the oldest waiting message that remains.
-   */
+  /** Releases queued messages that arrived at or before `limitMs`. Returns the oldest remaining arrival time. */
   #releaseOlderThan(limitMs: number): number {
     let oldestMs = NO_TIMEOUT;
     const keeps = (inFlight: InFlightMessage): boolean => {
@@ -549,10 +530,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#notify(inFlight, error, reason, reason !== 'rejected' && (next === 'never' || inFlight.isLast));
   }
 
-  /**
-   * Abandons a running message whose lease is lost. No error is reported here, because the message is not at fault. The
-   * worker that gets it next reports the redelivery.
-   */
+  /** Abandons a running message whose lease expired. The worker that receives it next reports the redelivery. */
   #loseLease(inFlight: InFlightMessage): void {
     if (this.#running.has(inFlight)) {
       this.#giveUp(inFlight, 'its worker stalled or lost its connection');
@@ -584,11 +562,9 @@ export class Worker implements WorkerListener, DeliveryHost {
       }
       const consequence = isLast ? 'it becomes a dead letter' : 'it will be redelivered';
       const details = withFields`topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
-      // The limit is shown only if it applies. Some deliveries do not count towards it, such as those whose result was
-      // rejected.
+      // Show `maxDeliveries` only if it applies. Some deliveries, such as those with rejected output, do not count.
       const limit = reason === 'rejected' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
-      // Control characters are escaped. An error often quotes the response of an untrusted server, which must not be
-      // able to add lines to a log.
+      // Escape control characters to prevent log injection, because an error may quote an untrusted server's response.
       const cause = printable(formatHandlerError(error));
       const text =
         reason in UNREPORTED
@@ -615,10 +591,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     });
   }
 
-  /**
-   * Starts stopping the worker. The queued messages are released only in the next `#step`, because a handler may call
-   * this method while the worker is still looping over the queue.
-   */
+  /** Stops the worker. The next `#step` releases queued messages, because a handler may call this during iteration. */
   #stop(): void {
     this.#isStopping = true;
     this.#calls.stop();

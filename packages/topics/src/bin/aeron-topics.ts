@@ -22,9 +22,8 @@ import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '
 const PROGRESS_INTERVAL_MS = 2000;
 const CONNECTION_OPTIONS: readonly OptionName[] = ['members', 'standby', 'securityKeyFile', 'securityPeersFile'];
 /**
- * Executables of other packages that aeron-topics also offers as commands. The user may have no other way to run them,
- * because a global installation or pnpm puts only this package's executables on the path. Each is loaded when it is
- * called, so that a member does not hold its code.
+ * Other packages' executables that aeron-topics offers as subcommands, because a global install or pnpm does not put
+ * them on the PATH. They are loaded lazily, to save memory on members.
  */
 const OTHER_COMMANDS: readonly { readonly name: string; load(): Promise<Program> }[] = [
   { name: 'cluster-tool', load: async () => (await import('@aeron/cluster/internal-tool')).clusterToolProgram },
@@ -122,10 +121,7 @@ async function runOnBackup({ resolve, signal, sources, has }: Call, name: string
   );
 }
 
-/**
- * Turns INVALID_INPUT into a usage error, because the values of some command-line options are checked only by the
- * client.
- */
+/** Turns INVALID_INPUT into a usage error, because only the client validates some command-line options. */
 function asUsageError(error: unknown): never {
   throw error instanceof CallError && error.code === 'INVALID_INPUT'
     ? new ConfigurationError(error.message, { cause: error })
@@ -157,10 +153,7 @@ async function runServer({ signal, sources, logger, programLogger }: Call, setti
   return undefined;
 }
 
-/**
- * Reads the token from a file or from the environment. There is no option for the token itself, because other users of
- * the machine can read a command line.
- */
+/** Reads the token from a file or the environment. It is never an argument, because other users could see that. */
 function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   if (tokenFile === undefined) {
     return process.env['AERON_TOKEN'] || undefined;

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The topic server is a typed service that has topics and nothing else. See docs/internals/typed-services.md#topics.
- */
+/** The topic server: a typed service that has only topics. See docs/internals/typed-services.md#topics. */
 import type { ClusteredService } from '@aeron/cluster';
 import {
   type ClientBase,
@@ -46,7 +44,7 @@ export interface TopicServer extends Omit<ServedMember<Shape>, 'connect'> {
 
 /** The options of {@link serve}. */
 export interface TopicServerOptions extends Omit<ServeOptions, 'directory'> {
-  /** Holds all data of this member; default `aeron-topics-data`. Each member needs its own. */
+  /** The member's data directory, which must not be shared; default `aeron-topics-data`. */
   readonly directory?: string | undefined;
 }
 

@@ -17,7 +17,7 @@ interface BackupCall extends Pick<ClusterToolOptions, 'isJson' | 'properties' | 
 }
 
 interface BackupCommand extends Command {
-  /** @returns the exit code. */
+  /** Runs the command, and returns its exit code. */
   run(call: BackupCall, backupDirectory: string): Promise<number>;
 }
 
@@ -115,7 +115,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   },
 };
 
-/** Loads cluster-tool only now, so that a member does not hold its code. */
+/** Runs a cluster-tool command. The tool is loaded lazily, to save memory on members. */
 async function runTool(path: string, options: ClusterToolOptions, command: string, ...args: string[]): Promise<number> {
   const { ClusterTool } = await import('@aeron/cluster');
   return new ClusterTool(path, options).run(command, ...args);

@@ -27,10 +27,7 @@ import type { OptionName, ToolSettings } from './tool-settings.ts';
 const TAIL_COUNT = 10;
 /** The maximum number of input lines that are published but not yet acknowledged. */
 const PUBLISH_WINDOW = 1000;
-/**
- * A schema that accepts every value. A value that was published with a schema arrives decoded, and any other value
- * arrives as bytes.
- */
+/** Accepts every value. Values published with a schema are decoded, and all others arrive as bytes. */
 const ANY: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 const TOPIC_OPTIONS: readonly OptionName[] = [
   'maxAge',
@@ -55,7 +52,7 @@ export interface ToolCall {
   /** The lines of standard input. */
   readonly input: () => AsyncIterable<string>;
   readonly print: (lines: readonly string[]) => Promise<void>;
-  /** Prints at most one line in 2 s. */
+  /** Prints a progress line, at most once every 2 s. */
   readonly showProgress: (text: string) => void;
   readonly warn: (text: string) => void;
 }
@@ -365,8 +362,7 @@ async function create(call: ToolCall, name: string): Promise<void> {
       withFields`the topic already exists with different settings: ${details}. Use aeron-topics configure`,
     );
   }
-  // `configure` marks the settings as chosen by an operator. FORBIDDEN is ignored, because the topic already has the
-  // requested settings.
+  // `configure` marks the settings as set by an operator. Ignore FORBIDDEN, because the values already match.
   if (Object.keys(wanted).length > 0) {
     await topic.configure(settings, { signal }).catch((error) => error.code === 'FORBIDDEN' || Promise.reject(error));
   }
@@ -374,9 +370,8 @@ async function create(call: ToolCall, name: string): Promise<void> {
 }
 
 /**
- * Shows a topic's settings. It warns if a single publisher would use up its disk quota before the topic reaches
- * `maxBytes`. A topic without an owner gets no warning, because its cluster has no security keys, and so has no quota
- * by default.
+ * Shows a topic's settings, and warns if a single publisher would reach its disk quota before `maxBytes`. It skips
+ * unowned topics, because a cluster without security keys has no default quota.
  */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);

@@ -24,7 +24,7 @@ export interface TopicCopy {
 
 type RecordTopic = Topic<unknown, unknown>;
 
-/** @returns the number of messages that this call has copied. */
+/** Copies a topic, resuming any earlier copy. Returns the number of messages that this call copied. */
 export async function copyTopic(copy: TopicCopy): Promise<number> {
   const { name, newName, signal } = copy;
   const options = { schema: VERBATIM, encoding: null, signal };
@@ -42,8 +42,7 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
   const from = (await lastId(target, prefix, signal))?.slice(prefix.length) ?? 'start';
   let count = 0;
   for await (const messages of source.readBatches({ from, end: { offset: nextOffset }, signal })) {
-    // The source's message ids are not copied. The source may have the same id twice, days apart, and the target would
-    // drop the second message as a duplicate.
+    // Drop the source's message ids: an id may occur twice, days apart, and the target would deduplicate it.
     const recordOf = (index: number, id?: string) =>
       encodeRecord({ ...(messages[index]?.value as DecodedRecord), id, atMs: messages[index]?.dueMs });
     const records = messages.map((_, index) => recordOf(index));
@@ -69,9 +68,7 @@ function batchEnd(records: readonly Uint8Array[], start: number): number {
   return start + Math.max(1, fitting.length);
 }
 
-/**
- * Finds the newest message id that has the prefix. It searches backwards from the end of the topic, in growing steps.
- */
+/** Finds the newest message id with the prefix, searching backwards in exponentially growing steps. */
 async function lastId(topic: RecordTopic, prefix: string, signal: AbortSignal): Promise<string | undefined> {
   const { firstOffset, nextOffset } = await topic.info({ signal });
   let found: string | undefined;

@@ -28,7 +28,7 @@ const REDRIVEN = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** @throws ConfigurationError. */
+/** Parses `all` or a comma-separated list of permissions. @throws ConfigurationError. */
 export function parsePosition(text: string): TopicPosition {
   if (text === 'start' || text === 'now' || /^\d+-[\da-f]+$/.test(text)) {
     return text;
@@ -47,7 +47,7 @@ export function parsePosition(text: string): TopicPosition {
   return new Date(Math.max(0, timeMs));
 }
 
-/** @throws ConfigurationError. */
+/** Parses `all` or a comma-separated list of permissions. @throws ConfigurationError. */
 export function parseCount(name: string, text: string): number {
   if (!/^\d+$/.test(text)) {
     throw new ConfigurationError(`expected an integer: ${name}=${text}`);
@@ -61,7 +61,7 @@ export function parseOffset(text: string): { readonly offset: number; readonly i
   return { offset: parseCount('offset', text.slice(isRedriven ? REDRIVEN.length : 0)), isRedriven };
 }
 
-/** @throws ConfigurationError. */
+/** Parses `all` or a comma-separated list of permissions. @throws ConfigurationError. */
 export function parsePermissions(text: string): TopicPermission[] {
   const words = text.split(',');
   const permissions = TOPIC_PERMISSIONS.filter((permission) => text === 'all' || words.includes(permission));
@@ -71,11 +71,7 @@ export function parsePermissions(text: string): TopicPermission[] {
   return permissions;
 }
 
-/**
- * Converts command-line options to topic settings. Sizes, durations and the encoding are checked later, by the client.
- *
- * @throws ConfigurationError.
- */
+/** Converts command-line options to topic settings, which the client validates later. @throws ConfigurationError. */
 export function parseTopicSettings(given: ToolSettings): TopicSettingsOptions {
   const { maxAge, maxBytes, keepUnread, duplicateWindow } = given;
   const lists = {

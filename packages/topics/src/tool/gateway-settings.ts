@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The options of `aeron-topics serve` for its gateway. Each can also be set as an environment variable, which suits
- * containers.
- */
+/** The gateway options of `aeron-topics serve`. Each can also be set as an environment variable. */
 
 import { ConfigurationError, integer, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 import type { ServeOptions } from '@aeron/typed';
@@ -52,7 +49,7 @@ export const GATEWAY_OPTIONS: Readonly<Record<Name, string>> = {
 
 export const GATEWAY_OPTION_NAMES = Object.keys(GATEWAY_OPTIONS) as readonly Name[];
 
-/** @throws ConfigurationError if an option is given without another option that it needs. */
+/** Builds the gateway options. @throws ConfigurationError if an option is given without one that it requires. */
 export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
   const { gateway, gatewayCert, gatewayKey, gatewayJwks, gatewayIssuer, gatewayAudience, gatewayClaim } = settings;
   if (gateway === 'off') {
