@@ -17,7 +17,7 @@ export const gatewaySettings = settingsTable({
   gatewayPeersFile: text(
     named('.peers.file', 'The file of keys whose tokens are accepted. Default: --security-peers-file.'),
   ),
-  gatewayJwks: text(named('.jwks', 'The keys of an identity provider whose tokens are accepted: a URL or a file.')),
+  gatewayJwks: text(named('.jwks', 'The URL or file of the JWKS of an identity provider whose tokens are accepted.')),
   gatewayIssuer: text(named('.issuer', "The iss claim that the identity provider's tokens must have.")),
   gatewayAudience: text(
     named('.audience', "The aud claim (or else client_id or azp) that the identity provider's tokens must have."),

@@ -52,7 +52,7 @@ export const toolSettings = settingsTable({
   ...gatewaySettings.rows,
   securityKeyFile: text({ doc: 'The private key of this process, from aeron-key.' }),
   securityPeersFile: text({ doc: 'The public keys that this process trusts.' }),
-  timeoutMs: durationInMs({ default: '10s', doc: 'Timeout for a client to reach the server.' }),
+  timeoutMs: durationInMs({ default: '10s', doc: 'Timeout for connecting to the server.' }),
   maxAge: text({ doc: 'Maximum age of messages before deletion, such as 7d. "none" removes the limit.' }),
   maxBytes: text({
     doc: 'Maximum topic size, such as 10g. The oldest messages are deleted first. "none" removes the limit.',
