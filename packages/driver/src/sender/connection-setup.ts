@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sets up the connections of one stream. It sends SETUP frames until a receiver has reported, and whenever a receiver
- * requests one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the sender.
+ * Sets up the connections of one stream. It sends SETUP frames until a receiver has sent a status message, and whenever
+ * a receiver requests one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the
+ * sender.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -67,8 +68,7 @@ export class ConnectionSetup {
   readonly #connectionTimeoutNs: number;
   readonly #isForPeer: boolean;
   /**
-   * How long to wait after the last SETUP before sending the next unsolicited SETUP. This interval applies if a peer
-   * specified the destination address.
+   * The current backoff between unsolicited SETUP frames. It applies only if a peer specified the destination address.
    */
   #setupBackoffNs = 0;
   /** The time and stream position of the last unsolicited SETUP sent while no receiver was known to be joining. */
@@ -81,8 +81,8 @@ export class ConnectionSetup {
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
   /**
-   * The position of a recent SETUP. A receiver that got this SETUP needs the data from there on, even before its first
-   * status message arrives.
+   * The position in a recent SETUP. The data from there on must be kept, even before the receiver's first status
+   * message.
    */
   #setupPosition = 0;
   #setupDeadlineNs = Number.NEGATIVE_INFINITY;
@@ -249,7 +249,7 @@ export class ConnectionSetup {
       this.#setupPosition = position;
     }
     this.#setupDeadlineNs = now.ns + this.#connectionTimeoutNs;
-    // Try twice. After a datagram of any stream has hit a closed UDP port, a connected socket rejects the next one.
+    // Try twice, because an ICMP "port unreachable" for any stream makes the next send on a connected socket fail.
     if (!this.#frames.sendSetup() && !this.#frames.sendSetup()) {
       this.#counters.onShortSend();
     }

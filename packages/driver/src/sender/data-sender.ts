@@ -38,7 +38,7 @@ export interface DataSenderOptions {
    */
   readonly position: AtomicCounter;
   readonly limit: AtomicCounter;
-  /** `snd-bpe`. */
+  /** The counter `snd-bpe`. */
   readonly backPressureEvents: AtomicCounter;
 }
 
@@ -75,9 +75,7 @@ export class DataSender {
     this.#backPressureEvents = options.backPressureEvents;
   }
 
-  /**
-   * Whether there is still no new data since the last `send`. It is valid as long as only `send` moves the position.
-   */
+  /** Whether no new data has been published since the last `send`. This assumes that only `send` moves the position. */
   get isWaiting(): boolean {
     return this.#awaitedTerm !== undefined && this.#awaitedTerm.getInt32(this.#awaitedOffset) <= 0;
   }
@@ -92,7 +90,7 @@ export class DataSender {
     const window = Math.min(Math.max(cell.value - position, 0), MAX_WINDOW_LENGTH) | 0;
     let termOffset = computeTermOffsetFromPosition(position, termLength);
     let partitionIndex = indexByPosition(position, termLength);
-    let length = 0; // sent data and the padding after it
+    let length = 0; // the length of the sent data plus trailing padding
     let bytesSent = 0;
     let isBackPressured = false;
     const run = this.#run;

@@ -39,7 +39,9 @@ export class EndpointSockets {
   /** Releases the selected port. */
   #release: () => void = () => undefined;
 
-  /** @throws Error of the operating system if it fails immediately; AeronError if no port is free. */
+  /**
+   * Opens the sockets. @throws the operating system's error if that fails immediately; AeronError if no port is free.
+   */
   constructor(datagrams: SocketSource, options: EndpointSocketOptions) {
     const { channel, ports } = options;
     if (channel.isMulticast) {

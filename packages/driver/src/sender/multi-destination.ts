@@ -26,9 +26,9 @@ export const NO_DESTINATION = -1;
 
 /** The socket of the endpoint. Its methods never throw. */
 export interface DestinationSocket {
-  /** @returns bytes accepted. */
+  /** Sends one datagram. @returns the number of bytes accepted. */
   sendDatagram(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
-  /** @returns how many datagrams of the batch were accepted. */
+  /** Sends a batch. @returns the number of datagrams accepted. */
   sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number;
 }
 
@@ -125,7 +125,7 @@ export class MultiDestination {
     return result;
   }
 
-  /** Called for each valid status message, of any stream. @returns whether it added a destination. */
+  /** Handles a valid status message of any stream. @returns whether it added a destination. */
   onStatusMessage(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): boolean {
     const index = this.#indexOf(idLow, idHigh, sourceAddress, sourcePort);
     if (index < 0) {

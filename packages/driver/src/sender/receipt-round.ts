@@ -26,8 +26,8 @@ const MAX_PROBE_INTERVAL_NS = 10_000_000;
  */
 const NAK_FREE_REPLY_COUNT = 25;
 /**
- * A receiver that announces end of stream normally counts as having left voluntarily. If it has ignored the probes for
- * this long before that, it counts as having lost contact with the sender instead.
+ * If a receiver has ignored probes for this long before it announces end of stream, it counts as having timed out.
+ * Otherwise it counts as having left voluntarily, so its missing data is not a delivery failure.
  */
 const RECEIVER_TIMEOUT_NS = 2e9;
 
@@ -71,7 +71,9 @@ export class ReceiptRequests {
     this.#receipts.open(options.position.get());
   }
 
-  /** Whether a publisher waits for a response. Each run of the stream's job reads this, so it must not allocate. */
+  /**
+   * Whether a publisher is waiting for a receipt. It is read in each run of the stream's job, so it must not allocate.
+   */
   get isPending(): boolean {
     return this.round !== undefined || this.#receipts.requestCount !== this.#servedCount;
   }
@@ -80,7 +82,7 @@ export class ReceiptRequests {
     return this.#receipts.isDeliveredAtClose;
   }
 
-  /** Call it while `isPending`. */
+  /** Starts or advances a round of probing. Call it while `isPending` is true. */
   poll(now: CycleTime): void {
     const { log, state, position, output, liveness, heartbeats } = this.#options;
     if (this.round === undefined) {
@@ -129,7 +131,7 @@ class ReceiptRound {
     return this.#receivers.length === 0;
   }
 
-  /** @returns whether to probe now. */
+  /** Drops the receivers that were removed or timed out. @returns whether to send a probe now. */
   poll(nowNs: number, sentPosition: number): boolean {
     if (nowNs < this.#nextProbeNs) {
       return false;

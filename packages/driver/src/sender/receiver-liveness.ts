@@ -28,8 +28,8 @@ export class ReceiverLiveness {
   #lastReportNs = new Float64Array(INITIAL_CAPACITY);
   #positions = new Float64Array(INITIAL_CAPACITY);
   /**
-   * The lowest and highest last position of the receivers that are not tracked. They matter because an inactive
-   * receiver may return and send a NAK.
+   * The lowest and highest last position of the receivers that timed out or did not fit into the table. Their data is
+   * kept, because such a receiver may return and send a NAK.
    */
   #lowestUntracked = Number.POSITIVE_INFINITY;
   #highestUntracked = Number.NEGATIVE_INFINITY;
@@ -65,8 +65,8 @@ export class ReceiverLiveness {
   }
 
   /**
-   * Evicts the positions of inactive receivers. A stream for a single receiver calls this at each status message,
-   * because the receiver that sent the message has replaced any earlier ones.
+   * Discards the positions of untracked receivers. A stream with a single receiver calls this for each status message,
+   * because the current receiver has replaced any earlier ones.
    */
   evictInactive(): void {
     this.#lowestUntracked = Number.POSITIVE_INFINITY;
@@ -220,8 +220,8 @@ export class StreamReceivers {
     if (!this.#isGroup) {
       this.liveness.evictInactive();
       if (this.#state.hasUnicastEos !== report.isEndOfStream) {
-        // The flag ends the publication's linger time early. It is cleared again if a new receiver connects, because
-        // that receiver needs the full linger time.
+        // This flag ends the publication's linger early. It is cleared if a new receiver connects, which needs the full
+        // linger.
         this.#state.hasUnicastEos = report.isEndOfStream;
       }
     }

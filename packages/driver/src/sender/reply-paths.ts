@@ -40,7 +40,9 @@ export const MAX_UNUSED_PATHS = 16_384;
  * are added.
  */
 const SWEEP_COUNT = 2;
-/** An address that has not responded gets at most this many bytes for each byte of its status messages. */
+/**
+ * The anti-amplification limit: an unvalidated address gets at most this many bytes per byte of its status messages.
+ */
 const AMPLIFICATION = 3;
 /** The maximum credit, in bytes, that an address can accumulate before it has responded. */
 const MAX_CREDIT_LENGTH = 4096;
@@ -66,7 +68,7 @@ export class ReplyPath<User> {
    */
   routeId = 0;
   lastContactNs = Number.NEGATIVE_INFINITY;
-  /** The random number of the challenge, and the only destination that it was sent to. */
+  /** The random number in the path challenge, and the destination to which the challenge was sent. */
   nonce = 0n;
   challenged: SocketAddress | undefined = undefined;
   hasResponded = false;
@@ -81,8 +83,8 @@ export class ReplyPath<User> {
   }
 
   /**
-   * The address to send to. Peers with different security keys share the socket, so this is undefined unless the
-   * current session at that address has the receiver's own key.
+   * The address to send to. With encryption it is undefined unless the current session at that address uses the
+   * receiver's key, because peers with different keys share the socket.
    */
   get target(): SocketAddress | undefined {
     const { socket, address } = this;
@@ -91,8 +93,8 @@ export class ReplyPath<User> {
   }
 
   /**
-   * Where datagrams really go. A socket with keys follows its peer to a new address, and hides that change. Each change
-   * gives a new object.
+   * The actual destination of datagrams. It can differ from `address`, because an encrypted socket transparently
+   * follows its peer to a new address. Each change produces a new object.
    */
   get destination(): SocketAddress | undefined {
     const { socket, address } = this;

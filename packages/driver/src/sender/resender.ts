@@ -38,8 +38,8 @@ import type { StreamOutput } from './stream-output.ts';
 /** After this many retransmissions of one range, small datagrams are used. Ordinary loss rarely needs so many. */
 const FULL_RESEND_COUNT = 3;
 /**
- * A range counts as stuck once it has been requested for this long. A receiver that receives nothing times out after 10
- * s. If it still sends NAKs after that, the heartbeats must be reaching it while the data is not.
+ * A range counts as stuck once it has been requested for this long. A receiver that gets no packets times out after 10
+ * s, so a NAK after that time shows that heartbeats reach the receiver, but the data does not.
  */
 const STUCK_RANGE_NS = 11_000_000_000;
 /** A range counts as repaired if no receiver has requested it in this time. */
@@ -176,7 +176,7 @@ class Resender {
   readonly #scanner = new TermScanner();
   /** Distance behind the sender position within which the log has not been cleaned. */
   readonly #windowLength: number;
-  /** The starts of the latest ranges, as the low bits of their positions, and how many times each was resent. */
+  /** The start positions (low 32 bits) of the most recently resent ranges, and how many times each was resent. */
   readonly #starts = new Int32Array(MAX_OPEN_GAPS);
   readonly #resendCounts = new Uint8Array(MAX_OPEN_GAPS);
   #nextIndex = 0;

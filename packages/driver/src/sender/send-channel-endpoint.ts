@@ -42,7 +42,6 @@ const MAX_CONTROL_DATAGRAMS_PER_POLL = 16;
 /** After this many retransmitted bytes, the remaining control datagrams of an endpoint wait for the next pass. */
 export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 
-/** Parameters of an endpoint. */
 export interface SendChannelEndpointOptions extends SenderShared {
   /** The function that the endpoint's job runs, to read control frames. */
   readonly poll: (endpoint: SendChannelEndpoint) => number;
@@ -64,7 +63,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly multicastTtl: number;
   readonly controlLoss: LossGenerator | undefined;
   readonly sockets: EndpointSockets;
-  /** Reads the control socket. */
+  /** The scheduler job that reads the control socket. */
   readonly job: Job;
   /** The reply paths of the whole sender, which all endpoints share. */
   readonly paths: ReplyPaths<SendChannelEndpoint>;
@@ -90,7 +89,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   #isCutOff = false;
   #lastResolutionNs: number;
   #lastErrorNs = Number.NEGATIVE_INFINITY;
-  /** The part of a batch between two dropped datagrams. */
+  /** A scratch batch for loss simulation: the datagrams between two dropped ones. */
   readonly #part: TermBatch;
   #receivedCount = 0;
   #receivedBytes: Uint8Array | undefined = undefined;
@@ -163,12 +162,12 @@ export class SendChannelEndpoint implements DestinationSocket {
     return this.#sendBatch(buffer, offset, run, address);
   }
 
-  /** @returns how many datagrams of the batch were accepted. */
+  /** Sends a batch to one address, or along the reply path. @returns the number of datagrams accepted. */
   sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, named: SocketAddress): number {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
     if (address === undefined || (path?.socket !== undefined && !path.isValidated)) {
-      return run.count; // No address may get this much. Count the datagrams as sent, as if the network had lost them.
+      return run.count; // Never send a batch to an unknown or unvalidated address. Report it as sent, as if the network had lost it.
     }
     if (this.#events.isOn.FRAME_OUT) {
       this.#logBatch(buffer, offset, run, address);
@@ -383,7 +382,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     this.sockets.close();
   }
 
-  /** @param address undefined to send to the destinations. */
+  /** Sends a batch to `address`, or to the endpoint's destinations if `address` is undefined. */
   #sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress | undefined): number {
     if (!this.isOpen) {
       return 0;

@@ -29,7 +29,7 @@ const TWO_POW_32 = 4294967296;
 /** @source aeron-driver/SendChannelEndpoint */
 export class SendTimestamp {
   readonly #clock: Clock;
-  /** From the start of the frame. */
+  /** The offset of the timestamp from the start of the frame. */
   readonly #frameOffset: number;
   #anchorMs = 0;
   #anchorNs = 0;
@@ -40,7 +40,7 @@ export class SendTimestamp {
     this.#frameOffset = DATA_HEADER_BLOCK_LENGTH + offset;
   }
 
-  /** @param length of the datagram at `offset`. */
+  /** Writes the timestamp into the datagram at `offset`, if its first frame starts a message and is long enough. */
   writeTo(buffer: AtomicBuffer, offset: number, length: number): void {
     if (length < DATA_HEADER_BLOCK_LENGTH || buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET) !== FrameType.DATA) {
       return;

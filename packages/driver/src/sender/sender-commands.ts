@@ -49,7 +49,6 @@ export class SenderCommands {
   /** Endpoints whose sockets are being reconnected. */
   readonly #reconnecting: SendChannelEndpoint[] = [];
 
-  /** @param poll reads the control frames of an endpoint. */
   constructor(resources: SenderResources, shared: SenderShared, poll: (endpoint: SendChannelEndpoint) => number) {
     this.#poll = poll;
     this.#resources = resources;

@@ -68,7 +68,6 @@ export class SenderCounters {
     this.#invalidPackets.increment();
   }
 
-  /** Called for each retransmission. */
   onRetransmit(length: number): void {
     this.retransmittedLength += length;
     this.#retransmitsSent.incrementRelease();

@@ -57,7 +57,6 @@ export const IDLE_CHECK_INTERVAL_NS = 10_000_000;
 /** Holds a position for the duration of one call, so that reading it allocates nothing. */
 const cell = new Int64Cell();
 
-/** Parameters of a publication. */
 export interface SenderPublicationOptions extends SenderShared {
   readonly spec: SenderPublicationSpec;
   readonly log: LogBuffers;
@@ -68,7 +67,7 @@ export interface SenderPublicationOptions extends SenderShared {
   readonly config: SenderConfig;
   readonly dataWaitQueue: WaitQueue;
   readonly wakes: StreamWakes;
-  /** Called for the first receiver. @returns false to be called again in the next pass. */
+  /** Called when the first receiver connects. If it returns false, it is called again at the next status message. */
   readonly onConnected: (publication: SenderPublication) => boolean;
 }
 
@@ -148,7 +147,7 @@ export class SenderPublication {
     counters.publicationCount++;
   }
 
-  /** @returns bytes of data and heartbeats sent. */
+  /** Sends the data and the control frames that are due. @returns the bytes of data and heartbeats sent. */
   doWork(now: CycleTime): number {
     const dataSender = this.#dataSender;
     // Return early if there is nothing to do. A polling job runs in every pass, and there may be thousands of idle
@@ -259,7 +258,7 @@ export class SenderPublication {
     return distance >= -halfTerm;
   }
 
-  /** Sets the position of a report. */
+  /** Computes `report.position` from a term id and a term offset. */
   locate(report: ReceiverReport, termId: number, termOffset: number): void {
     report.position = computePosition(termId, termOffset, this.termLength, this.#log.initialTermId);
   }

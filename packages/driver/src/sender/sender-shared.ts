@@ -5,7 +5,6 @@ import type { ConductorOutbox } from '../shared/driver-queues.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { SenderCounters } from './sender-counters.ts';
 
-/** Services shared by the parts of the sender. */
 export interface SenderShared {
   /** The time of this pass. */
   readonly clock: CachedClock;

@@ -49,8 +49,8 @@ const NO_CORRELATION = -1;
 /** Idle time after which a heartbeat is sent. */
 export const HEARTBEAT_INTERVAL_NS = 100_000_000;
 /**
- * While a stream stays idle, its heartbeat interval doubles. The interval can grow up to this constant multiplied by
- * the number of the driver's publications. See docs/internals/transport.md#loss-and-flow-control.
+ * While a stream stays idle, its heartbeat interval doubles. Its upper limit is this time multiplied by the driver's
+ * publication count. See docs/internals/transport.md#loss-and-flow-control.
  */
 const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
 const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
@@ -107,7 +107,7 @@ export class StreamFrames {
     });
   }
 
-  /** @returns whether it was sent whole. */
+  /** Sends a SETUP. @returns whether the whole frame was sent. */
   sendSetup(): boolean {
     const { termLength, initialTermId } = this.#log;
     const position = this.#position.getPlain();
@@ -116,7 +116,7 @@ export class StreamFrames {
     return this.#output.send(this.#buffer, SETUP_START, SETUP_BLOCK_LENGTH) === SETUP_BLOCK_LENGTH;
   }
 
-  /** @returns bytes sent. */
+  /** Sends a heartbeat. @returns the number of bytes sent. */
   sendHeartbeat(flags: number): number {
     const { termLength, initialTermId } = this.#log;
     const position = this.#position.getPlain();

@@ -16,7 +16,7 @@ export class TermBatch {
   count: number;
   /** The length of the padding after the last datagram. The padding is not sent. */
   padding: number;
-  /** Whether the window ended the batch. */
+  /** Whether the batch ended because the flow control window was exhausted. */
   isBackPressured: boolean;
   readonly #scanner: TermScanner;
 
@@ -29,10 +29,7 @@ export class TermBatch {
     this.#scanner = new TermScanner();
   }
 
-  /**
-   * @param windowLength maximum number of bytes, including padding.
-   * @returns number of datagrams.
-   */
+  /** Fills the batch from a term, with at most `windowLength` bytes including padding. @returns the datagram count. */
   collect(term: AtomicBuffer, termOffset: number, windowLength: number, mtuLength: number): number {
     const limit = this.lengths.length;
     let count = 0;

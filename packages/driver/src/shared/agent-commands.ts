@@ -11,7 +11,7 @@ import type { AddressRequest } from '../channels/address-resolution.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
 
-/** Id of a counter that does not exist. */
+/** The id that stands for an absent counter. */
 export const NO_COUNTER = -1;
 /** `destinationId` for the endpoint itself instead of one of its destinations. */
 export const ENDPOINT_ITSELF = -1;
@@ -46,7 +46,7 @@ export interface SenderPublicationSpec extends PublicationParams {
   readonly sessionId: number;
   readonly initialTermId: number;
   readonly logPath: string;
-  /** Slot of its SharedPublicationState. */
+  /** The slot index of the publication's `SharedPublicationState`. */
   readonly stateIndex: number;
   readonly senderPositionCounterId: number;
   readonly senderLimitCounterId: number;
@@ -118,7 +118,7 @@ export interface SetupRejection extends Pick<ImageSetup, 'transportIndex' | 'con
 export interface ReceiverImageSpec extends ImageSetup {
   readonly correlationId: number;
   readonly logPath: string;
-  /** Slot of its SharedImageState. */
+  /** The slot index of the image's `SharedImageState`. */
   readonly stateIndex: number;
   readonly hwmCounterId: number;
   readonly rebuildPositionCounterId: number;
@@ -136,7 +136,7 @@ export interface ReceiverImageSpec extends ImageSetup {
 export type ReceiverCommand =
   | ({ readonly kind: 'open-receive-endpoint'; readonly receiverId: bigint } & EndpointSpec)
   | { readonly kind: 'close-receive-endpoint'; readonly endpointId: number }
-  /** `sessionId` undefined: all sessions. */
+  /** If `sessionId` is undefined, the command applies to all sessions. */
   | ({ readonly kind: 'add-interest' } & EndpointSession<number | undefined>)
   | ({ readonly kind: 'remove-interest' } & EndpointSession<number | undefined>)
   /** Requests a SETUP, for a subscription to one session whose channel has an explicit control address. */
@@ -236,7 +236,7 @@ export type ConductorCommand =
     }
   /** A response publication is connected, so that RSP_SETUP frames can stop. */
   | { readonly kind: 'response-connected'; readonly responseCorrelationId: number }
-  /** For the error log, which only the conductor writes. */
+  /** An agent's error, for the error log, which only the conductor writes. */
   | ({ readonly kind: 'agent-error'; readonly role: string } & ErrorData);
 
 // The commands from the conductor to the native-resource agent, and the responses. Plain data, because the agents can
@@ -275,5 +275,5 @@ export type NativeResourceCommand =
 export type NativeResourceResponse =
   /** `result` is the channel or the address. It is missing for a log, and for a name that is unknown. */
   | { readonly kind: 'done'; readonly requestId: number; readonly result?: UdpChannel | SocketAddress | undefined }
-  /** With the error code and the message for the client. */
+  /** The request failed. The error code and the message are for the client. */
   | { readonly kind: 'failed'; readonly requestId: number; readonly errorCode: number; readonly message: string };

@@ -36,7 +36,7 @@ export interface DriverSuppliers {
   readonly validateTermination?: TerminationValidator;
 }
 
-/** @throws AeronError INVALID_ARGUMENT if a supplier is async. */
+/** Checks that all suppliers are synchronous. @throws AeronError INVALID_ARGUMENT if one is async. */
 export function checkSuppliers(suppliers: DriverSuppliers): void {
   for (const [name, supplier] of Object.entries(suppliers)) {
     checkSynchronous(name, supplier);

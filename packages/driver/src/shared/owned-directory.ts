@@ -81,7 +81,7 @@ export class OwnedDirectory {
     this.#isTemporary = isTemporary;
   }
 
-  /** Leaves the directory to another driver. */
+  /** Closes the lock file without taking over the directory, and deletes that file if no driver has used it. */
   leave(): void {
     try {
       if (this.previousDriver === 'unknown' && this.#lock.length() === 0 && !isRemoved(this.#files, this.#lock)) {

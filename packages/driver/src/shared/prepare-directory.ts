@@ -65,7 +65,7 @@ const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
  * `driver-tool terminate`.
  */
 const ACTIVE_HINT = 'stop it (send SIGTERM to that process), or use a different directory for this driver (aeron.dir)';
-/** Another driver holds the directory, but has not written its process id yet. */
+/** The advice when another driver holds the directory, but has not written its process id yet. */
 const STARTING_HINT = 'it is still starting. Use a different directory for this driver (aeron.dir)';
 
 /**
@@ -236,10 +236,10 @@ function withFileErrors<T>(path: string, action: string, work: () => T): T {
   }
 }
 
-// Cleans up after a crashed driver thread: records the error in the driver's error log, and notifies the clients. Runs
-// in the thread that launched the driver.
-
-/** Does nothing if the directory does not exist. @throws AeronError if its files can't be used. */
+/**
+ * Records the error of a crashed driver thread in the driver's error log, and notifies the clients. Runs in the thread
+ * that launched the driver. Does nothing if the CnC file does not exist. @throws AeronError if its files can't be used.
+ */
 export function cleanUpCrashedDriver(platform: Platform, config: DriverConfig, failure: Error): void {
   const path = cncFilePath(config.aeronDirectoryName);
   if (platform.files.kind(path) === 'none') {
