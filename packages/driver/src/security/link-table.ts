@@ -179,7 +179,7 @@ export class LinkTable {
   /** Sends a datagram of the security layer. If it is lost, a timer causes it to be sent again. */
   send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
     try {
-      // Try twice. After a datagram has hit a closed UDP port, a connected socket rejects the next one.
+      // Try twice, because an ICMP "port unreachable" makes the next send on a connected socket fail.
       if (this.socket.send(bytes, 0, length, target) === 0) {
         this.socket.send(bytes, 0, length, target);
       }
