@@ -344,7 +344,7 @@ function blockedByFlowControl(flow: Flow): Diagnosis {
     code: 'SENDER_LIMITED',
     severity: 'warning',
     text: `Stream ${streamId} is sent at ${formatBytes(rate)}/s, which is less than its publisher offers.`,
-    advice: `${advice} Only if all subscribers keep up, and the drivers have spare CPU, raise rcv-wnd and so-rcvbuf.`,
+    advice: `${advice} Raise rcv-wnd and so-rcvbuf only if all subscribers keep up and the drivers have spare CPU.`,
   };
 }
 
