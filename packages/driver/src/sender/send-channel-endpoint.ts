@@ -167,7 +167,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const path = this.#path;
     const address = path?.socket === undefined ? named : path.target;
     if (address === undefined || (path?.socket !== undefined && !path.isValidated)) {
-      return run.count; // Never send a batch to an unknown or unvalidated address. Report it as sent, as if the network had lost it.
+      return run.count; // The address is unknown or unvalidated, so drop the batch as if the network had lost it.
     }
     if (this.#events.isOn.FRAME_OUT) {
       this.#logBatch(buffer, offset, run, address);
