@@ -68,7 +68,7 @@ export class Responder {
   readonly #publications = new Map<Image, Promise<ExclusivePublication>>();
   /** The entries of `#publications` that the driver has confirmed. */
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
-  /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
+  /** The back-pressured responses, by requester. They do not count towards `maxConcurrentRequests`. */
   readonly #waiting = new PendingResponses<Image>();
   /** The number of handlers that are still running. */
   #activeCount = 0;
@@ -200,11 +200,7 @@ export class Responder {
     }
   }
 
-  /**
-   * Runs the handler for a request, and sends the response.
-   *
-   * @returns undefined if the handler has finished synchronously. Otherwise a promise that never rejects.
-   */
+  /** Runs the handler and sends the response. Returns a promise, which never rejects, only if the handler is async. */
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;
     try {

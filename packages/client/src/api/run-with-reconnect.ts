@@ -20,11 +20,7 @@ interface RunClient {
 
 type RunCallback<Client, Result> = (aeron: Client, signal: AbortSignal) => Result | Promise<Result>;
 
-/**
- * @param connect connects a client, or rejects when no driver is found within the timeout.
- * @param reportError receives the reason of each failed attempt.
- * @param signal cancels the run.
- */
+/** Runs `program` until it finishes without losing the driver. `reportError` receives each connect timeout. */
 export async function runWithReconnect<Client extends RunClient, Result>(
   connect: () => Promise<Client>,
   program: RunCallback<Client, Result>,
@@ -52,14 +48,14 @@ async function connectOrReport<Client>(
     return await connect();
   } catch (error) {
     if (!isAeronError(error, 'DRIVER_TIMEOUT')) {
-      throw error; // waiting does not help
+      throw error; // only a driver timeout is worth retrying
     }
     reportError(error);
     return undefined;
   }
 }
 
-/** @returns undefined when the client has closed because of an error, so that the program must run again. */
+/** Runs the program once. Returns undefined if an error closed the client, so that the program must run again. */
 async function runOnce<Client extends RunClient, Result>(
   aeron: Client,
   program: RunCallback<Client, Result>,
@@ -77,8 +73,7 @@ async function runOnce<Client extends RunClient, Result>(
     if (aeron.closeReason === undefined || signal?.aborted) {
       throw error;
     }
-    // This error is only a consequence of losing the driver, and the error handler has already been notified of that
-    // loss.
+    // Ignore this error: it follows from losing the driver, which was already reported to the error handler.
     return undefined;
   } finally {
     signal?.removeEventListener('abort', onAbort);

@@ -30,10 +30,7 @@ export interface AeronEvents {
   unavailableImage: [image: Image];
   availableCounter: [registrationId: number, counterId: number];
   unavailableCounter: [registrationId: number, counterId: number];
-  /**
-   * An error that occurred in the background, outside any application call. It is printed if there is neither a
-   * listener nor an `errorHandler`.
-   */
+  /** A background error, outside any call. It is printed if there is neither a listener nor an `errorHandler`. */
   error: [error: Error];
   close: [];
 }
@@ -51,7 +48,6 @@ export class Callbacks {
   readonly #warnings = new Set<string>();
   #isFlushing = false;
 
-  /** @param events the emitter that the application listens to. */
   constructor(config: ClientConfig, clientId: number, events: EventEmitter<AeronEvents>) {
     const { dependencies, settings, platform, aeronDirectory } = config;
     const identity = { clientId, clientName: settings.clientName, aeronDirectory };
@@ -64,7 +60,7 @@ export class Callbacks {
     }
   }
 
-  /** Prints a warning about a setting, once. The number of warnings is bounded, because peers can choose channels. */
+  /** Logs a warning about a setting, once. The number of warnings is capped, because peers can choose channels. */
   warn(text: string): void {
     if (!this.#warnings.has(text) && this.#warnings.size < MAX_WARNINGS) {
       this.#warnings.add(text);
@@ -140,7 +136,7 @@ export class Callbacks {
   /** Emits the queued events. Must not be called during the duty cycle. */
   flush(): void {
     if (this.#isFlushing) {
-      return; // A listener called this method. The outer call will emit the events that were queued in the meantime.
+      return; // re-entered by a listener; the outer call drains the queue
     }
     this.#isFlushing = true;
     try {
@@ -179,11 +175,7 @@ class HandlerList<H> {
     this.#handlers.set(id, handler);
   }
 
-  /**
-   * Removes a handler.
-   * @param idOrHandler the handler's id, or the function itself. For a function, its first registration is removed.
-   * @returns false if the handler was not registered.
-   */
+  /** Removes a handler by id, or a function's first registration. Returns false if it was not registered. */
   remove(idOrHandler: number | H): boolean {
     if (typeof idOrHandler === 'number') {
       return this.#handlers.delete(idOrHandler);
@@ -196,7 +188,7 @@ class HandlerList<H> {
     return false;
   }
 
-  /** A copy, so that handlers can be removed while they are called. */
+  /** Returns a copy of the list, so that handlers can be removed during iteration. */
   all(): H[] {
     return [...this.#handlers.values()];
   }

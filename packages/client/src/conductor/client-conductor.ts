@@ -56,10 +56,7 @@ import { LogBuffersRegistry } from './log-buffers-registry.ts';
 import { Registrations } from './registrations.ts';
 import { ResourceMap } from './resource-map.ts';
 
-/**
- * A client that closes because of an error waits this long before it unmaps its memory, so that other code has time to
- * notice the close.
- */
+/** How long a client that failed waits before unmapping its memory, so that other code can notice the close. */
 const TERMINATION_LINGER_MS = 16;
 
 export class ClientConductor implements Agent, ConductorDependencies {
@@ -90,10 +87,6 @@ export class ClientConductor implements Agent, ConductorDependencies {
   #isInDutyCycle = false;
   #closesAfterDutyCycle = false;
 
-  /**
-   * @param events the emitter of the client's events.
-   * @param wake runs the next duty cycle soon.
-   */
   constructor(
     config: ClientConfig,
     { cnc, toDriver }: DriverConnection,
@@ -133,10 +126,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     return this.callbacks.guard.closeReason;
   }
 
-  /**
-   * The next time at which a duty cycle is needed without a signal from the driver: to send a heartbeat, or to time out
-   * a command.
-   */
+  /** The time of the next scheduled duty cycle, which sends a heartbeat or times out a command. */
   get nextDeadlineNs(): number {
     const { nextKeepAliveNs, lastServiceNs } = this.#liveness;
     const serviceNs = Math.max(nextKeepAliveNs, lastServiceNs + this.config.settings.idleSleepDurationNs);
@@ -156,7 +146,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     return this.service();
   }
 
-  /** Runs one duty cycle, unless one is running. @returns work count. */
+  /** Runs one duty cycle, unless one is already running. Returns the work count. */
   service(): number {
     if (this.#isInDutyCycle || !this.callbacks.guard.isActive) {
       return 0;
@@ -247,10 +237,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.#resolveClosed();
   }
 
-  /**
-   * Notifies the driver that this client is closing. The driver then frees the client's resources immediately, so that
-   * its subscriptions no longer limit publishers.
-   */
+  /** Sends CLIENT_CLOSE, so that the driver frees this client's resources now and they stop limiting publishers. */
   #sendClientClose(): void {
     try {
       this.proxy.send('CLIENT_CLOSE', {});
@@ -321,11 +308,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   }
 }
 
-/**
- * Checks that the client sends heartbeats more often than the driver requires.
- *
- * @throws ConfigurationError if the interval is too long.
- */
+/** Throws ConfigurationError unless the keep-alive interval is shorter than the driver's client liveness timeout. */
 export function checkKeepAlive(keepAliveIntervalNs: number, clientLivenessTimeoutNs: number): void {
   if (clientLivenessTimeoutNs <= keepAliveIntervalNs) {
     throw new ConfigurationError(
@@ -338,9 +321,7 @@ export function checkKeepAlive(keepAliveIntervalNs: number, clientLivenessTimeou
   }
 }
 
-// Reads the versions of the driver.
-
-/** Reads the versions from the system counters. 0 for a driver that does not publish them. */
+/** Reads the driver's versions from its system counters. They are 0 if the driver does not publish them. */
 function readDriverVersions(counters: CountersReader): DriverVersions {
   return {
     controlProtocol: systemCounter(counters, SystemCounterId.CONTROL_PROTOCOL_VERSION),
@@ -348,10 +329,7 @@ function readDriverVersions(counters: CountersReader): DriverVersions {
   };
 }
 
-/**
- * Reads a system counter. Returns 0 if the driver does not have it, since an old driver may use the id for another
- * counter.
- */
+/** Reads a system counter, or returns 0 if it is missing. An old driver may use the id for another counter. */
 function systemCounter(counters: CountersReader, counterId: number): number {
   const exists =
     counterId <= counters.maxCounterId &&

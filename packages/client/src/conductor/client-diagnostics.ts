@@ -27,7 +27,6 @@ export class ClientDiagnostics {
   readonly #identity: ClientMessage;
   readonly #later: (publish: () => void) => void;
 
-  /** @param later queues a call until after the duty cycle. */
   constructor(diagnostics: Diagnostics, identity: ClientMessage, later: (publish: () => void) => void) {
     const names = Object.keys(CLIENT_CHANNELS) as ClientChannelName[];
     this.#channels = Object.fromEntries(names.map((name) => [name, diagnostics.channel(name)])) as Readonly<
@@ -99,7 +98,7 @@ function subscriptionInfo(subscription: Subscription): Info<'aeron:subscription:
 
 // The `node:diagnostics_channel` channels of a client and the types of their messages.
 
-/** Part of every message. */
+/** The fields that every diagnostics message has. */
 export interface ClientMessage {
   readonly clientId: number;
   readonly clientName: string;

@@ -50,10 +50,7 @@ export interface ClientDependencies {
   readonly errorHandler?: ErrorHandler;
   /** Receives the warnings of the client, and its errors if it has no `errorHandler`. Default: the console. */
   readonly logger?: Logger | undefined;
-  /**
-   * Receives the errors that fragment handlers throw. By default they go to `errorHandler`. Rethrow the error to make
-   * the poll throw.
-   */
+  /** Receives errors from fragment handlers. Default: `errorHandler`. Rethrow the error to make the poll throw. */
   readonly subscriberErrorHandler?: ErrorHandler;
   /** Called when a subscription without its own handler gets an image. */
   readonly availableImageHandler?: AvailableImageHandler;
@@ -72,10 +69,7 @@ export interface ClientDependencies {
    * automatically, but only while a promise is pending.
    */
   readonly useConductorAgentInvoker?: boolean;
-  /**
-   * Invoker of a driver in this thread. The client calls it while it waits for the driver. Needs
-   * `useConductorAgentInvoker`.
-   */
+  /** The invoker of a driver in this thread, called while awaiting the driver. Requires `useConductorAgentInvoker`. */
   readonly driverAgentInvoker?: Pick<AgentInvoker, 'invoke'>;
   /**
    * How the conductor idles. By default it sleeps until the driver has an event or a deadline is due. If the driver
@@ -113,7 +107,7 @@ export interface ClientConfig {
   readonly awaitingIdleStrategy: IdleStrategy;
 }
 
-/** Ten polls in a row, then one per event loop iteration, then one per millisecond. */
+/** The backoff while awaiting the driver: 10 spins, then 100 event loop yields, then one poll per millisecond. */
 const AWAITING_BACKOFF = { maxSpins: 10, maxYields: 100, minParkPeriodNs: 1_000_000, maxParkPeriodNs: 1_000_000 };
 
 const FALLBACK_LOGGERS = {
@@ -139,11 +133,7 @@ const DEPENDENCIES: OptionKinds<ClientDependencies> = {
   signal: Expect.signal,
 };
 
-/**
- * Resolves and validates the options.
- *
- * @throws ConfigurationError with all invalid settings.
- */
+/** Resolves and validates the options. @throws ConfigurationError that lists all invalid settings. */
 export function resolveClientOptions(options: AeronOptions): ClientConfig {
   const { settings: data, dependencies } = splitOptions(options, clientSettings, DEPENDENCIES);
   const platform = dependencies.platform ?? nodePlatform();

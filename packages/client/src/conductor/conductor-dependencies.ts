@@ -29,7 +29,7 @@ export interface ConductorDependencies {
     include(publication: Publication): void;
     onClose(publication: Publication): void;
   };
-  /** Runs one duty cycle, unless one is running. @returns work count. */
+  /** Runs one duty cycle, unless one is already running. Returns the work count. */
   service(): number;
   /** Closes the client because of an error. */
   terminate(reason: Error): void;

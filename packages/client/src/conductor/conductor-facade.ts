@@ -94,11 +94,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     }
   }
 
-  /**
-   * Closes a subscription in this client, calls its handler for each image, and removes it at the driver.
-   *
-   * @param isCancellation whether the driver has not confirmed the subscription yet.
-   */
+  /** Closes a subscription and removes it from the driver. `isCancellation` means that it is still unconfirmed. */
   removeSubscription(subscription: Subscription, isCancellation: boolean): void {
     const { resources, commands, callbacks } = this.#conductor;
     const { registrationId } = subscription;
@@ -176,11 +172,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     return { name, fields: { resourceRegistrationId, channel: destination as string } };
   }
 
-  /**
-   * Checks that the driver uses the current command type ids. Aeron renumbered some commands.
-   *
-   * @throws AeronError CONTROL_PROTOCOL if the driver is so old that it would mistake the command for a different one.
-   */
+  /** Throws CONTROL_PROTOCOL if the driver predates Aeron's renumbering of command type ids, and would misread one. */
   #checkDriverVersion(purpose: string): void {
     const problem = renumberedCommandsProblem(this.#conductor.driverVersions);
     if (problem !== undefined) {

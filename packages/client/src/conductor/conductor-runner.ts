@@ -11,10 +11,7 @@ import { Waiter } from '../waiting/waiter.ts';
 import type { ClientConductor } from './client-conductor.ts';
 import type { ClientConfig } from './client-options.ts';
 
-/**
- * Added to each sleep until a deadline. Timers are rounded and can fire a millisecond early, and a duty cycle just
- * before the deadline would find no work.
- */
+/** Added to each sleep until a deadline, because a timer can fire 1 ms early, when there is no work yet. */
 const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;
 
 export interface ConductorRunner {
@@ -28,7 +25,7 @@ export interface ConductorRunner {
   close(): void;
 }
 
-/** Starts the agent according to the options. */
+/** Starts the conductor on the event loop, or with an invoker if `useConductorAgentInvoker` is set. */
 export function startConductorRunner(
   agent: ClientConductor,
   config: ClientConfig,
@@ -103,10 +100,7 @@ class EventLoopRunner implements ConductorRunner {
     return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;
   }
 
-  /**
-   * Chooses the idle strategy. Once the driver has responded to the last awaited command, this method also allows the
-   * process to exit again, unless the client keeps the process alive anyway.
-   */
+  /** Returns the idle strategy to use, and keeps the process alive only while a command is awaited or after `ref()`. */
   #strategy(idle: IdleStrategy): IdleStrategy {
     const isAwaited = this.#agent.commands.isAwaited;
     if (isAwaited !== this.#wasAwaited) {

@@ -125,10 +125,7 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
   return undefined;
 }
 
-/**
- * The error with which connecting finally fails. A corrupt CnC file is reported as such. Every other reason is reported
- * as a missing driver.
- */
+/** Builds the final connect error. Every cause except a corrupt CnC file is reported as a missing driver. */
 function finalError(reason: AeronError, config: ClientConfig): AeronError {
   const { aeronDirectory, settings } = config;
   if (reason.code === 'CNC_CORRUPT') {

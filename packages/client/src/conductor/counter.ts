@@ -18,7 +18,7 @@ import {
 import { setCounterReferenceId } from './aeron-counters.ts';
 import { appendToLabel, setLabel } from './counter-label.ts';
 
-/** A counter may hold a position, and positions are exact beyond 2^53. */
+/** The valid range of a value. It exceeds the safe integers, because aligned positions stay exact beyond 2^53. */
 const LARGE_VALUE = Expect.integer(-INT64_MAX_AS_NUMBER, INT64_MAX_AS_NUMBER);
 
 /** The conductor operations that a counter uses. */
@@ -27,7 +27,7 @@ export interface CounterConductor {
   releaseCounter(counter: Counter): void;
 }
 
-/** The ownership of a counter. */
+/** How a counter is tied to the client that added it. */
 export interface CounterOwnership {
   /** Correlation id of the command that added the counter; the client finds the counter by it. */
   readonly correlationId: number;
@@ -89,10 +89,7 @@ export class Counter {
     return new Counter(counters, counterId);
   }
 
-  /**
-   * Whether the counter was closed, by the application or together with the client. Every other call then throws
-   * CLOSED.
-   */
+  /** Whether the application or its client closed the counter. If so, every other call throws CLOSED. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
@@ -219,7 +216,7 @@ export class Counter {
     }
   }
 
-  /** For the conductor. @internal */
+  /** Marks the counter as closed without notifying the driver. @internal */
   closeLocally(): void {
     this.#isClosed = true;
   }

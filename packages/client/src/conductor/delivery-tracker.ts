@@ -27,9 +27,8 @@ export class DeliveryTracker {
   readonly #conductor: ConductorDependencies;
   readonly #isDriverGone: () => boolean;
   /**
-   * The publications for which a close waits until their messages are delivered. A publication that was added without a
-   * promise, for example by `asyncAddPublication`, is excluded by default. Such publications belong to protocols that
-   * have their own acknowledgements.
+   * The publications whose delivery a close waits for. Those from `asyncAddPublication` and similar calls are excluded
+   * by default, because they serve protocols with their own acknowledgements.
    */
   readonly #included = new Set<Publication>();
   readonly #running = new Set<Promise<void>>();
@@ -44,7 +43,7 @@ export class DeliveryTracker {
     this.#isDriverGone = isDriverGone;
   }
 
-  /** Makes closing wait for a publication. */
+  /** Makes the client wait for this publication's delivery on close. */
   include(publication: Publication): void {
     if (this.closeTimeoutNs > 0 && !publication.isClosed) {
       this.#included.add(publication);
@@ -109,7 +108,7 @@ export class DeliveryTracker {
     return marks.length === 0 ? undefined : this.until(() => marks.every((arePublished) => arePublished()));
   }
 
-  /** Waits until the condition holds, or the close timeout has passed. */
+  /** Waits until the condition holds, the close timeout expires, or the client or driver is gone. */
   async until(condition: () => boolean): Promise<void> {
     const deadlineNs = Math.min(this.#nowNs + this.closeTimeoutNs, this.#closeDeadlineNs);
     const { guard } = this.#conductor.callbacks;
@@ -200,8 +199,8 @@ export class DeliveryTracker {
   }
 
   /**
-   * Tests a condition once per millisecond, because no wait queue signals receipts. If the application normally runs
-   * the client's duty cycles, this method runs them while it waits.
+   * Polls a condition every millisecond, because no wait queue signals acknowledgements. With an agent invoker, it also
+   * runs the client's duty cycles.
    */
   #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {
     const { config, waitSchedule } = this.#conductor;

@@ -54,10 +54,7 @@ export interface PendingCommand {
 
 interface CommandWaiter {
   readonly deadlineNs: number;
-  /**
-   * Extends the deadline while the driver is busy with earlier commands: after each response to one of those, this
-   * command may wait this much longer. It is 0 if the caller has set a timeout.
-   */
+  /** How far each response to an earlier command extends this command's deadline. 0 if the caller set a timeout. */
   readonly timeoutNs: number;
   resolve(result: unknown): void;
   reject(reason: unknown): void;
@@ -78,12 +75,11 @@ export class DriverCommands {
   readonly #wake: () => void;
   readonly #pending = new Map<number, PendingCommand>();
   #waiterCount = 0;
-  /** No request expires before this time. */
+  /** A lower bound for the earliest request deadline. */
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
   #lastCompletedId = Number.POSITIVE_INFINITY;
   #lastResponseNs = 0;
 
-  /** @param wake runs the next duty cycle soon. */
   constructor(conductor: CommandDependencies, wake: () => void) {
     this.#conductor = conductor;
     this.#wake = wake;
@@ -172,11 +168,7 @@ export class DriverCommands {
     }
   }
 
-  /**
-   * Removes a command from the pending ones. The caller must settle its waiter.
-   *
-   * @param event if given, the command is removed only if this event is the expected response type.
-   */
+  /** Removes a pending command, if `event` is omitted or is its expected reply. The caller must settle its waiter. */
   take(correlationId: number, event?: EventName): PendingCommand | undefined {
     const command = this.#pending.get(correlationId);
     if (command === undefined || (event !== undefined && replyTo(command) !== event)) {
@@ -194,7 +186,7 @@ export class DriverCommands {
     return command;
   }
 
-  /** Rejects every request whose deadline has passed. @returns how many. */
+  /** Rejects the requests whose deadline has passed, and returns their number. */
   rejectExpired(nowNs: number): number {
     if (nowNs <= this.nextDeadlineNs) {
       return 0;

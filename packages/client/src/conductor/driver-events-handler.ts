@@ -222,10 +222,7 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  /**
-   * Completes a command that failed. The error goes to the promise, to the next `get…` call for the id, or to the error
-   * handler.
-   */
+  /** Reports a command's failure to its promise, the next `get…` call for its id, or else the error handler. */
   #failCommand(command: PendingCommand, reason: Error): void {
     const { config, resources, callbacks } = this.#conductor;
     callbacks.diagnostics.onRejection(command, reason);
@@ -259,7 +256,7 @@ export class DriverEventsHandler implements EventHandlers {
 //
 // @source aeron-client/DriverEventsAdapter
 
-/** Has a method for each event, with the name of the event. */
+/** The handlers for driver events, keyed by event name. */
 export type EventHandlers = { readonly [Name in EventName]: (event: EventFlyweights[Name]) => void };
 
 export class DriverEventsAdapter {
@@ -273,7 +270,7 @@ export class DriverEventsAdapter {
     this.#handlers = handlers;
   }
 
-  /** Whether messages were lost. The client must close then, because it no longer knows the state of its resources. */
+  /** Whether driver messages were lost. The client must then close, because its resources' state is unknown. */
   get hasLostMessages(): boolean {
     return this.#hasLostMessages;
   }

@@ -79,7 +79,6 @@ export class DriverProxy {
     return this.#ring.consumerHeartbeatTimeMs;
   }
 
-  /** @returns an id that is unique among all clients of the driver. */
   nextCorrelationId(): number {
     return this.#ring.nextCorrelationId();
   }
@@ -115,7 +114,7 @@ export class DriverProxy {
   }
 }
 
-/** Bytes of all strings and byte arrays. */
+/** Returns the total length of a command's string and byte array fields. */
 function variableLength(values: Readonly<Record<string, unknown>>): number {
   return Object.values(values).reduce<number>(
     (sum, value) => sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0),

@@ -69,10 +69,7 @@ export class Liveness {
     return this.#lastServiceNs;
   }
 
-  /**
-   * Records that the conductor was called.
-   * @throws ConductorServiceTimeoutError if the driver removed this client during a long pause.
-   */
+  /** Records a duty cycle. @throws ConductorServiceTimeoutError if the driver removed this client during a pause. */
   onService(nowNs: number): void {
     const intervalNs = nowNs - this.#lastServiceNs;
     if (intervalNs > this.#livenessTimeoutNs && this.#isRemoved()) {
@@ -83,7 +80,8 @@ export class Liveness {
         ]),
       );
     }
-    // After a sleep, the client may run before the driver does. So one pause uses at most half of the driver timeout.
+    // Count at most half the driver timeout for one pause, because after a suspend the client may resume before the
+    // driver.
     this.#driverHeartbeatNs += Math.max(0, intervalNs - (this.#config.settings.driverTimeoutMs * NS_PER_MS) / 2);
     this.#lastServiceNs = nowNs;
   }
@@ -114,9 +112,8 @@ export class Liveness {
   }
 
   /**
-   * Looks up the heartbeat counter if the client has none yet. The client writes its thread id into that counter's
-   * reference id. This method is called after each message from the driver, so that the driver sees the thread id
-   * immediately.
+   * Looks up the heartbeat counter if it is not yet known, and writes this client's thread id into its reference id.
+   * Called after each driver message, so that the driver sees the thread id early.
    */
   findHeartbeat(): void {
     if (this.#heartbeat === undefined) {
@@ -124,15 +121,14 @@ export class Liveness {
     }
   }
 
-  /** Before the client's first resource, the driver has nothing to remove. */
+  /** Whether the driver removed this client. Always false before the client's heartbeat counter exists. */
   #isRemoved(): boolean {
     const heartbeat = this.#heartbeat;
     return heartbeat !== undefined && !isHeartbeatActive(this.#counters, heartbeat.id, this.#proxy.clientId);
   }
 
   /**
-   * Throws if the driver is gone. The heartbeat is a wall-clock time, so its age means nothing after the clock was set.
-   * This method therefore checks that the heartbeat keeps changing.
+   * Throws if the driver is gone. It checks that the heartbeat changes, not its age, because the wall clock may jump.
    */
   #checkDriver(nowNs: number): void {
     const { aeronDirectory, platform, settings } = this.#config;
@@ -154,7 +150,7 @@ export class Liveness {
     }
   }
 
-  /** It writes nothing while the driver has not created the counter. */
+  /** Writes this client's heartbeat, unless the driver has not created its counter yet. */
   #writeHeartbeat(nowMs: number): void {
     const { clientId } = this.#proxy;
     const heartbeat = this.#heartbeat;

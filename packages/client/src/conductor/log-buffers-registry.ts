@@ -49,7 +49,7 @@ export class LogBuffersRegistry {
     }
   }
 
-  /** Unmaps the logs whose linger deadline has passed. @returns how many. */
+  /** Unmaps the logs whose linger deadline has passed, and returns their number. */
   unmapExpired(nowNs: number): number {
     const expired = this.#lingering.filter((log) => nowNs > log.lingerDeadlineNs);
     if (expired.length > 0) {

@@ -35,10 +35,7 @@ export class Registrations {
     this.#facade = facade;
   }
 
-  /**
-   * Creates the subscription of an ADD_SUBSCRIPTION as soon as the command is sent, so that no image can arrive before
-   * it exists.
-   */
+  /** Creates a subscription as soon as ADD_SUBSCRIPTION is sent, so that it exists before any image arrives. */
   openSubscription(registrationId: number, channel: string, streamId: number, handlers: ImageHandlers): void {
     const { config, resources } = this.#conductor;
     const subscription = new Subscription({
@@ -59,7 +56,7 @@ export class Registrations {
   }
 
   /**
-   * The result of a command that was sent without waiting.
+   * Returns the resource that an `asyncAdd…` call added.
    *
    * @returns null until the driver responds, and when the id belongs to no resource of this class.
    * @throws RegistrationError when the driver rejected the command; only the first call after the rejection throws.

@@ -23,7 +23,7 @@ export class ResourceMap {
     this.#resources.set(registrationId, resource);
   }
 
-  /** @returns undefined when there is no such resource, or it is of another class. */
+  /** Returns the resource with this id, or undefined if there is none of this class. */
   find<R extends Resource>(registrationId: number, resourceClass: ResourceClass<R>): R | undefined {
     const resource = this.#resources.get(registrationId);
     return resource instanceof resourceClass ? resource : undefined;
@@ -39,7 +39,7 @@ export class ResourceMap {
     throw new AeronError('INVALID_ARGUMENT', withFields`registration id is not a ${resourceClass.name}: ${details}`);
   }
 
-  /** @returns false if the id did not belong to this resource. */
+  /** Removes a resource. Returns false if the id does not map to this resource. */
   delete(registrationId: number, resource: Resource): boolean {
     return this.#resources.get(registrationId) === resource && this.#resources.delete(registrationId);
   }
@@ -52,7 +52,7 @@ export class ResourceMap {
     return this.all().filter((resource) => resource instanceof Subscription);
   }
 
-  /** In the order in which they were added. */
+  /** Returns all resources in insertion order. */
   all(): Resource[] {
     return [...this.#resources.values()];
   }
@@ -62,12 +62,10 @@ export class ResourceMap {
     this.#rejections.clear();
   }
 
-  /** Keeps the error of a rejected command until the application asks for the result. */
   putRejection(registrationId: number, reason: Error): void {
     this.#rejections.set(registrationId, reason);
   }
 
-  /** Removes and returns the error of a rejected command. */
   takeRejection(registrationId: number): Error | undefined {
     const reason = this.#rejections.get(registrationId);
     this.#rejections.delete(registrationId);

@@ -41,7 +41,7 @@ const NO_CLAIM = AtomicBuffer.allocate(0);
 export class BufferClaim {
   /** @internal Signalled after the commit or the abort, to wake the consumers of the publication. */
   waitQueue: Pick<WaitQueue, 'signal'> = NO_WAIT_QUEUE;
-  // A buffer that ends with the claim would check the bounds by itself, but each claim would have to allocate one.
+  // The whole term buffer. A slice would check the claim's bounds itself, but needs an allocation per claim.
   #buffer: AtomicBuffer = NO_CLAIM;
   #frameOffset = 0;
   #offset = 0;
@@ -233,7 +233,7 @@ export class BufferClaim {
     return this.toString();
   }
 
-  /** Returns the offset in the term of a range of the message. Every write calls it. */
+  /** Checks that a range is within the claim, and returns its offset in the term. */
   #locate(offset: number, length: number): number {
     if (
       !((offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && offset + length <= this.#length)
@@ -263,7 +263,7 @@ function throwNotActive(): never {
   throw new AeronError('INVALID_ARGUMENT', 'no active claim: it was already committed or aborted, or tryClaim failed');
 }
 
-/** A frame that is claimed without a valid claim object would never be committed, and would block its stream. */
+/** Validates a claim object up front, because a frame that is never committed would block its stream. */
 export function checkClaim(claim: BufferClaim): void {
   if (!(claim instanceof BufferClaim)) {
     throwInvalidClaim(claim);

@@ -12,10 +12,7 @@ export const MAX_UTF8_BYTES_PER_UNIT = 3;
 /** Up to this length, copying ASCII characters in JavaScript takes less time than a call of Node's encoder. */
 const SHORT_TEXT_LENGTH = 16;
 const FIRST_NON_ASCII = 0x80;
-/**
- * Whether `Buffer.write` is faster than `encodeInto`. For 32 characters, Node 20 needs 86 ns with `Buffer.write` and 57
- * ns with `encodeInto`. Node 22 needs 28 ns and 58 ns.
- */
+/** Whether `Buffer.write` beats `encodeInto`. For 32 characters: 86 vs 57 ns on Node 20, 28 vs 58 ns on Node 22. */
 const HAS_FAST_WRITE = Number.parseInt(process.versions.node, 10) >= 22;
 const NO_VIEW = new DataView(new ArrayBuffer(0));
 
@@ -27,18 +24,14 @@ export class MessageEncoder {
   #view: DataView = NO_VIEW;
   #viewBytes: Uint8Array;
 
-  // Fields that depend on another field are set here, because the CommonJS build initializes private fields before
-  // public ones.
+  // Dependent fields are set here, because the CommonJS build initializes private fields before public ones.
   constructor() {
     this.buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
     this.#bytes = viewToBytes(this.buffer);
     this.#viewBytes = this.#bytes;
   }
 
-  /**
-   * Encodes `text` into `buffer`. If `buffer` may be too small, a larger one replaces it.
-   * @returns the length in bytes.
-   */
+  /** Encodes `text` into `buffer`, which is replaced if it may be too small. Returns the length in bytes. */
   encode(text: string): number {
     const { length } = text;
     if (length <= SHORT_TEXT_LENGTH && this.#copyAscii(text)) {

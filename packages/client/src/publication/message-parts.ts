@@ -48,7 +48,7 @@ export function toVector(part: DirectBufferVector | MessageBytes): DirectBufferV
   return throwInvalidMessage('part', part);
 }
 
-/** @throws AeronError INVALID_ARGUMENT, always. */
+/** Throws INVALID_ARGUMENT for a value that is not a supported message type. */
 export function throwInvalidMessage(name: 'message' | 'part' | 'second', value: unknown): never {
   checkDuplicatePackage(value, AtomicBuffer, DirectBufferVector);
   return throwInvalidArgument(name, value, { expected: 'bytes, or a string if no range is given' });
@@ -62,7 +62,7 @@ export function checkBatch(messages: MessageParts, from: number): void {
   checkArgument('from', from, Expect.nonNegativeInteger);
 }
 
-/** @throws AeronError INVALID_ARGUMENT unless `buffer` holds `count` messages from `offset` on. */
+/** Throws INVALID_ARGUMENT unless `buffer` holds `count` messages starting at `offset`. */
 export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
   checkAtomicBuffer(buffer);
   checkArgument('messageLength', messageLength, LENGTH);
@@ -70,7 +70,6 @@ export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength:
   checkMessageRange(buffer.bytes, offset, messageLength * count);
 }
 
-/** @throws AeronError INVALID_ARGUMENT. */
 export function checkAtomicBuffer(buffer: AtomicBuffer): void {
   if (!(buffer instanceof AtomicBuffer)) {
     checkDuplicatePackage(buffer, AtomicBuffer);
@@ -78,11 +77,7 @@ export function checkAtomicBuffer(buffer: AtomicBuffer): void {
   }
 }
 
-/**
- * Checks a message that may be sent later, so that this call fails instead of a later one.
- *
- * @throws AeronError INVALID_ARGUMENT.
- */
+/** Validates a message up front, because it may be sent later. @throws AeronError INVALID_ARGUMENT. */
 export function checkMessage(message: unknown): void {
   if (message instanceof Uint8Array) {
     return;
@@ -98,11 +93,7 @@ export function checkMessage(message: unknown): void {
   }
 }
 
-/**
- * Checks the arguments of a method that takes a message, and optionally a range of it.
- *
- * @throws AeronError INVALID_ARGUMENT.
- */
+/** Validates a message and its optional offset and length. @throws AeronError INVALID_ARGUMENT. */
 export function checkMessageAndRange(message: unknown, offset: number | undefined, length: number | undefined): void {
   checkMessage(message);
   if (offset !== undefined || length !== undefined) {
@@ -110,8 +101,6 @@ export function checkMessageAndRange(message: unknown, offset: number | undefine
     checkArgument('length', length, LENGTH);
   }
 }
-
-// Types of the messages that an application can offer.
 
 export type { ReservedValueSupplier } from '@aeron/codecs/internal';
 

@@ -38,10 +38,7 @@ import {
 const EAGER_ATTEMPTS = 100;
 const MAX_BATCH_COUNT = 256;
 
-/**
- * Options of an awaited offer. Without `timeoutMs`, the offer waits until the message is published, or until publishing
- * has become impossible.
- */
+/** Options of `offerAsync`. Without `timeoutMs`, it waits until the message is published or the publication fails. */
 export interface OfferOptions extends WaitOptions {
   readonly reservedValueSupplier?: ReservedValueSupplier;
 }
@@ -55,7 +52,7 @@ export type AwaitableMessage = MessageBytes | MessageParts;
 /** The target of the offers: a publication, or another object that sends in the same way. */
 export interface OfferTarget {
   offer(message: AwaitableMessage, supplier?: ReservedValueSupplier): number;
-  /** Absent if messages can't be published in batches. */
+  /** Publishes a batch of messages. Absent if the target does not support batches. */
   readonly offerNext?: (messages: readonly DirectBufferVector[], from: number) => number;
   /** Stream position after the last batch. */
   readonly endPosition?: number;
@@ -92,7 +89,7 @@ export class OfferQueue {
   readonly #deadlines: DeadlineTimer;
   #nextSequence = 0;
 
-  /** @param window is notified when an offer may succeed. */
+  /** @param window notified when the flow-control window may have opened. */
   constructor(publication: OfferTarget, conductor: OfferQueuePlatform, window: WakeSource) {
     this.#waiter = new Waiter(window, { eagerPolls: EAGER_ATTEMPTS });
     this.#deadlines = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
@@ -104,13 +101,13 @@ export class OfferQueue {
     return this.#entries.length === 0;
   }
 
-  /** @returns a function that tells whether the offers that are pending now have all settled. */
+  /** Returns a function that checks whether all currently pending offers have settled. */
   mark(): () => boolean {
     const end = this.#nextSequence;
     return () => (this.#entries[0]?.sequence ?? end) >= end;
   }
 
-  /** @param kinds the options that the public method takes. */
+  /** Publishes a message, or queues it if it cannot be published yet. `kinds` lists the allowed options. */
   async offer(
     message: AwaitableMessage,
     options: OfferOptions = NO_OPTIONS,
@@ -134,10 +131,7 @@ export class OfferQueue {
     return this.#enqueue(message, options);
   }
 
-  /**
-   * Retries the pending offers synchronously. Call it if you know, without a signal from the driver, that an offer may
-   * succeed now.
-   */
+  /** Retries the pending offers synchronously, without waiting for a signal from the driver. */
   retry(): void {
     this.#waiter.runNow();
   }
@@ -151,7 +145,7 @@ export class OfferQueue {
     this.#run();
   }
 
-  /** Rejects all pending offers. @param reason by default `failure`, or else an error of code CLOSED. */
+  /** Rejects all pending offers with `reason`, which defaults to `failure` or else a CLOSED error. */
   close(reason = this.failure): void {
     this.#waiter.cancel();
     this.#deadlines.clear();
@@ -199,7 +193,7 @@ export class OfferQueue {
     }
   }
 
-  /** @returns whether the entry is settled. */
+  /** Offers one queued message. Returns whether its entry was settled. */
   #attempt(entry: Entry): boolean {
     let result: number;
     try {
@@ -216,11 +210,7 @@ export class OfferQueue {
     return true;
   }
 
-  /**
-   * Publishes the first entry, together with as many of the following entries as fit into one commit.
-   *
-   * @returns whether the first entry is settled.
-   */
+  /** Publishes as many queued entries as fit into one commit. Returns whether the first entry was settled. */
   #attemptBatch(first: Entry): boolean {
     const batch = this.#batch;
     batch.length = 0;
@@ -263,10 +253,7 @@ export class OfferQueue {
     }
   }
 
-  /**
-   * Handles a negative result of an offer.
-   * @returns true if the result is final, so that the entry has been rejected.
-   */
+  /** Handles a negative offer result. Returns true if it is not retryable, in which case the entry is rejected. */
   #onRejection(entry: Entry, result: number): boolean {
     entry.lastResult = result;
     if (isRetryable(result)) {
@@ -326,8 +313,8 @@ function isMultipart(message: AwaitableMessage): message is MessageParts {
 }
 
 /**
- * The aligned frame length of an entry's message. It assumes that the message has a single frame. That holds, because
- * only the first message of a batch can be fragmented, and that message's length is never needed.
+ * The aligned frame length of an unfragmented message. Only a batch's first message can be fragmented, and its length
+ * is never needed.
  */
 function frameLengthOf(entry: Entry | undefined): number {
   return alignFrame((entry?.vector?.length ?? 0) + DATA_HEADER_BLOCK_LENGTH);

@@ -83,7 +83,7 @@ export function isRetryable(position: number): boolean {
   return position === BACK_PRESSURED || position === ADMIN_ACTION || position === NOT_CONNECTED;
 }
 
-/** @throws AeronError INVALID_ARGUMENT, as for the promise of `offerAsync`. */
+/** Throws INVALID_ARGUMENT unless `result` is an offer result, which catches a promise from `offerAsync`. */
 export function checkOfferResult(name: string, result: number): void {
   if (!(Number.isInteger(result) && result >= MAX_POSITION_EXCEEDED && result <= MAX_POSITION)) {
     throwInvalidArgument(name, result, { expected: 'the result of an offer' });

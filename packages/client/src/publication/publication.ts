@@ -135,10 +135,7 @@ export abstract class Publication {
   readonly positionBitsToShift: number;
   /** Last possible position of the stream: the term length times 2^31. */
   readonly maxPossiblePosition: number;
-  /**
-   * Maximum message length in bytes: an eighth of the term length, at most 16 MiB. Large messages are sent as
-   * fragments.
-   */
+  /** Maximum message length in bytes: the minimum of 1/8 of the term length and 16 MiB. */
   readonly maxMessageLength: number;
   /** Maximum length of a message that fits in one frame, in bytes. Upper limit for `tryClaim`. */
   readonly maxPayloadLength: number;
@@ -151,7 +148,7 @@ export abstract class Publication {
   readonly channelStatusId: number;
   /** Id of the counter with the flow-control limit. */
   readonly positionLimitId: number;
-  /** For the conductor. @internal */
+  /** The mapped log, for use by the conductor. @internal */
   readonly logBuffers: LogBuffers;
 
   /** @internal The position at which the publication was closed. */
@@ -173,10 +170,7 @@ export abstract class Publication {
   protected readonly limit: PublisherLimit;
   /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
-  /**
-   * Each rejected offer calls `requestArm` on this watch, so that the driver wakes this client when the limit
-   * moves. @internal
-   */
+  /** Armed by each back-pressured offer, so that the driver wakes this client when the limit moves. @internal */
   protected readonly windowWatch: Watch;
   /** @internal */
   protected closed = false;
@@ -278,10 +272,10 @@ export abstract class Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number;
 
-  /** @returns the number of appended messages, USE_SLOW_PATH, or a negative code. @internal */
+  /** Appends a batch. Returns the number of appended messages, USE_SLOW_PATH, or a negative code. @internal */
   protected abstract appendBatch(messages: readonly unknown[], from: number): number;
 
-  /** @returns as `appendBatch`. @internal */
+  /** Appends contiguous messages of equal length. Returns the same results as `appendBatch`. @internal */
   protected abstract appendPacked(source: AtomicBuffer, offset: number, length: number, count: number): number;
 
   /** Whether the publication was closed, by the application or together with the client. */
@@ -436,12 +430,7 @@ export abstract class Publication {
     return published;
   }
 
-  /**
-   * Publishes the message at index `from`, and as many of the following messages as fit in one commit.
-   *
-   * @returns the number of published messages, or a negative code.
-   * @internal
-   */
+  /** Publishes as many messages from `from` as fit in one commit. Returns the count or a negative code. @internal */
   offerNext(messages: MessageParts, from: number): number {
     return this.signalIfPublished(this.#appendNext(messages, from));
   }
@@ -501,8 +490,8 @@ export abstract class Publication {
     const probe = (): true | undefined => {
       this.#ensureOpen();
       this.windowWatch.requestArm();
-      // Wait for the first limit too. A driver reports the connection a moment before it sets that limit, and an offer
-      // in between would be back-pressured.
+      // Also wait for the first position limit, which the driver sets just after connecting. An earlier offer would be
+      // back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
     await waitFor(this.conductor, { wakeSource: this.#window, what, advice }, probe, options);
@@ -544,7 +533,7 @@ export abstract class Publication {
     }
   }
 
-  /** @internal See `fail`. */
+  /** @internal The error that was passed to `fail`, if any. */
   get failure(): Error | undefined {
     return this.#queue.failure;
   }
@@ -606,7 +595,7 @@ export abstract class Publication {
   closeLocally(): void {
     this.closedPosition = this.closed ? this.closedPosition : this.position;
     this.closed = true;
-    closeWindow(this.log); // This blocks the fast path, which does not check `closed`.
+    closeWindow(this.log); // `closeWindow` disables the fast path, which does not check `closed`.
     this.#queue.close();
     this.windowWatch.close();
     this.#window.notify();
