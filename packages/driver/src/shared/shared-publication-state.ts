@@ -8,8 +8,8 @@ import type { StateSlot } from './state-table.ts';
 import { type StreamWakes, streamWakes } from './stream-wakes.ts';
 
 /**
- * A stream to a group keeps this many bytes for receivers that it does not know yet, such as one that merges a replay
- * with the live stream.
+ * A stream to a group retains this many extra bytes for retransmission to receivers that it does not know yet, such as
+ * a receiver that is merging a replay with the live stream.
  */
 export const GROUP_RESEND_LENGTH = 256 * 1024;
 

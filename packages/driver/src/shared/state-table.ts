@@ -4,7 +4,7 @@
  */
 import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
 
-/** Two cache lines, one for each thread that writes. */
+/** The length of a slot: two cache lines, one for each writing thread. */
 const STATE_SLOT_LENGTH = 128;
 /** Maximum number of publications and images. */
 export const STATE_SLOT_COUNT = 65536;
@@ -95,7 +95,7 @@ export class StateSlots {
   }
 
   /**
-   * @returns the index of a zeroed slot.
+   * Allocates a zeroed slot, and returns its index.
    * @throws AeronError INSUFFICIENT_CAPACITY if all slots are in use.
    */
   allocate(): number {
@@ -109,7 +109,7 @@ export class StateSlots {
     return index;
   }
 
-  /** Call it after both agents have released the slot. */
+  /** Frees a slot. Call it after both agents have released the slot. */
   free(index: number): void {
     this.#free.push(index);
   }

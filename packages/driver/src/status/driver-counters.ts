@@ -16,8 +16,6 @@ import {
 import { AtomicCounter, type CountersManager, type SocketAddress } from '@aeron/core/internal';
 import { hostAddressText } from '../channels/ip-addresses.ts';
 
-// Allocates the counters of publications, images, subscribers and clients. The caller must close them. Conductor only.
-
 /**
  * Allocates a counter of a publication or an image.
  *
@@ -72,7 +70,7 @@ export function newClientHeartbeat(counters: CountersManager, clientId: number, 
   return counter;
 }
 
-/** @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use. */
+/** Allocates a counter with an owner id. @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use. */
 function newOwnedCounter(
   counters: CountersManager,
   { typeId, key, label }: CounterIdentity,
@@ -100,7 +98,7 @@ type ChannelCounterName = 'SEND_CHANNEL_STATUS' | 'RECEIVE_CHANNEL_STATUS' | 'MD
 type AddressCounterName = 'SEND_LOCAL_SOCKET_ADDRESS' | 'RECEIVE_LOCAL_SOCKET_ADDRESS';
 
 /**
- * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
+ * Allocates a channel's counter. @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
  * @source aeron-driver/SendChannelStatus, aeron-driver/ReceiveChannelStatus, aeron-driver/MdcDestinations
  */
 export function newChannelCounter(

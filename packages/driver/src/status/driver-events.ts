@@ -19,12 +19,12 @@ import { AtomicBuffer, type Platform, VERSION } from '@aeron/core/internal';
  */
 export type DriverEvents = EventSource<(typeof driverEvents)['rows']>;
 
-/** All events are disabled. */
+/** An event source with all events disabled. */
 export const NO_DRIVER_EVENTS: DriverEvents = new EventSource(driverEvents);
 
 type EventPlatform = Pick<Platform, 'clock' | 'host'>;
 
-/** @throws AeronError INVALID_ARGUMENT if the memory was created by another version of @aeron/agent. */
+/** Returns this thread's event source. @throws AeronError INVALID_ARGUMENT for a different version of @aeron/agent. */
 export function findDriverEvents(platform: EventPlatform): DriverEvents {
   return findEvents(driverEvents, platform);
 }

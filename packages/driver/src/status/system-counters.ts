@@ -47,7 +47,7 @@ export type SystemCounterConfig = Pick<
 export class SystemCounters {
   readonly #counters: readonly AtomicCounter[];
 
-  /** @param manager must not have any counters yet. */
+  /** Allocates the system counters. `manager` must not have any counters yet. */
   constructor(manager: CountersManager, config: SystemCounterConfig) {
     const suffixes = labelSuffixes(config);
     this.#counters = SYSTEM_COUNTERS.map(({ id, name, label }) => {
@@ -110,7 +110,7 @@ export function allocateDatagramTransportCounter(counters: CountersManager, tran
   counter.set(Math.max(0, BY_SPEED.indexOf(transport)));
 }
 
-// The counters of the driver's limits. Their ids are fixed, so that each thread finds them.
+// The names of the driver's limit counters. Their counter ids are fixed, so that every thread can find them.
 
 const NAMES = limitsOf('driver');
 /**

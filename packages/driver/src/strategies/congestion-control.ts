@@ -20,7 +20,7 @@ export interface CongestionControl {
   readonly maxWindowLength: number;
   /** The window to offer, in bytes, as of the last `onTrackRebuild`. */
   readonly windowLength: number;
-  /** @returns whether a status message must be sent immediately. */
+  /** Updates the window from the image's progress. @returns whether a status message must be sent immediately. */
   onTrackRebuild(progress: RebuildProgress, nowNs: number): boolean;
   /** Whether to measure the round trip now. Returning true starts the interval until the next measurement. */
   shouldMeasureRtt(nowNs: number): boolean;
@@ -86,14 +86,11 @@ const RTT_INTERVAL_NS = 50_000_000;
  * measurement replaces it, because the route may have changed.
  */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
-/**
- * The window allows this multiple of the data that was in flight on the network path. If it allowed only the same
- * amount, the rate could never grow.
- */
+/** The window allows this multiple of the measured bandwidth-delay product, so that the throughput can grow. */
 const PATH_GAIN = 2;
 /**
- * A loss lowers the limit on the data in flight on the network path. Each measuring period without loss then raises the
- * limit by one step. This many steps add up to the initial window.
+ * After a loss, the limit on data in flight recovers by one step for each measuring period without loss. A step is the
+ * initial window divided by this number.
  */
 const RECOVERY_STEPS_PER_WINDOW = 16;
 
@@ -101,7 +98,7 @@ const RECOVERY_STEPS_PER_WINDOW = 16;
  * The window of a cluster's log. It has three parts, and the socket buffer needs capacity only for the first. See
  * docs/internals/consensus.md#replication.
  *
- *     initial window + what is on the path (rate times round trip) + backlog (what has arrived and is unread)
+ *     initial window + data in flight (bandwidth-delay product) + backlog (data received but not yet read)
  */
 export class BacklogCongestionControl implements CongestionControl {
   readonly name = 'backlog';
@@ -170,7 +167,7 @@ export class BacklogCongestionControl implements CongestionControl {
     this.#maxPathLength = this.#hasLost
       ? this.#pathLength >> 1
       : Math.min(this.#maxPathLength + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
-    // The path length shrinks only slowly, because a short pause of the sender reveals nothing about the path.
+    // Shrink the in-flight allowance slowly, because a short pause of the sender does not mean that the path is slower.
     const targetLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
     this.#pathLength = Math.min(targetLength, this.#maxPathLength) | 0;
     this.#hasLost = false;

@@ -34,7 +34,7 @@ export interface FlowControlRequest {
   readonly registrationId: number;
   readonly initialTermId: number;
   readonly termLength: number;
-  /** Multicast, or several destinations. */
+  /** Whether the stream uses multicast or multiple destinations. */
   readonly isMulticastSemantics: boolean;
   /** The `fc` parameter. */
   readonly flowControl: string | undefined;
@@ -58,7 +58,7 @@ export function flowControlName(
 }
 
 /**
- * @throws AeronError INVALID_ARGUMENT for a parameter that can't be parsed.
+ * Creates a stream's strategy. @throws AeronError INVALID_ARGUMENT for a parameter that can't be parsed.
  * @source aeron-driver/DefaultUnicastFlowControlSupplier, aeron-driver/DefaultMulticastFlowControlSupplier
  */
 export function createFlowControl(request: FlowControlRequest, config: FlowControlConfig): FlowControl {
@@ -101,8 +101,8 @@ const STRATEGIES = ['max', 'min', 'tagged'] as const;
 const INT64_BITS = 64;
 
 /**
- * @throws AeronError INVALID_ARGUMENT naming the invalid part. Unknown options are rejected, as the C driver does: the
- * Java driver ignores them, which hides spelling mistakes.
+ * Parses the `fc` parameter. Like the C driver, it rejects unknown options; the Java driver ignores them, which hides
+ * typos. @throws AeronError INVALID_ARGUMENT, which names the invalid part.
  */
 export function parseFlowControl(text: string): FlowControlParameter {
   const [name, ...options] = text.split(',');

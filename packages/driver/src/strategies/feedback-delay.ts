@@ -31,7 +31,7 @@ export class StaticDelayGenerator implements FeedbackDelayGenerator {
   }
 }
 
-/** For unreliable streams, which fill a gap in the next pass instead of sending a NAK. */
+/** A generator without delay, for unreliable streams. They pad a gap in the next pass instead of sending a NAK. */
 export const NO_DELAY: FeedbackDelayGenerator = new StaticDelayGenerator(0, 0);
 
 /**

@@ -47,7 +47,7 @@ export interface FlowControl {
   readonly hasRequiredReceivers: boolean;
   /** Receivers that the strategy tracks. */
   readonly receiverCount: number;
-  /** @returns the new sender limit. */
+  /** Handles a status message. @returns the new sender limit. */
   onStatusMessage(report: ReceiverReport, senderLimit: number, nowNs: number): number;
   /** A status message requested a SETUP. The limit does not change. */
   onSetupTriggered(report: ReceiverReport): void;

@@ -18,7 +18,7 @@ import {
 import type { AtomicBuffer } from '@aeron/core/internal';
 
 export class FrameGapScanner {
-  /** Second result of a scan: the length of the gap in bytes, a multiple of 32; 0 if there is none. */
+  /** The length in bytes of the gap that the last `scan` found: a multiple of 32, or 0 if there was none. */
   gapLength = 0;
 
   /**

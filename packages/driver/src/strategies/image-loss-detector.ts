@@ -15,13 +15,10 @@ export interface RebuildState {
 }
 
 export interface ImageLossDetector {
-  /** Second result of `scan`: whether it found a new gap. */
+  /** Whether the last `scan` found a new gap. */
   readonly hasFoundLoss: boolean;
 
-  /**
-   * @param termBuffer the term that holds `rebuildPosition`.
-   * @returns the term offset up to which the term is complete.
-   */
+  /** Scans the term that holds `rebuildPosition` for gaps. @returns the offset up to which the term is complete. */
   scan(termBuffer: AtomicBuffer, state: RebuildState, now: CycleTime): number;
 
   /** Called instead of `scan` when everything up to the highest received position is complete. */

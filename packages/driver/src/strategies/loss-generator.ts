@@ -12,6 +12,8 @@ import { AeronError, type AtomicBuffer, checkArgument, Expect, withFields } from
 /** Selects the datagrams to drop. */
 export interface LossGenerator {
   /**
+   * Decides whether to drop a datagram.
+   *
    * @param buffer holds the datagram at `offset`; valid during the call.
    * @param length of the datagram in bytes, at least a frame header. A received one has passed `isFrameValid`.
    * @param address numeric address of the sender or the destination; empty if several destinations get the datagram.
@@ -39,7 +41,7 @@ export class RandomLossGenerator implements LossGenerator {
   #state: number;
 
   /**
-   * @throws AeronError INVALID_ARGUMENT for a rate out of range.
+   * Creates the generator. @throws AeronError INVALID_ARGUMENT for a rate out of range.
    *
    * @param lossRate probability from 0 to 1.
    * @param seed the same seed repeats the same losses. For `RANDOM_SEED` the caller passes a random number.
@@ -167,7 +169,7 @@ class DroppedOffsets {
   readonly #endBySessionByStream = new Map<number, Map<number, number>>();
   #count = 0;
 
-  /** @returns whether the range is sent for the first time. It is then recorded as dropped. */
+  /** Whether this is the first transmission of the range. If so, the range is recorded as dropped. */
   isFirstSent(streamId: number, sessionId: number, termOffset: number, endOffset: number): boolean {
     let endBySession = this.#endBySessionByStream.get(streamId);
     const droppedEnd = endBySession?.get(sessionId);

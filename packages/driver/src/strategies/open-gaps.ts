@@ -27,7 +27,7 @@ export class GapTable {
   readonly nakCounts = new Int32Array(MAX_OPEN_GAPS);
   /** 1 if the gap's repair time has been measured, else 0. */
   readonly measured = new Uint8Array(MAX_OPEN_GAPS);
-  /** The sequence number of the gap's last NAK. The numbers rise in steps of two, modulo 2^32. */
+  /** The sequence number of the gap's last NAK. It increases by two, modulo 2^32; `split` uses the odd numbers. */
   readonly nakNumbers = new Int32Array(MAX_OPEN_GAPS);
   /** 1 if data for a later NAK has arrived, which proves that this gap's retransmission was lost. Otherwise 0. */
   readonly knownLost = new Uint8Array(MAX_OPEN_GAPS);
@@ -37,7 +37,7 @@ export class GapTable {
   readonly lastNakNs = new Float64Array(MAX_OPEN_GAPS);
   /** When the next NAK is due. */
   readonly dueNs = new Float64Array(MAX_OPEN_GAPS);
-  /** When to repeat the same NAK, and the interval to the next retry. */
+  /** When to send a duplicate of the last NAK, and the interval until the duplicate after that. */
   readonly retryAtNs = new Float64Array(MAX_OPEN_GAPS);
   readonly retryDelaysNs = new Float64Array(MAX_OPEN_GAPS);
 
@@ -88,7 +88,7 @@ export class OpenGaps {
     return (this.table as GapTable).starts[0] as number;
   }
 
-  /** @returns whether the table had a free slot. */
+  /** Adds a gap. @returns false if the table is full. */
   add(start: number, end: number, dueNs: number): boolean {
     this.table ??= createTable();
     this.spare ??= createTable();

@@ -15,7 +15,7 @@ export const UNMEASURED_REPAIR_NS = 10_000_000;
 /** Upper bound of the estimate. */
 export const MAX_REPAIR_NS = 1_000_000_000;
 
-/** Number of repairs before the mean is used. Until then the longest one serves as the mean. */
+/** The number of unexpectedly fast repairs after which the slowest of them replaces the initially assumed mean. */
 const FIRST_REPAIRS = 8;
 /** After this many consecutive repairs without reordering, frames are assumed to arrive in order. */
 const REORDERING_WINDOW = 64;

@@ -35,7 +35,7 @@ import { RepairTime, UNMEASURED_REPAIR_NS } from './repair-time.ts';
 const RESET_NAK_BYTES = 32;
 const NONE = -1;
 
-/** Sends NAKs. Each method returns whether the NAK was accepted; if not, the next pass retries. */
+/** Sends NAKs. Each method returns whether the NAK was queued. If not, the next pass retries. */
 export interface GapRequests {
   /** Sends the first NAK for a gap. */
   request(termId: number, termOffset: number, length: number): boolean;
@@ -57,7 +57,7 @@ export class WindowLossDetector implements ImageLossDetector {
   private scannedOffset = 0;
   /** The offset at which the last scan stopped because it reached the reserved position, or `NONE`. */
   private scanStopOffset = NONE;
-  /** The range of the last NAK, which the sender remembers. */
+  /** The range of the last NAK. The sender ignores further NAKs for this range while it lingers. */
   private lastTermId = 0;
   private lastStart = NONE;
   private lastEnd = NONE;

@@ -82,7 +82,7 @@ function feedbackFrames(): AtomicBuffer {
   return frames;
 }
 
-/** @param flowControl the `fc` parameter of a multicast stream. */
+/** Creates a sender that always has data to send. @param flowControl the `fc` parameter of a multicast stream. */
 export function busySender(channel: UdpChannel, termCount: number, flowControl?: string) {
   let isAsked = false;
   const frames = feedbackFrames();

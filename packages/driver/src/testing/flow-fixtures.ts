@@ -21,7 +21,7 @@ export const FRAME = 1024;
 /** The initial term id of the image. */
 export const TERM_ID = 9;
 
-/** The reservation of a log that is not sparse, which limits nothing. */
+/** Returns the memory reservation of a non-sparse log, which imposes no limit. */
 export function wholeLogReservation(): LogReservation {
   const platform = new SimulatedWorld(1).platform('host');
   const counter = new AtomicCounter(AtomicBuffer.allocate(128), 0);

@@ -124,7 +124,7 @@ export class GossipWorld {
     }
   }
 
-  /** @returns whether the condition became true within the limit. */
+  /** Advances time until the condition is true. @returns false if `limitNs` passed first. */
   runUntil(condition: () => boolean, limitNs: number): boolean {
     for (const endNs = this.world.nowNs + limitNs; !condition(); this.world.step(5 * MS)) {
       if (this.world.nowNs >= endNs) {

@@ -98,7 +98,7 @@ export class NetworkFixture {
     return this.driver.platform.clock.nanoTime();
   }
 
-  /** @returns the resulting events. */
+  /** Adds a publication. @returns the resulting events. */
   addPublication(channel = ENDPOINT, fields: Record<string, unknown> = {}): ReceivedEvent[] {
     return this.driver.run('ADD_PUBLICATION', { clientId: CLIENT, streamId: STREAM, channel, ...fields });
   }

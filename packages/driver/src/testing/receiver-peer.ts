@@ -58,7 +58,6 @@ export interface ReportOptions {
   readonly streamId?: number;
 }
 
-/** A plain socket in place of a receiver. */
 export class ReceiverPeer {
   readonly socket: DatagramSocket;
   /** Received datagrams that were not taken yet. */

@@ -20,7 +20,7 @@ export interface SteppedDriver {
   close(): Promise<void>;
 }
 
-/** @throws AeronError as `MediaDriver.launch`. */
+/** Launches a driver whose agents communicate over ring queues. @throws AeronError as `MediaDriver.launch`. */
 export async function launchWithRingQueues(options: MediaDriverOptions): Promise<SteppedDriver> {
   const plan = resolveLaunchConfig({ ...options, threadingMode: 'INVOKER' });
   const { platform, config } = plan;

@@ -54,7 +54,6 @@ export interface SetupOptions extends FrameOptions {
   readonly ttl?: number;
 }
 
-/** A plain socket in place of a sender. */
 export class SenderPeer {
   readonly socket: DatagramSocket;
   /** Replies that were not taken yet. */
@@ -128,12 +127,12 @@ export class SenderPeer {
     this.send(this.#buffer.bytes.slice(0, SETUP_BLOCK_LENGTH));
   }
 
-  /** Encodes a DATA frame. */
+  /** Sends a DATA frame. */
   data(position: number, payload: Uint8Array, options: FrameOptions = {}): void {
     this.send(dataFrame(position, payload, options));
   }
 
-  /** Combines several frames in one datagram. */
+  /** Sends several frames in one datagram. */
   packet(...frames: Uint8Array[]): void {
     this.send(Uint8Array.from(Buffer.concat(frames)));
   }
@@ -195,7 +194,7 @@ export function termIdOf(position: number): number {
   return (INITIAL_TERM_ID + Math.floor(position / TERM_LENGTH)) | 0;
 }
 
-/** Bytes that depend on their position. */
+/** Returns a deterministic payload in which each byte depends on its index and on `seed`. */
 export function payloadOf(length: number, seed: number): Uint8Array {
   return Uint8Array.from({ length }, (_, i) => (seed * 31 + i * 7 + (i >> 8)) & 0xff);
 }

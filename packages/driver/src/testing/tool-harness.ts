@@ -60,7 +60,7 @@ export class TestDriverFiles {
     this.toDriver.putConsumerHeartbeatTimeMs(this.#platform.clock.epochMs());
   }
 
-  /** @returns the counter's id. */
+  /** Allocates a counter with this value. @returns its id. */
   add(identity: CounterIdentity, value: number, registrationId = 0): number {
     const id = this.counters.allocate(identity.label, identity.typeId, (key) => key.putUint8Array(0, identity.key));
     this.counters.setCounterValue(id, value);

@@ -32,7 +32,6 @@ import {
 import { jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
-/** Options of aeron-stat. */
 export interface StatOptions {
   readonly updateIntervalMs: number;
   /** Whether to print repeatedly. */
@@ -40,7 +39,7 @@ export interface StatOptions {
   readonly filter: CounterFilter;
 }
 
-/** @throws AeronError as `openCncFile`. */
+/** Samples the driver for a few seconds, and prints the findings. @throws AeronError as `openCncFile`. */
 export async function* aeronStat(call: ToolContext, options: StatOptions): AsyncGenerator<string> {
   const view = await DriverSnapshotReader.open(call);
   try {
@@ -68,7 +67,7 @@ const SAMPLE_INTERVAL_MS = 500;
 const SHOWN_SYMPTOM_COUNT = 5;
 const WATCH_MS = MIN_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
 
-/** @throws AeronError as `openCncFile`. */
+/** Samples the driver for a few seconds, and prints the findings. @throws AeronError as `openCncFile`. */
 export async function* explainStat(call: ToolContext): AsyncGenerator<string> {
   (await openCncFile(call)).close(); // waits for a driver that is starting, and fails like the other tools
   const observer = new MachineObserver(call.platform, [call.directory]);
@@ -123,7 +122,7 @@ export interface StatArguments {
   readonly filter: CounterFilter;
 }
 
-/** @throws AeronError INVALID_ARGUMENT with the name of the invalid argument. */
+/** Parses the `name=value` arguments. @throws AeronError INVALID_ARGUMENT, which names the invalid one. */
 export function parseStatArguments(args: readonly string[]): StatArguments {
   let result: StatArguments = { filter: {} };
   for (const argument of args) {
@@ -146,7 +145,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
   return result;
 }
 
-/** @throws AeronError INVALID_ARGUMENT. */
+/** Parses `true` or `false`. @throws AeronError INVALID_ARGUMENT for anything else. */
 export function parseWatch(text: string): boolean {
   if (text !== 'true' && text !== 'false') {
     throw invalid(withFields`expected true or false: watch=${text}`);

@@ -14,7 +14,7 @@ export interface BacklogOptions {
   readonly all: boolean;
 }
 
-/** @throws AeronError as `openCncFile`. */
+/** Prints the backlog of each stream. @throws AeronError as `openCncFile`. */
 export async function* backlogStat(call: ToolContext, options: BacklogOptions): AsyncGenerator<string> {
   const snapshot = await takeSnapshot(call);
   warnIfDriverStopped(call, snapshot);

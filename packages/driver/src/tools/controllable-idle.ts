@@ -31,7 +31,7 @@ export function parseIdleStatus(text: string): number {
   return status;
 }
 
-/** @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if no driver is running; AERON if it has no such counter. */
+/** Sets the status. @throws AeronError as `openCncFile`; DRIVER_TIMEOUT without a driver; AERON without the counter. */
 export async function* setControllableIdle(call: ToolContext, status: number): AsyncGenerator<string> {
   const cnc = await openCncFile(call, 'read-write');
   try {
