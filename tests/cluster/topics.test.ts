@@ -72,7 +72,7 @@ it('rejects bad input with one clear line @weekly', async () => {
     'create trips --max-age 7': /^2 .*'7' is invalid/,
     'create trips --max-bytes lots': /^2 .*maxBytes=lots/,
     'publish trips x --max-age 1s': /^2 .*unknown option for command publish: option=--max-age/,
-    'reset trips': /^2 .*Expected: reset <topic> <consumer> <place>/,
+    'reset trips': /^2 .*Expected: reset <topic> <consumer> <position>/,
     'reset trips nobody yesterday': /^2 .*position=yesterday/,
   };
   for (const [words, problem] of Object.entries(cases)) {

@@ -186,7 +186,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   },
   reset: {
     group: 'Consumers',
-    usage: '<topic> <consumer> <place>',
+    usage: '<topic> <consumer> <position>',
     doc: "Resets a consumer's position. If the application stores its own checkpoint, delete that first, and add --force.",
     options: ['force'],
     async run(call, name, consumer, cursor) {
@@ -239,13 +239,13 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     },
   },
   verify: {
-    group: 'Damage',
+    group: 'Corruption',
     usage: '[topic]',
     doc: 'Reads all messages on the leader, repairs them from other members, and lists those that remain corrupt.',
     run: verify,
   },
   'accept-loss': {
-    group: 'Damage',
+    group: 'Corruption',
     usage: '<topic>',
     doc: 'Accepts the loss of the messages that verify lists, so that readers and consumers skip them.',
     options: ['force'],
@@ -259,8 +259,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     },
   },
   grant: {
-    group: 'Rights',
-    usage: '<caller> <rights> <topics>',
+    group: 'Permissions',
+    usage: '<caller> <permissions> <topics>',
     doc: "Grants a key permissions on a topic, or on all topics that match a pattern such as 'orders.*'.",
     async run(call, caller, permissions, topics) {
       await call.client.admin.grant(caller, parsePermissions(permissions), topics, { signal: call.signal });
@@ -268,8 +268,8 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     },
   },
   revoke: {
-    group: 'Rights',
-    usage: '<caller> <rights> <topics>',
+    group: 'Permissions',
+    usage: '<caller> <permissions> <topics>',
     doc: "Removes permissions from a grant, and shows the key's remaining grants.",
     async run(call, caller, permissions, topics) {
       await call.client.admin.revoke(caller, parsePermissions(permissions), topics, { signal: call.signal });
@@ -277,18 +277,18 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     },
   },
   grants: {
-    group: 'Rights',
+    group: 'Permissions',
     usage: '[caller]',
     doc: 'Lists the grants.',
     run: showGrants,
   },
   callers: {
-    group: 'Rights',
+    group: 'Permissions',
     doc: 'Shows the resources of each key: topics, consumers, bytes and dead letters.',
     run: async (call) => show(call, await call.client.admin.callers({ signal: call.signal }), callerTable),
   },
   'remove-caller': {
-    group: 'Rights',
+    group: 'Permissions',
     usage: '<caller>',
     doc: 'Deletes the topics, consumers, dead letters and grants of a revoked key.',
     options: ['newOwner', 'force'],
