@@ -1,8 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The media drivers that `connect` launches. Clients with the same security keys and settings share one driver. See
- * docs/internals/typed-services.md#clients.
- */
 import { resolve } from 'node:path';
 import { socketDefaults } from '@aeron/cluster/internal';
 import type { NodeSources } from '@aeron/cluster/internal-launcher';
@@ -12,7 +8,6 @@ import { dispatchLogMessage, type ErrorHandler, loggerFromSink, nodePlatform } f
 import type { MediaDriver } from '@aeron/driver';
 import { typedTermDefaults } from './term-defaults.ts';
 
-/** The options of a client that concern its driver. */
 interface DriverRequirements {
   readonly securityKeyFile?: string | undefined;
   readonly securityPeersFile?: string | undefined;
@@ -36,7 +31,7 @@ interface SharedDriver {
 
 const drivers = new Map<string, SharedDriver>();
 
-/** @throws what `MediaDriver.launch` throws. */
+/** Returns a lease on a shared driver, and launches the driver if needed. @throws what `MediaDriver.launch` throws. */
 export async function leaseDriver(requirements: DriverRequirements): Promise<DriverLease> {
   const user = { ...requirements };
   const key = driverKeyOf(user);
@@ -88,8 +83,7 @@ function share(key: string, requirements: DriverRequirements): SharedDriver {
     }),
   };
   const onEnd = (): void => remove(key, shared);
-  // An error is ignored here, because the users get it from `launched` or through their error handlers. The next client
-  // launches another driver.
+  // Unregister the driver when it stops or fails. Its users get the error from `launched` or their error handlers.
   shared.launched.then(({ closed }) => closed.then(onEnd, onEnd), onEnd);
   drivers.set(key, shared);
   return shared;
@@ -109,7 +103,7 @@ async function launch(options: DriverRequirements): Promise<MediaDriver> {
   // The directory is random, and not the one that AERON_DIR names, because another driver may be using that one.
   const aeronDirectoryName = randomAeronDirectory(host);
   const termLength = typedTermDefaults(allowedSpace(files, aeronDirectoryName))['aeron.term.buffer.length'];
-  // The thread of a member's service needs no driver, so its code is loaded only here.
+  // Load the driver lazily, because a member's service thread never needs it.
   return (await import('@aeron/driver')).MediaDriver.launch({
     aeronDirectoryName,
     logger: options.logger,
@@ -118,8 +112,7 @@ async function launch(options: DriverRequirements): Promise<MediaDriver> {
     properties: {
       'aeron.dir.delete.on.shutdown': 'true',
       'aeron.term.buffer.length': termLength,
-      // The sockets stay unconnected, because a connected socket keeps its source address even after this machine's
-      // address has changed.
+      // Leave the sockets unconnected, because a connected socket keeps its source address after the host's IP changes.
       'aeron.driver.connect': 'false',
       ...sockets,
       ...properties,

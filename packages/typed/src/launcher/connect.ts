@@ -165,10 +165,7 @@ async function connectByUdp(
   });
 }
 
-/**
- * Adds advice to a timeout in which no member responded. A member does not respond to a client that it does not trust,
- * and only this layer knows whether the client has a security key.
- */
+/** Adds advice about keys to a connect timeout, because members silently ignore clients that they don't trust. */
 function explainTimeout(error: unknown, { config }: MediaDriver, members: readonly string[]): unknown {
   if (!isAeronError(error, 'TIMEOUT') || error.fields['step'] !== 'AWAIT_INGRESS_CONNECTED') {
     return error;
@@ -181,10 +178,7 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
   return new AeronError('TIMEOUT', withFields`${text}\nDetails: ${error.message}`, { cause: error });
 }
 
-/**
- * Waits until this machine has a route to a member. A client may start before its network is up, or before the names of
- * the members resolve.
- */
+/** Waits for a route to any member, because a client may start before its network or DNS is ready. */
 async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signal: AbortSignal | undefined) {
   const deadlineMs = realTime.nowMs() + timeoutMs;
   for (let leftMs = timeoutMs; ; ) {
@@ -207,12 +201,11 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
   }
 }
 
-/** The address that this machine uses for the members. A connected socket reveals that without sending anything. */
+/** Finds this machine's source address for the members, by connecting a UDP socket without sending anything. */
 async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  // Prefer an address that is not loopback, so that all members can reach this client. A loopback address can be among
-  // the results if this client runs on a member's machine, where that member's host name can resolve to loopback.
+  // Prefer a non-loopback address, which all members can reach. A member on this machine may resolve to loopback.
   const address = found.find((each) => !isLoopback(each)) ?? found[0];
   return address ?? (results[0] as PromiseRejectedResult).reason;
 }

@@ -21,14 +21,10 @@ import { serveInputChecks } from '../gateway/config/input-checks.ts';
 import { gatewayHeapMiB } from '../gateway/config/limits.ts';
 import type { GatewayOptions } from '../gateway/config/options.ts';
 
-/**
- * The default TCP port of a gateway is this far above the member's UDP port. So the member at `localhost:9000` has its
- * gateway at `localhost:9080`.
- */
+/** The offset from the member's UDP port to the gateway's default TCP port: 9000 gives 9080. */
 const PORT_OFFSET = 80;
 const RESTART_DELAY_MS = 1000;
 
-/** The data that is passed to the gateway's thread. */
 export interface GatewayData {
   readonly plan: GatewayConfig;
   readonly sources: NodeSources;
@@ -53,11 +49,7 @@ export function memberGatewayConfig(
   });
 }
 
-/**
- * Starts the gateway's thread, and restarts it whenever it fails. So no request from outside can crash the member.
- *
- * @throws ConfigurationError if the first thread can't listen.
- */
+/** Starts the gateway's thread, and restarts it on failure. @throws ConfigurationError if it can't listen at first. */
 export async function startGateway(
   data: GatewayData,
   rules: Rules,

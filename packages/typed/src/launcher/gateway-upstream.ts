@@ -11,7 +11,7 @@ import { AeronError, isAeronError } from '@aeron/core';
 import { type CallErrorCode, errorMessageOf } from '@aeron/service-protocol/internal';
 import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/relay-dependencies.ts';
 
-/** A copy that the compiler checks. The import would make an unused gateway hold all codecs of the cluster. */
+/** A type-checked copy of `RelayCode`. Importing it would load all cluster codecs even in an unused gateway. */
 const RelayCode: typeof CodecRelayCode = { OPENED: 0, REJECTED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 };
 const RETRY_DELAY_MS = 1000;
 const NO_LEADER = 'no response from a leader. A majority of the members must be running and able to reach each other';
@@ -104,12 +104,10 @@ export class GatewayUpstream implements Upstream {
   }
 
   /**
-   * Records why connecting failed, and reports the first failure that is not a timeout. A timeout is not reported,
-   * because the member itself reports that it has no leader.
+   * Records why connecting failed, and logs the first failure. Timeouts are left to the member's own leader warning.
    */
   #onFailure(cause: unknown): void {
-    // Clients get this message. A timeout's own message is replaced, because it has internal addresses, and advice that
-    // does not apply to a member.
+    // Clients see this message, so replace a timeout's text, which has internal addresses and irrelevant advice.
     this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : errorMessageOf(cause);
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;

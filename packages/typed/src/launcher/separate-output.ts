@@ -26,8 +26,7 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
     env: { ...process.env, [SCRATCH_VARIABLE]: scratch },
     stdio: ['inherit', 2, 2, 'pipe'],
   });
-  // The child gets SIGKILL, because a graceful exit could hang: the logger pino tries forever to flush into a closed
-  // pipe.
+  // Use SIGKILL, because a graceful exit could hang: pino retries indefinitely to flush into a closed pipe.
   const kill = (): void => void child.kill('SIGKILL');
   signal.addEventListener('abort', kill);
   process.once('exit', () => {
@@ -39,10 +38,7 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
   return signal.aborted ? undefined : (status ?? EXIT_BY_SIGNAL + os.constants.signals[signalName]);
 }
 
-/**
- * In the child of `runInChild`, returns the options that connect the tool to its parent. `print` blocks while the
- * reader of the output is behind.
- */
+/** In the child of `runInChild`, returns the options for output to the parent. `print` blocks on back pressure. */
 export function parentOutput(): { print(line: string): void; scratchDirectoryName: string } | undefined {
   const scratchDirectoryName = process.env[SCRATCH_VARIABLE];
   return scratchDirectoryName === undefined

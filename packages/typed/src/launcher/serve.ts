@@ -61,10 +61,7 @@ const DEFAULTS = {
   'aeron.security.published.to.clients': 'true',
 } as const;
 
-/**
- * The environment variables that `serve` ignores. The environment has priority over properties, so these variables
- * would override the options of `serve`.
- */
+/** The environment variables that `serve` ignores, because they would override its options. */
 const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
 
 /** Returns the settings tables of a member that `serve` runs. A command-line tool shows them in its help text. */
@@ -171,8 +168,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  * member.
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
-  // A misspelled option must be refused. Otherwise the member could run without its security keys, or alone without its
-  // members.
+  // Reject misspelled options, which could otherwise start a member without its keys or as a single-node cluster.
   rejectUnknownDeclaration('serve', { ...options }, Object.keys(OPTION_NAMES));
   await checkPatterns(service.rules, options);
   const { self = DEFAULT_ADDRESS, members = [self], gateway = false, credentialsSupplier } = options;
@@ -213,8 +209,8 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
         logger: serviceLogger,
       });
       gatewayUrl = started.url;
-      // The gateway closes only after the leadership transfer. So no call has to wait both for the transfer and for its
-      // client to move to another gateway (docs/internals/consensus.md#leadership-transfer).
+      // Close the gateway only after the leadership transfer, so that a call never waits for both the transfer and a
+      // gateway failover (docs/internals/consensus.md#leadership-transfer).
       return { closed: started.closed, close: () => node.prepareClose().then(started.close) };
     }),
   ]).catch((error) => {
@@ -255,10 +251,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   };
 }
 
-/**
- * Replaces the error ACTIVE_DRIVER, which names only the media driver's directory. By default, that name is
- * derived from the data directory. So the real cause is that two members were given the same data directory.
- */
+/** Rewords ACTIVE_DRIVER: with the default driver directory, it means that two members share a data directory. */
 function withDirectoryInError(error: unknown, { directory, properties }: ServeOptions): unknown {
   if (!isAeronError(error, 'ACTIVE_DRIVER') || properties?.['aeron.dir'] !== undefined) {
     return error;
@@ -270,8 +263,8 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
 }
 
 /**
- * Warns if the only member of a cluster has a key without the role `member`. In a larger cluster, the other members
- * would reject that key and report it. A lone member leads and looks healthy, but no client gets its responses.
+ * Warns if a single member's key lacks the role `member`. It would look healthy, but no client would get its responses,
+ * and there is no other member to report that.
  */
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
@@ -296,8 +289,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
   }
   const { host, files } = nodePlatform();
   const root = resolve(directory);
-  // The name is derived from the data directory, so it stays the same after a crash. The next start then replaces the
-  // abandoned shared memory.
+  // Derive the name from the data directory, so that a restart after a crash replaces the old shared memory.
   const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
   const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${suffix}`;
   return {
@@ -322,10 +314,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
   };
 }
 
-/**
- * Converts the addresses of `join` to ingress endpoints. An empty list is rejected, because the member would then
- * bootstrap a separate cluster.
- */
+/** Converts `join` to ingress endpoints. Rejects an empty list, which would bootstrap a separate cluster. */
 function ingressEndpointsOf(addresses: readonly string[]): string {
   if (addresses.length === 0) {
     throw new ConfigurationError('join needs the address of at least one member: join=[]');
@@ -333,18 +322,14 @@ function ingressEndpointsOf(addresses: readonly string[]): string {
   return addresses.map((address) => memberFromAddress(0, String(address)).ingressEndpoint).join();
 }
 
-/**
- * Whether an error only says that the driver has shut down. The driver closes only when the member's thread exits. The
- * service may notice that first, but it is the thread that reports the real cause.
- */
+/** Whether an error only reports a driver shutdown. The member's thread reports the real cause. */
 function isCausedByShutdown(error: unknown): boolean {
   return error instanceof DriverShutdownError || (error instanceof Error && error.cause instanceof DriverShutdownError);
 }
 
 /**
  * Starts the node's thread and the service. When the consensus module restarts for a repair, the service is replaced
- * with a new one. The module waits until the old service has closed, so that it does not read the old service's last
- * messages.
+ * with a new one. The consensus module first waits for the old service to close, so that it reads no stale messages.
  */
 async function startMember(
   sources: NodeSources,
@@ -365,16 +350,15 @@ async function startMember(
     await closeInReverse(services);
     const service = await launch();
     services = [service];
-    // Only a failure is handled, because the service also stops cleanly when its consensus module stops.
+    // Ignore a clean stop, which also happens when the consensus module stops.
     service.closed.catch((error) => isCausedByShutdown(error) || onFailure(error));
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
-    // The node closes before the service. A leader needs its service for the leadership transfer, and would treat a
-    // stopped service as a failure.
+    // Close the node first, because a leader needs its service for the leadership transfer.
     await closeInReverse(parts);
     await replacing;
     await closeInReverse(services);
-    // The service's own error replaces the consensus module's error, which only says that a service has failed.
+    // Prefer the service's own error. The consensus module's error only says that a service failed.
     if (failures.length > 0) {
       throw failures[0];
     }

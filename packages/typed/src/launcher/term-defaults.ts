@@ -7,10 +7,7 @@ import { scaledTermLength } from '@aeron/codecs/internal';
  * A message may take an eighth of a term. With this term length, that is enough for the largest value of a typed call.
  */
 const TYPED_TERM_LENGTH = 4 * 1024 ** 2;
-/**
- * The cluster's log gets larger terms, so that followers rarely need the archive. A follower must catch up from the
- * archive if it lags by more than the leader's terms can hold.
- */
+/** The log's terms are larger, because a follower that lags beyond them must catch up from the archive. */
 const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
 
 /**

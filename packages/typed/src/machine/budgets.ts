@@ -40,13 +40,13 @@ export interface StoredOutcome {
 export interface Execution extends StoredOutcome {
   /** Set if the handler threw something other than a declared error. */
   readonly handlerFailure?: { readonly thrown: unknown };
-  /** Whether the call has passed the checks of its input and its caller, and its handler has started. */
+  /** Whether the call passed its input and permission checks, and its handler started. */
   readonly hasRun?: boolean;
   /** True if no handler has run, because an earlier call had the same idempotency key. */
   readonly isDuplicate?: boolean;
   /** Set if the handler published to a full topic. A later attempt may succeed. */
   readonly waitsForCapacity?: boolean;
-  /** Set if the outcome was packed for an idempotency key. */
+  /** The encoded outcome, if it was already encoded for an idempotency key. */
   packed?: PackedOutcome;
 }
 
@@ -57,12 +57,9 @@ export function rejection(code: CallErrorCode, message: string): StoredOutcome {
 /** The outcome of a command in the form in which it is sent. It is encoded once, for the response and for the state. */
 export interface PackedOutcome {
   readonly code: string | null;
-  /** The encoded array of `outcomeFields`. Bytes that come from `packed` are valid only until its next call. */
+  /** The encoded array of `outcomeFields`. If they come from `packOutcome`, they are valid only until its next call. */
   readonly bytes: Uint8Array;
-  /**
-   * An upper bound for the length of `bytes`. The bound is the same on all members, even though the message of a
-   * rejection may differ between them.
-   */
+  /** An upper bound for the length of `bytes`. It is the same on all members, although error messages may differ. */
   readonly length: number;
 }
 
@@ -72,28 +69,17 @@ export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
   return { code, bytes, length: code !== null && STORED_REJECTIONS.has(code) ? length : bytes.length };
 }
 
-/**
- * Returns an outcome's bytes in the form in which the replicated state stores them. That form omits the message of a
- * rejection, because it can differ between the members.
- */
+/** Returns an outcome's bytes for the replicated state, without the error message, which can differ between members. */
 export function storable({ code, bytes }: PackedOutcome): Uint8Array {
   return code === null ? bytes : (STORED_REJECTIONS.get(code) ?? bytes);
 }
 
-/**
- * Wraps a stored outcome, so that it can be sent again.
- *
- * @param bytes the result of `storable`.
- */
+/** Wraps the result of `storableBytes`, so that it can be sent again. */
 export function restored(bytes: Uint8Array): PackedOutcome {
   return { code: bytes[1] === NIL ? null : unpacked(bytes).code, bytes, length: bytes.length };
 }
 
-/**
- * Decodes a stored outcome.
- *
- * @param bytes the result of `storable`.
- */
+/** Decodes the result of `storableBytes`. */
 export function unpacked(bytes: Uint8Array): Outcome {
   const fields = decode(bytes);
   assert(Array.isArray(fields), 'a stored outcome is not an array');
@@ -117,7 +103,7 @@ export function reject(code: CallErrorCode, message: string, data?: unknown): ne
   throw new Rejection({ outcome: data === undefined ? outcome : { ...failure(code, message), data }, length });
 }
 
-/** The work of the running handler. */
+/** Counts the work units that handlers use, and enforces the limit of the running handler. */
 export class Work {
   /** The work of all handlers so far. */
   total = 0;
@@ -133,12 +119,7 @@ export class Work {
     this.#end = Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Charges work to the running handler.
-   *
-   * @throws Rejection LIMIT_REACHED once the handler is over its limit. Each later call throws again, so a handler that
-   * catches the error still fails.
-   */
+  /** Charges work to the running handler. @throws Rejection LIMIT_REACHED on every call once it is over its limit. */
   spend(amount: number): void {
     this.total += amount;
     if (this.total > this.#end) {

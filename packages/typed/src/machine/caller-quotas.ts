@@ -7,7 +7,7 @@ import { type MessageText, withFields } from '@aeron/core/internal';
 import { RESOURCES, type Resource } from '@aeron/service-protocol/internal';
 import { reject } from './budgets.ts';
 
-/** How full the quota of one identity is. */
+/** The quota usage of one identity. */
 export interface Usage {
   /** Undefined for a limit that all callers share. */
   readonly identity: string | undefined;
@@ -54,15 +54,12 @@ export class CallerQuotas {
     return used >= limit - (this.#total - used) / 2;
   }
 
-  /**
-   * Whether the resource is so full that a new identity would get less than a quarter of the limit. In that case, all
-   * identities lose their entries as soon as the guaranteed retention time has passed.
-   */
+  /** Whether a new identity would get less than a quarter of the limit. Entries then expire at their minimum TTL. */
   isCrowded(limit: number): boolean {
     return this.#total > 1.5 * limit;
   }
 
-  /** Returns the usage of the identity that holds the most, because that identity is the first to reach its limit. */
+  /** Returns the usage of the identity that holds the most, which is the first to reach its limit. */
   usage(limit: number): Usage {
     let [identity, used] = ['', 0];
     for (const [holder, amount] of this.#amounts) {
@@ -95,12 +92,7 @@ export function requireCapacity(resource: Resource, usage: Usage): void {
   }
 }
 
-/**
- * Chooses up to `maxCount` items. It alternates between the items' owners, so an owner with many items delays only its
- * own items.
- *
- * @param items the most urgent first.
- */
+/** Picks up to `maxCount` items, round-robin by owner. `items` must be sorted with the most urgent first. */
 export function pickRoundRobin<Item extends { readonly owner: string }>(
   items: readonly Item[],
   maxCount: number,

@@ -11,19 +11,13 @@ import { CallerQuotas, type Usage } from './caller-quotas.ts';
 import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import type { RowLoader, Section } from './sections.ts';
 
-/**
- * The maximum number of keys or responses to drop in one step. This limits the pause when many expire together. Each
- * drop takes less than a microsecond.
- */
+/** The maximum number of keys or responses to drop in one step, which bounds the pause when many expire together. */
 export const MAX_DROPS_PER_STEP = 1000;
-/** The maximum number of keys to evict for one new key. This many of the shortest keys free enough for the longest. */
+/** The maximum evictions for one new key. This many of the smallest records free enough space for the largest. */
 const MAX_EVICTIONS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
-/**
- * Selects the idempotency keys of a caller or, with `topicId`, the message ids of a topic. New records count against
- * the quota of `owner`.
- */
+/** A caller's idempotency keys or, with `topicId`, a topic's message ids. New records are charged to `owner`. */
 export interface KeyScope {
   readonly owner: string;
   readonly topicId?: number | undefined;
@@ -45,10 +39,7 @@ interface Account {
 interface KeyQueue {
   /** The caller, or the id of the topic. */
   readonly id: number | string;
-  /**
-   * Whether the queue holds the message ids of a topic. Such a record needs no call hash, so its tag holds the index of
-   * its account instead.
-   */
+  /** Whether the queue holds a topic's message ids. A record's tag is then an account index instead of a call hash. */
   readonly hasIds: boolean;
   readonly records: RecordQueue;
   /** One account for each owner of records. The overhead of the queue itself is charged to the first account. */
@@ -115,8 +106,7 @@ export class IdempotencyKeys {
         dropsLeft--;
       }
     }
-    // The next sweep is at least 1 ms later. All commands of a log entry have the same time, so only the first of them
-    // sweeps.
+    // Sweep again at least 1 ms later, so that only the first command of a log entry sweeps.
     this.#scalars.nextKeySweepMs = nowMs + (dropsLeft === 0 ? 1 : SWEEP_INTERVAL_MS);
   }
 
@@ -128,10 +118,7 @@ export class IdempotencyKeys {
     }
   }
 
-  /**
-   * Charges the message ids of a removed caller to the quota of the new owner. The ids can't be dropped, because they
-   * must detect duplicates until they expire.
-   */
+  /** Moves the quota charge for a removed caller's message ids to `newOwner`. The ids are kept for deduplication. */
   transferIds(caller: string, newOwner: string): void {
     for (const account of [...this.#queues.values()].flatMap(({ hasIds, accounts }) => (hasIds ? accounts : []))) {
       if (account.owner === caller) {
@@ -163,7 +150,7 @@ export class IdempotencyKeys {
     this.#charge(queue, tag, queue.records.memoryLength - memoryLength);
   }
 
-  /** @returns false if the queue has no key from before that time. */
+  /** Drops the oldest key if it is older than `beforeMs`. @returns whether a key was dropped. */
   #dropOldest(queue: KeyQueue, beforeMs: number): boolean {
     const { records } = queue;
     if (records.oldestRank >= beforeMs) {
@@ -185,10 +172,7 @@ export class IdempotencyKeys {
   }
 }
 
-/**
- * Returns the index of the owner's account, and adds an account if needed. A new owner reuses an empty account. So the
- * number of accounts never exceeds the peak number of publishers whose message ids were stored at the same time.
- */
+/** Returns the index of the owner's account. A new owner reuses an empty account, which keeps the list bounded. */
 function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
   const own = accounts.findIndex((account) => account.owner === owner);
   if (own >= 0) {

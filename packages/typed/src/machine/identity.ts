@@ -7,10 +7,7 @@ import { isValidName } from '@aeron/core/internal';
 
 const identities = new WeakMap<ClientSession, string>();
 
-/**
- * Returns the principal of a session as a string. A principal that is not a plain name is written in hexadecimal, so
- * two different principals never give the same string.
- */
+/** Returns a session's principal as a string. Anything but a valid name is hex-encoded, so the result is unique. */
 export function identityOf(session: ClientSession): string {
   let identity = identities.get(session);
   if (identity === undefined) {
@@ -23,10 +20,7 @@ export function identityOf(session: ClientSession): string {
   return identity;
 }
 
-/**
- * Whether the session has the permissions of a member. In a cluster with security keys, a client without a key has
- * these permissions only if its principal is `MEMBER_PRINCIPAL`.
- */
+/** Whether the session has member permissions. In a cluster with keys, a keyless client needs `MEMBER_PRINCIPAL`. */
 export function isMember(session: ClientSession): boolean {
   return session.isKeyless ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A queue of byte records, which are found by a key and dropped in the order in which they were added. The records lie
- * in pages outside the object heap, so the garbage collector does not visit them. No operation gets slower as the queue
- * grows. See docs/internals/typed-services.md#state.
+ * A queue of byte records, with lookup by key and FIFO removal. The records lie in pages outside the object heap, so
+ * the garbage collector does not visit them. No operation gets slower as the queue grows. See
+ * docs/internals/typed-services.md#state.
  *
  * The pages form one stream of bytes, and a position counts from the start of that stream. The index is a linear hash
  * table: it grows and shrinks by one bucket at a time. A bucket holds the position of its newest record, and each
@@ -14,12 +14,9 @@ import { copyArray, fail } from '@aeron/core/internal';
 
 /** Pages are small, because each caller has a queue, and the first and last page of a queue are only partly used. */
 const PAGE_LENGTH = 2048;
-/**
- * Masks a position to its offset within a page. This works for positions beyond 32 bits too, because the operator `&`
- * keeps the low bits of any safe integer.
- */
+/** Masks a position to its page offset. `&` keeps the low bits of any safe integer, so this works beyond 32 bits. */
 const OFFSET_MASK = PAGE_LENGTH - 1;
-/** What a queue takes besides its records: partly used pages, the first buckets, and its objects. */
+/** The fixed memory overhead of a queue: partly used pages, the first buckets, and its objects. */
 export const QUEUE_LENGTH = 4096;
 /** The maximum number of free pages kept for reuse. With them, a steady flow of responses leaves no garbage. */
 const MAX_FREE_PAGES = 1024;
@@ -30,14 +27,12 @@ const MIN_RECORDS_PER_BUCKET = 0.5;
 const MAX_UNINDEXED_COUNT = 2048;
 const NONE = -1;
 
-// The header of a record. Its key and its value follow, and may span pages. A header never does.
+// The field offsets in a record's header. The key and value follow and may span pages; the header never does.
 const PREVIOUS = 0;
 const RANK = 8;
 const HASH = 16;
 const TAG = 20;
-/**
- * One field for two lengths: the low `KEY_BITS` bits hold the key's length, and the other bits hold the value's length.
- */
+/** Packs two lengths: the key's in the low `KEY_BITS` bits, and the value's in the rest. */
 const LENGTHS = 24;
 const HEADER_LENGTH = 28;
 const KEY_BITS = 10;
@@ -45,31 +40,22 @@ const MAX_KEY_LENGTH = 2 ** KEY_BITS - 1;
 /** Up to this length, a loop copies faster than a view can be made. */
 const SHORT_LENGTH = 64;
 
-/**
- * The parameters of the hash function. They are random and secret, so that a client can't choose keys that share a
- * bucket. No replicated state depends on them.
- */
+/** Random hash parameters, which prevent hash flooding. No replicated state depends on them. */
 const [SEED = 0, VARIATION = 0] = globalThis.crypto.getRandomValues(new Int32Array(2));
 const MULTIPLIER = 0x9e3779b1 ^ (VARIATION & 0xfffffe);
 
-/**
- * Pages for reuse. A page is a DataView, because V8 inlines its accessors, whereas the accessors of a Buffer are calls
- * with checks.
- */
+/** The pool of free pages. Pages are DataViews, because V8 inlines their accessors but not those of a Buffer. */
 const freePages: DataView[] = [];
 const keyBytes = Buffer.alloc(MAX_KEY_LENGTH);
 const keyView = new DataView(keyBytes.buffer, keyBytes.byteOffset);
 
-/**
- * The key of a record. A string has at most 255 characters. `frozen` returns both strings and numbers as bytes, and
- * such bytes are a valid key too.
- */
+/** The key of a record: a string of at most 255 characters, a number, or the bytes that `frozen` returns for either. */
 export type RecordKey = string | number | Uint8Array;
 
 /** `rank` decides when the record is dropped. `tag` is any 32-bit integer. */
 export type StoredRecord = readonly [rank: number, tag: number, value: Uint8Array];
 
-/** A part of the stream. */
+/** The pages that hold a contiguous range of the record stream. */
 class Pages {
   /** The pages in their order. The pages before the oldest record are undefined. */
   list: (DataView | undefined)[] = [];
@@ -80,11 +66,7 @@ class Pages {
     return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ?? fail('a position is outside the pages');
   }
 
-  /**
-   * Reads a 32-bit integer from the header of the record at `position`.
-   *
-   * @param field the offset of the field in the header.
-   */
+  /** Reads the int32 at offset `field` in the header of the record at `position`. */
   int(position: number, field: number): number {
     return this.at(position).getInt32((position & OFFSET_MASK) + field, true);
   }
@@ -138,10 +120,7 @@ class Pages {
 
 export class RecordQueue {
   size = 0;
-  /**
-   * The memory that the records take, including their share of pages and index. It is computed from the records alone,
-   * so it is the same on all members.
-   */
+  /** The estimated memory of the records, with page and index overhead. It is deterministic across members. */
   memoryLength = 0;
   /** The highest rank that any record has had. */
   highestRank = Number.NEGATIVE_INFINITY;
@@ -173,11 +152,7 @@ export class RecordQueue {
     return undefined;
   }
 
-  /**
-   * Appends a record. The queue must not have the key yet.
-   *
-   * @param value shorter than 2 MiB. It is copied.
-   */
+  /** Appends a record whose key is not in the queue yet. `value` is copied, and must be smaller than 2 MiB. */
   add(key: RecordKey, rank: number, tag: number, value: Uint8Array): void {
     const pages = this.#pages;
     const keyLength = putKey(key);
@@ -213,11 +188,7 @@ export class RecordQueue {
     return this.size === 0 ? Number.POSITIVE_INFINITY : this.#pages.float(this.#head, RANK);
   }
 
-  /**
-   * Drops the oldest record if its rank is below `belowRank`.
-   *
-   * @returns whether it dropped the record.
-   */
+  /** Drops the oldest record if its rank is below `belowRank`. @returns whether a record was dropped. */
   dropOldest(belowRank: number): boolean {
     const position = this.#head;
     const offset = position & OFFSET_MASK;
@@ -295,10 +266,7 @@ export class RecordQueue {
     this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
   }
 
-  /**
-   * Adds or removes the last bucket. Adding it splits one other bucket, and removing it merges its records back into
-   * that bucket.
-   */
+  /** Adds the last bucket by splitting another, or removes it by merging it back, as in linear hashing. */
   #resize(change: 1 | -1): void {
     const last = change > 0 ? this.#bucketCount : this.#bucketCount - 1;
     const isFirstOfSegment = last % BUCKETS_PER_SEGMENT === 0;
@@ -317,11 +285,7 @@ export class RecordQueue {
     }
   }
 
-  /**
-   * Empties a bucket.
-   *
-   * @param positions a sorted list, into which the positions of the bucket's records are inserted.
-   */
+  /** Empties a bucket, and inserts the positions of its records into the sorted list `positions`. */
   #unlink(bucket: number, positions: number[]): void {
     for (let at = this.#newest(bucket); at >= this.#head; at = this.#pages.float(at, PREVIOUS)) {
       let index = positions.length;
@@ -351,10 +315,7 @@ function positionAfter(position: number, length: number): number {
   return restLength < HEADER_LENGTH ? end + restLength : end;
 }
 
-/**
- * Estimates the memory of a record. A page costs an eighth more than its bytes, and each record needs about one bucket.
- * `heap.slow.test.ts` checks the estimate.
- */
+/** Estimates a record's memory: its length, 1/8 page overhead, and one bucket. `heap.slow.test.ts` checks this. */
 function memoryOf(length: number): number {
   return length + (length >> 3) + 16;
 }

@@ -3,8 +3,7 @@
  * Collects the responses, requests and failures that a log entry produces, and sends them when the entry ends.
  *
  * This has two effects. First, a failure is reported before any response, so the responses wait until the members have
- * voted on that failure. Second, an entry that hangs has acknowledged nothing to a client, so an operator can safely
- * have it skipped.
+ * voted on that failure. Second, an entry that hangs has sent no response, so an operator can safely skip it.
  */
 
 import type { ClientSession, Cluster } from '@aeron/cluster';
@@ -20,7 +19,7 @@ export interface Reply {
   readonly fields: unknown[] | undefined;
   readonly start: number;
   end: number;
-  /** The number of responses, if it is a list. */
+  /** The number of responses in a list message; undefined for a single response. */
   count: number | undefined;
   hasError: boolean;
 }
@@ -80,7 +79,7 @@ export class Replies {
     this.#requests.push(send);
   }
 
-  /** Reports a call whose handler threw. */
+  /** Records a failure if the call's handler threw an undeclared error. @returns `execution`. */
   track(execution: Execution, name: string): Execution {
     if (execution.handlerFailure !== undefined) {
       this.requireSuccess(execution, `the call ${name} failed`);
@@ -88,10 +87,7 @@ export class Replies {
     return execution;
   }
 
-  /**
-   * Records a failure unless the handler succeeded. This is for a handler that may have no caller to receive its
-   * errors.
-   */
+  /** Records any error as a failure. For handlers without a caller, such as timers. @returns whether it succeeded. */
   requireSuccess({ outcome, handlerFailure }: Execution, consequence: string): boolean {
     if (outcome.code !== null) {
       const text = withFields`${consequence}, and its changes were rolled back: ${failureMessage(outcome)}: code=${outcome.code}`;
@@ -115,8 +111,8 @@ export class Replies {
     for (const { session, fields, start, end, count, hasError } of messages) {
       const message = fields === undefined ? this.#writer.message(start, end, count) : encode(fields);
       if (hasError) {
-        // `asQuery` keeps this message out of the members' comparison of responses, because error messages can differ.
-        // The error codes are still compared, through the hash of the results.
+        // `asQuery` excludes this message from the divergence check between members, because error texts can differ.
+        // Error codes are still compared through the result hash.
         this.#cluster.asQuery(() => session.send(message));
       } else {
         session.send(message);

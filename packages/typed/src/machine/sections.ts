@@ -9,10 +9,7 @@ import { decodeAll, encode } from '@aeron/service-protocol/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
-/**
- * A chunk is passed on once it has this many bytes. Chunks are small, because the container writes 64 of them in one
- * duty cycle, and log entries must wait meanwhile.
- */
+/** The target chunk size. It is small because the container writes 64 chunks per duty cycle, while the log waits. */
 const CHUNK_LENGTH = 1024;
 /** The maximum chunk length. It fits into one message even with the minimum term length. */
 const MAX_CHUNK_LENGTH = 8000;
@@ -36,7 +33,7 @@ export function* writeSections(sections: readonly Section[]): Iterable<Uint8Arra
   for (const record of recordsOf(sections)) {
     let bytes = encode(record);
     if (length + bytes.length > chunk.length) {
-      // The bytes are copied, because the service reuses the encoder's buffer while this generator is suspended.
+      // Copy the bytes, because the service reuses the encoder's buffer while this generator is suspended.
       bytes = Buffer.concat([chunk.subarray(0, length), bytes]);
       for (length = 0; bytes.length > chunk.length; bytes = bytes.subarray(chunk.length)) {
         yield Buffer.concat([CONTINUED, bytes.subarray(0, chunk.length)]);
@@ -66,10 +63,7 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
   yield null;
 }
 
-/**
- * Throws the error for a snapshot with an unexpected format. A snapshot of another release is not corrupt, so it must
- * not be repaired or replaced. For such a snapshot, the error terminates the service.
- */
+/** Throws for an unexpected format. A snapshot of another release terminates the service instead of being repaired. */
 function rejectFormat(firstChunk: Uint8Array): never {
   const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
   if (format === undefined) {

@@ -18,7 +18,7 @@ import { configureEvents } from '../topics/service/topic-commands.ts';
 import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
 import { announcedVersions, requireRules } from './versions.ts';
 
-/** @returns a failure unless the session may make this built-in call. */
+/** Checks whether the session may make this built-in call. @returns a failure if not. */
 export function checkPermission(dependencies: RequestDependencies, session: ClientSession, name: BuiltInName): Outcome {
   return dependencies.replies.track(checkRequest(dependencies, session, name, true), 'of a permission').outcome;
 }

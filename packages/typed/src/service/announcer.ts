@@ -16,7 +16,7 @@ import type { ServiceState } from '../state/service-state.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
-/** This many timeouts are not reported, because an ordinary election can cause them. */
+/** The number of timeouts to tolerate silently, because an ordinary election can cause them. */
 const UNREPORTED_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
@@ -35,7 +35,7 @@ export class Announcer {
   readonly #state: ServiceState;
   readonly #credentials: MemberCredentials;
   #membership: ResolvedMembership | undefined;
-  /** The members from which `#membership` was made. */
+  /** The member list from which `#membership` was derived. */
   #knownMembers: Cluster['announcedMembers'];
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
@@ -51,16 +51,12 @@ export class Announcer {
     this.#credentials = credentials;
   }
 
-  /**
-   * Whether the replicated state may still hold an announcement of this member. The announcement can come from an
-   * earlier process, whose session stays open for a while after that process exits.
-   */
+  /** Whether the replicated state may still hold an announcement of this member, possibly from a previous process. */
   get isListed(): boolean {
     const { announcements } = this.#state;
     return this.#membership === undefined ? announcements.size > 0 : announcements.has(this.#membership.memberId);
   }
 
-  /** @returns the work count. */
   poll(next: NextVersion, nowNs: number): number {
     try {
       const knownMembers = this.#cluster.announcedMembers;
@@ -96,9 +92,8 @@ export class Announcer {
   }
 
   /**
-   * Finds this member's id and the configuration of its client. It avoids `cluster.memberId`, because that getter
-   * records that the service has read a member-specific value, which weakens the comparison of responses between the
-   * members.
+   * Resolves this member's id and client configuration. It avoids `cluster.memberId`, because reading a member-specific
+   * value weakens the divergence check between members.
    */
   #resolve(): ResolvedMembership {
     const membership = membershipOf(this.#cluster);

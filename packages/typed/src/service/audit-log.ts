@@ -11,7 +11,7 @@ interface AuditRow {
   readonly text: string;
   /** The fields of the input and of the result that the log message shows. `access` is the topic's setting. */
   readonly fields: readonly string[];
-  /** Whether only an admin may run the command. Log messages for other callers are rate-limited. */
+  /** Whether only an admin may run the command. Log messages for all other commands are rate-limited. */
   readonly isOfAdmin?: true;
 }
 
@@ -57,7 +57,7 @@ export class AuditLog {
     const execution = execute();
     const { outcome } = execution;
     const access = this.#accessOf(input.topic);
-    // An application declares its topics at each start, mostly without a change.
+    // Skip unchanged access settings, because an application redeclares its topics at each start.
     if (outcome.code === null && (row !== ACCESS || access !== earlierAccess)) {
       this.#log(row, call, { ...Object(outcome.result), ...input, access });
     }

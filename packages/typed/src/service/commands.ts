@@ -38,10 +38,7 @@ import { callOf, type RequestListener } from './request-listener.ts';
 import { PUBLISH, type TopicCalls } from './topic-calls.ts';
 import { clientExpired, INVALID_MESSAGE } from './validation.ts';
 
-/**
- * The work budget of a list of commands, as a multiple of `maxWork`. Once it is used up, the remaining commands of the
- * list are rejected.
- */
+/** The work budget of a command list, as a multiple of `maxWork`. Commands beyond the budget are rejected. */
 const COMMANDS_OF_WORK = 2;
 const INVALID = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = rejection(
@@ -64,11 +61,7 @@ export class Commands {
     this.#topics = topics;
   }
 
-  /**
-   * Handles a message with one command.
-   *
-   * @param command undefined if the message is invalid.
-   */
+  /** Handles a message with one command. `command` is undefined if the message is invalid. */
   onCommand(session: ClientSession, id: number | null, command: Command | undefined): void {
     const outcome = command === undefined ? packed(INVALID) : this.#apply(session, command);
     this.#dependencies.replies.respondToCommand(session, id, outcome);
@@ -83,13 +76,11 @@ export class Commands {
     let capacity = 0;
     for (const message of messages) {
       const request = decodeRequest(message);
-      // A publish is never rejected for lack of work budget, because a retry would put it out of order. Its length
-      // already limits its work.
+      // Never reject a publish for lack of work budget: a retry would reorder it, and its size already bounds its work.
       const rejected =
         work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
       const stored = request?.type === COMMAND ? this.#apply(session, request, rejected) : packed(INVALID);
-      // Once the work budget is used up, a stored response is not sent if it is large. The client retries that command
-      // later.
+      // Once the budget is exhausted, skip large stored responses. The client retries those commands later.
       if (stored !== undefined && (rejected === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
         capacity -= RESPONSE_HEADER_LENGTH + stored.length;
@@ -102,10 +93,7 @@ export class Commands {
     }
   }
 
-  /**
-   * Rejects the commands of a skipped message without running a handler. The rejection is stored, so a retried command
-   * gets the same response.
-   */
+  /** Rejects the commands of a skipped message. The rejection is stored, so a retry gets the same response. */
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
       const request = decodeRequest(each);
@@ -115,8 +103,8 @@ export class Commands {
   }
 
   /**
-   * @param rejected if given, the command does not run, and this is its outcome.
-   * @returns undefined for a late duplicate of a command whose client no longer waits for the response.
+   * Applies a command, or returns its stored response. If `rejected` is given, that is the outcome instead.
+   * @returns undefined for a late duplicate whose client no longer waits for the response.
    */
   #apply(session: ClientSession, command: Command, rejected?: StoredOutcome): PackedOutcome | undefined {
     const { id, clientId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
@@ -150,7 +138,7 @@ export class Commands {
     };
     const execution = this.#listener.run(call, rejected === undefined ? apply : () => rejected);
     this.hasRun ||= execution.hasRun === true;
-    // Rejections are stored too. Otherwise a second copy could succeed after the client was told "not applied".
+    // Store rejections too. Otherwise a duplicate could succeed after the client was told "not applied".
     const outcome = execution.packed ?? packed(execution);
     clients.store(client, id, storable(outcome));
     clients.trim(identity, nowMs, rules.limits);
@@ -193,8 +181,7 @@ export class Commands {
       return rejection('LIMIT_REACHED', `this caller's memory quota for idempotency keys is exhausted: ${details}`);
     }
     const execution = executor.apply('commands', name, input, identity);
-    // The idempotency key is not stored if the handler has not run, or if the call has hit a limit or a full disk. The
-    // same call may then succeed later.
+    // Don't store the key if the handler did not run or hit a limit or a full disk, so that a retry can succeed.
     if (!execution.hasRun || execution.outcome.code === 'LIMIT_REACHED' || execution.outcome.code === 'DISK_FULL') {
       return execution;
     }

@@ -33,10 +33,7 @@ const noRandomValues = reject('crypto.getRandomValues()', 'pass the bytes as inp
 const webCrypto = globalThis.crypto;
 const exempted = new WeakSet<object>();
 
-/**
- * Runs a function with the globals replaced. Each global is set by its own line, because a loop over a table of them
- * costs several times as much.
- */
+/** Runs a function with the globals replaced. The assignments are unrolled, because a loop is several times slower. */
 export function runDeterministically<Result>(current: ClusterValues, run: () => Result): Result {
   const RealDate = Date;
   const { now } = RealDate;
@@ -62,8 +59,8 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
 }
 
 /**
- * Lets a tracer see this member's own time and random numbers. A tracer draws the ids of spans from `Math.random`. That
- * must not change which numbers the handler draws next, because other members may trace differently, or not at all.
+ * Makes the tracer use the real clock and `Math.random`. Span ids must not consume the handler's deterministic random
+ * numbers, because other members may trace differently.
  */
 function exemptTracer(): void {
   const tracer = currentTracer();

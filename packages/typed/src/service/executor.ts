@@ -53,8 +53,8 @@ const copier = new FrozenCopier('state', updateCrc32);
 const inputCopier = new FrozenCopier('handler');
 const resultCopier = new FrozenCopier('result', updateCrc32);
 /**
- * The placeholder that an `allow` function gets instead of an input. `allow` rejects a function with a second
- * parameter, but can't see one with a default. Such a permission must fail, and not decide by that default.
+ * Passed to an `allow` function in place of the input, and throws on any access. `allow` rejects functions with a
+ * second parameter, but can't detect one with a default value, which must not decide the permission.
  */
 const NO_INPUT = new Proxy({}, { get: rejectRead, has: rejectRead, ownKeys: rejectRead });
 
@@ -65,7 +65,6 @@ function rejectRead(): never {
 export const DISK_FULL_TEXT =
   "the cluster's disks are nearly full, so it rejects commands that need space. Delete data, or add space";
 
-/** The effects that a handler has requested. */
 interface Effects {
   readonly actions: (() => void)[];
   hasEvents: boolean;
@@ -212,7 +211,7 @@ export class Executor implements TopicHost {
     return success(undefined);
   }
 
-  /** Runs a query. Only one member runs it, so the handler may use the real clock. */
+  /** Runs a query. Only one member runs it, so the handler need not be deterministic. */
   query(name: string, input: unknown, caller: string): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {
@@ -226,9 +225,8 @@ export class Executor implements TopicHost {
   }
 
   /**
-   * Runs the permissions and the schema of a command, on the leader alone.
-   *
-   * @param newest the newest rules of this member. Their version may be activated before the command is in the log.
+   * Checks a command's permissions and schema on the leader, before the command enters the log.
+   * @param newest this member's newest rules, whose version may become active before the command is applied.
    */
   check(name: string, input: unknown, caller: string, newest: Rules): Outcome {
     const handler = this.rules.commands.get(name);
@@ -246,7 +244,7 @@ export class Executor implements TopicHost {
     });
   }
 
-  /** Tries a command on the leader alone, and undoes it. @returns whether it frees space, and stores no message. */
+  /** Dry-runs a command on the leader. @returns whether it frees memory without storing a message. */
   wouldShrink(name: string, input: unknown, caller: string): boolean {
     const handler = this.rules.commands.get(name);
     const tables = this.#tables;
@@ -265,7 +263,7 @@ export class Executor implements TopicHost {
     }
   }
 
-  /** Checks a caller against the permission `*`, which is the default for all calls. It runs on the leader alone. */
+  /** Checks a caller against `*`, the default permission for all calls. Runs only on the leader. */
   checkCaller(caller: string): Outcome {
     const name = '*';
     return this.#runCheck(caller, () => this.#requirePermission(name, this.rules.permissions.get(name), undefined));
@@ -292,8 +290,7 @@ export class Executor implements TopicHost {
     const { name, value, fallback } = check;
     const { permissions } = this.rules;
     const own = permissions.get(name);
-    // The permission `*` applies only where the fallback allows the action, so it can only remove permissions. It never
-    // applies to `admin`, so it can't lock out an operator.
+    // `*` can only restrict an action that is allowed by default. It never applies to `admin`, to avoid a lockout.
     const permission = own ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
     if (permission === undefined) {
       return fallback;
@@ -351,8 +348,7 @@ export class Executor implements TopicHost {
   }
 
   /**
-   * Checks a call in the order of cost, and returns the validated input: first the size of the input, then the
-   * permission, and then the schema. Only a permission that needs the validated input runs after the schema.
+   * Validates a call, cheapest check first: input size, permission, schema, then any permission that needs the input.
    */
   #permittedInput(handler: Handler, input: unknown, name: string): unknown {
     const { inputPermissions, limits } = this.rules;
@@ -389,7 +385,7 @@ export class Executor implements TopicHost {
     return result;
   }
 
-  /** @returns false when the migration is complete. */
+  /** Runs the migration's generator for one step's work budget. @returns false when it is complete. */
   #advance(steps: Iterator<unknown>): boolean {
     const { work } = this.#state;
     for (const end = work.total + Math.min(STEP_WORK, this.rules.limits.maxWork / 2); work.total < end; work.spend(1)) {
@@ -481,8 +477,7 @@ export class Executor implements TopicHost {
   }
 
   /**
-   * Publishes a message for the running handler. The message counts against the caller's quota. Its bytes are added to
-   * the hash of the results later, when it is appended to the topic.
+   * Publishes a message for the running handler, charged to its caller. It enters the result hash when it is appended.
    */
   #publish(topic: string, value: unknown, options: object | undefined): void {
     const effects = this.#effectsOf('publish');
@@ -566,9 +561,7 @@ function eventOf(name: string, data: unknown): object {
   return data === undefined ? { name } : { name, data };
 }
 
-/**
- * Builds a context for handlers. All calls share one context, so the values that change from call to call are getters.
- */
+/** Builds the context that all handler calls share. Values that change per call are getters. */
 function contextOf(fields: object, getters: Record<string, () => unknown>): object {
   const described = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
   return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(described)));
@@ -582,10 +575,7 @@ function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as Promise<unknown> | undefined)?.then === 'function';
 }
 
-/**
- * Wraps a handler's result as a success, and leaves the hash of the result in `resultCopier`. Encode the result before
- * another handler runs.
- */
+/** Wraps a handler's result, and leaves its hash in `resultCopier`. Encode it before another handler runs. */
 function success(result: unknown): Execution {
   if (isPromise(result)) {
     // avoids an unhandled rejection; the copy below rejects a promise, and says why

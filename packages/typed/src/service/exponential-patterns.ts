@@ -6,17 +6,17 @@ import { analyse } from 'scslre';
 type Sequence = readonly NoParent<Element>[];
 
 /**
- * A group with few repetitions has too few combinations to matter, unless it contains long repetitions itself:
- * `(\w+\s?){1,8}` hangs on 200 characters. Two repetitions cost at most quadratic time.
+ * Repetition counts that are safe in an ambiguous group: `always` in any case, and `own` if the nested repetitions are
+ * at most `nested`. For example, `(\w+\s?){1,8}` is not safe, and hangs on 200 characters.
  */
 const HARMLESS_REPETITIONS = { always: 2, own: 8, nested: 32 };
 /** A wider range of repetitions counts as unbounded, because its automaton would be too large. */
 const MAX_BOUNDED_RANGE = 256;
-/** Bounds the work for one automaton. It is a count, so the result does not depend on the machine. */
+/** The node limit for one automaton. Unlike a timeout, it gives the same result on every machine. */
 const MAX_NODES = 5000;
 const MAX_CODE_POINT = 0x10ffff;
 
-/** @returns false also if the libraries can't analyse the pattern. */
+/** Whether the pattern can backtrack exponentially. Returns false if the libraries can't analyse it. */
 export function isExponential(pattern: RegExp): boolean {
   try {
     if (analyse(pattern).reports.some(({ exponential }) => exponential)) {
@@ -40,10 +40,7 @@ export function isExponential(pattern: RegExp): boolean {
   }
 }
 
-/**
- * Whether a loop can match one string in two ways. A string that repeats it n times then has 2^n matches, and the
- * engine tries them all before it fails.
- */
+/** Whether a loop can match one string in two ways, so that n repetitions cause 2^n backtracking steps. */
 function hasAmbiguousLoop(elements: Sequence, maxCharacter: number): boolean {
   return elements.some((element) => {
     if (!('alternatives' in element)) {
@@ -86,7 +83,7 @@ function isHarmless(ownCount: number, nestedCount: number): boolean {
   return ownCount <= always || (ownCount <= own && nestedCount <= nested);
 }
 
-/** How often the most repeated part of an element can repeat in total. */
+/** The maximum product of nested repetition counts in an element. */
 function repetitionsOf(element: NoParent<Element>): number {
   const parts = 'alternatives' in element ? element.alternatives.flatMap(({ elements }) => elements) : [];
   const count = Math.max(1, ...parts.map(repetitionsOf));

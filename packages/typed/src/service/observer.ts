@@ -31,22 +31,19 @@ import type { Call } from './request-listener.ts';
 import type { Requests } from './requests.ts';
 
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
-/** How often the metrics of lagging consumers are refreshed. A lag in seconds grows even while nothing happens. */
+/** The refresh interval for the metrics of lagging consumers, whose lag in seconds grows even while idle. */
 const LAG_INTERVAL_MS = 1000;
 /** A refresh of the metrics visits every topic, so its interval grows with their number. */
 const INTERVAL_PER_TOPIC_MS = 1;
 const MIN_INTERVAL_MS = 250;
 const MAX_INTERVAL_MS = 1000;
 const COUNTER_BATCH_COUNT = 32;
-/**
- * A warning is logged when a usage reaches `WARNING_FRACTION` of its limit. It is logged again only after the usage has
- * fallen below `RECOVERY_FRACTION`.
- */
+/** A warning is logged at `WARNING_FRACTION` of a limit, and re-armed below `RECOVERY_FRACTION`. */
 const WARNING_FRACTION = 0.8;
 const RECOVERY_FRACTION = 0.5;
 const HEAP_WARNING = 'heap';
 
-/** The metrics of a consumer that change with time alone. The first two apply to each kind of consumer. */
+/** The consumer metrics that change with time alone. Only the first two apply to consumers that are not shared. */
 const TIMED_METRICS: readonly (readonly [metric: string, measure: (info: ConsumerInfo) => number])[] = [
   ['consumer_lag_seconds', ({ lagMs }) => 1e6 * lagMs],
   ['consumer_overdue_seconds', ({ overdueMs }) => 1e6 * overdueMs],
@@ -90,7 +87,7 @@ export class Observer {
 
   run(call: Call, execute: () => Execution): Execution {
     const { clock } = this.#cluster.aeron.platform;
-    // All unknown names are counted as `?`. Clients choose the names of calls, and must not be able to add counters.
+    // Count all unknown call names as `?`, so that clients can't create counters.
     const name =
       this.#requests.rules[call.kind].has(call.name) || (call.kind === 'commands' && isBuiltInCommand(call.name))
         ? call.name
@@ -121,9 +118,8 @@ export class Observer {
   }
 
   /**
-   * Runs a query about topics, and records its duration for admission. Admission assumes that a call is costly until it
-   * has been measured. A failed query is not recorded, because an invalid request is cheap and must not lower that
-   * estimate.
+   * Runs a topic query, and records its duration for admission control. Failures are not recorded, because cheap
+   * invalid requests must not lower the cost estimate.
    */
   runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined {
     const { clock } = this.#cluster.aeron.platform;
@@ -147,10 +143,7 @@ export class Observer {
     this.#cluster.aeron.platform.scheduler.cancel(this.#lagTimer);
   }
 
-  /**
-   * Runs a call in a tracing span. All members run each command, and run it again at a restart, but only the leader's
-   * run is recorded.
-   */
+  /** Runs a call in a tracing span. Only the leader's span is recorded, although all members run each command. */
   #trace(name: string, { traceparent, caller }: Call, execute: () => Execution): Execution {
     const tracer = currentTracer();
     if (tracer === undefined || !hasContext()) {
@@ -158,8 +151,8 @@ export class Observer {
     }
     const { logPosition } = this.#cluster;
     let isLeader = false;
-    // This finds out whether this member leads, because `asQuery` runs its function only on the leader. `cluster.role`
-    // is avoided, because reading a member-specific value weakens the comparison of responses between the members.
+    // Detect leadership with `asQuery`, which runs only on the leader. Reading `cluster.role` would weaken the
+    // divergence check between members.
     this.#cluster.asQuery(() => (isLeader = true));
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
     return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {
@@ -212,8 +205,7 @@ export class Observer {
   }
 
   /**
-   * Updates only what time has changed. An update of all counters makes megabytes of garbage with 1,000 topics, and V8
-   * shrinks a heap only if it allocates less than 1 MB a second.
+   * Updates only the time-dependent counters. A full update allocates enough to keep V8 from shrinking an idle heap.
    */
   #publishLags(): void {
     this.#lagTimer = undefined;
@@ -234,7 +226,7 @@ export class Observer {
     }
   }
 
-  /** Computing a lag reads a file. If the file is corrupt, the container already knows, and restarts the member. */
+  /** Reports a failure to compute metrics, unless it is a corrupt file, for which the container restarts the member. */
   #onSamplingFailure(error: Error): void {
     this.#lagging = [];
     if (!(error instanceof AgentTerminationError)) {
@@ -243,9 +235,8 @@ export class Observer {
   }
 
   /**
-   * Adds and closes counters, so that each sample has one. Clients can cause many samples, so this works in batches and
-   * waits for the driver after each batch. Otherwise a snapshot's commands to the driver could time out behind the
-   * commands for the counters.
+   * Adds and closes counters to match the samples. It works in batches, so that a flood of driver commands can't make a
+   * snapshot's commands time out.
    */
   async #matchCounters(samples: ReadonlyMap<string, number>): Promise<void> {
     const { aeron } = this.#cluster;

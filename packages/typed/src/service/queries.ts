@@ -23,9 +23,8 @@ export class Queries {
   }
 
   /**
-   * @param request undefined if the message is invalid.
-   * @param atStandby undefined on the leader.
-   * @returns undefined while a query about a topic waits for messages.
+   * Responds to a query. `request` is undefined if it is invalid, and `atStandby` is undefined on the leader.
+   * @returns undefined if the query is a long poll that is still pending.
    */
   respond(session: ClientSession, request: Request | undefined, atStandby?: StandbyQuery): Outcome | undefined {
     if (request?.type === STATUS) {

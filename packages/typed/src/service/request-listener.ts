@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How the replicated part of a typed service reports to the part that only one member runs, such as its metrics. */
+/** The callbacks from the replicated part of a typed service to its member-local part, such as metrics. */
 
 import type { HandlerCall, HandlerKind, Outcome } from '@aeron/service-protocol/internal';
 import type { Execution } from '../machine/budgets.ts';
@@ -15,7 +15,6 @@ export interface Call {
 }
 
 export interface BuiltInCall extends Pick<Call, 'name' | 'caller' | 'input'> {
-  /** The time of the cluster. */
   readonly nowMs: number;
 }
 
@@ -24,11 +23,10 @@ export interface RequestListener {
   run(call: Call, execute: () => Execution): Execution;
   /** Wraps each query about topics, as `run` wraps a call. The outcome is undefined while the query waits. */
   runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined;
-  /** A version or feature level was activated, a migration failed, or an operator held or released the level. */
+  /** Called when a version or feature level is activated, a migration fails, or the level is held or released. */
   onSwitch(isUpgrade: boolean): void;
   /**
-   * An operator has accepted the loss of messages. Backups and repairs keep requesting the lost messages until the next
-   * snapshot, so a snapshot is due.
+   * Called when an operator accepts a loss of messages. A snapshot is then due, so that repairs stop requesting them.
    */
   onLoss?(): void;
   /** Wraps a built-in command, inside of `run`. */

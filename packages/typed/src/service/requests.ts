@@ -94,7 +94,7 @@ export class Requests {
     };
   }
 
-  /** A message of the log. @param session undefined if the service of a leader has sent the message. */
+  /** Applies a message from the log. `session` is undefined if the leader's service sent it. */
   onMessage(session: ClientSession | undefined, message: unknown): void {
     this.#commands.hasRun = false;
     if (session === undefined && isLeaderEntry(message)) {
@@ -112,7 +112,7 @@ export class Requests {
     this.#endEntry();
   }
 
-  /** A message of the log that an operator has told the service to skip. */
+  /** Rejects a log message that an operator has marked to be skipped. */
   onSkippedMessage(session: ClientSession, message: unknown): void {
     this.#commands.onSkippedMessage(session, message);
     this.#endEntry();
@@ -124,7 +124,7 @@ export class Requests {
     this.#replies.flush();
   }
 
-  /** Must not change the state. @returns 'wait' while a read waits for messages. */
+  /** Serves a query on a standby, without changing the state. @returns 'wait' while a long poll is pending. */
   onStandbyQuery(session: ClientSession, message: unknown, query: StandbyQuery): 'wait' | undefined {
     const outcome = respondAtStandby(this.#queries, session, decodeRequest(message), query);
     if (outcome !== undefined) {
@@ -145,9 +145,8 @@ export class Requests {
   }
 
   /**
-   * Resets the disk level to `DISK_OK` at each new leadership term. Otherwise the disks could count as low on space
-   * forever, because a Java leader never reports that they have space again. If space is still low, a leader of our
-   * implementation reports that in the next entry.
+   * Resets the disk level at each leadership term, because a Java leader never reports that space is available again.
+   * If space is still low, a leader of this implementation reports that in its next entry.
    */
   onNewTerm(): void {
     const { scalars, topics } = this.#state;

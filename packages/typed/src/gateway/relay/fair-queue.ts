@@ -16,7 +16,7 @@ export class FairQueue<Item> {
     return this.#byCaller.has(caller);
   }
 
-  /** An item that is queued already keeps its position. */
+  /** Adds an item. An item that is already queued keeps its position. */
   add(caller: string, item: Item): void {
     this.#byCaller.set(caller, (this.#byCaller.get(caller) ?? new Set<Item>()).add(item));
   }

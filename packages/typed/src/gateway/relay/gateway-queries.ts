@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shares the gateway's own session among the callers for which it reads. The leader schedules that session as one
- * caller, and handles its queries in order. So only a few may be in flight, and the others wait here, in a fair queue.
+ * Shares the gateway's own cluster session among the callers that it reads for. The leader treats that session as one
+ * caller and handles its queries in order, so only a few may be in flight. The others wait here in a fair queue.
  */
 import type { CallInput, Outcome } from '@aeron/service-protocol/internal';
 import { FairQueue } from './fair-queue.ts';
@@ -10,14 +10,14 @@ import type { Task } from './time-slices.ts';
 
 /** The maximum number of unacknowledged queries. Any response acknowledges its query and all earlier ones. */
 const WINDOW_COUNT = 64;
-/** A read may wait for a long time. So after this many, the gateway sends a query that gets an immediate response. */
+/** A read may be a long poll, so after this many unacknowledged queries, send a no-op that is answered immediately. */
 const CONFIRM_COUNT = 16;
-/** No reader of the gateway has this id. */
+/** An unused reader id, which makes `aeron.stop` a no-op. */
 const NO_READER = 0;
 
 export class GatewayQueries {
   readonly #sessions: Sessions;
-  /** Each follower is here at most once, and so is the stop of each reader that was started. */
+  /** The tasks waiting for window capacity. Bounded: one per follower, and one stop per started reader. */
   readonly #waiting = new FairQueue<Task>();
   #sentCount = 0;
   #confirmedCount = 0;
@@ -39,7 +39,7 @@ export class GatewayQueries {
     this.#waiting.delete(task.caller, task);
   }
 
-  /** Call it only while the window has capacity. @returns a function that cancels the read. */
+  /** Sends a read. Requires `hasCapacity`. @returns a function that cancels the read. */
   read(input: CallInput<'aeron.read'>, onOutcome: (outcome: Outcome) => void): () => void {
     const count = this.#sentCount + 1;
     const cancel = this.#sessions.sendQuery(this.#sessions.own, 'aeron.read', input, (outcome) => {
@@ -50,7 +50,7 @@ export class GatewayQueries {
     return cancel;
   }
 
-  /** @param caller the caller that started the reader. Its later reads wait for this stop, so stops can't pile up. */
+  /** Stops a reader. The stop is queued under the `caller` that started it, so that stops can't pile up. */
   stop(caller: string, reader: number): void {
     const step = (): boolean => {
       this.#sessions.sendQuery(this.#sessions.own, 'aeron.stop', { reader });
@@ -64,7 +64,7 @@ export class GatewayQueries {
     }
   }
 
-  /** Call it when the leader is lost, and with it all readers and queries. */
+  /** Discards all waiting and pending queries. Call it when the leader is lost. */
   reset(): void {
     this.#waiting.clear();
     this.#confirmedCount = this.#sentCount;

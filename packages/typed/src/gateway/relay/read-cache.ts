@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Where the service's code decides who reads a topic, each caller has its own read. A copy of a large message for each
- * would fill the one stream from the leader, and all other responses would wait behind them. So the leader sends it
- * once, and sends the other callers a reference, which this cache resolves. A caller gets only messages that its own
- * reference covers, so the cache decides nothing about permissions. See docs/internals/typed-services.md#the-gateway.
+ * Caches large messages for topics with per-caller permissions, where each caller has its own read. One copy per caller
+ * would saturate the stream from the leader. So the leader sends the messages once, and sends the other callers a
+ * reference, which this cache resolves. A caller gets only the messages that its own reference covers, so the cache
+ * cannot bypass permissions. See docs/internals/typed-services.md#the-gateway.
  */
 import {
   BATCH_OVERHEAD_LENGTH,
@@ -17,7 +17,7 @@ import type { Session, Sessions } from './sessions.ts';
 
 const MAX_LENGTH = 16 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 1024;
-/** The leader may throttle the caller that fetches the messages. So the next caller tries after this time. */
+/** The delay before another caller tries the fetch, because the leader may be throttling the first caller. */
 const FETCH_MS = 100;
 /** After this time, a caller fetches the messages even if others are trying. */
 const MAX_WAIT_MS = 2000;
@@ -43,7 +43,7 @@ export class ReadCache {
     this.#host = host;
   }
 
-  /** Reads in a caller's session. The outcome is never a reference. @returns a function that cancels the read. */
+  /** Reads in a caller's session, and resolves any reference to messages. @returns a function that cancels the read. */
   read(session: Session, input: CallInput<'aeron.read'>, onOutcome: OnOutcome): () => void {
     const resolve = (reference: ReadResult, deadlineMs: number): void => {
       const entry = this.#entryOf(cacheKeyOf(input, reference));
@@ -70,7 +70,7 @@ export class ReadCache {
     return () => cancel();
   }
 
-  /** Call it when the leader is lost, because the next one renumbers its audiences. */
+  /** Clears the cache. Call it when the leader is lost, because the audience ids in the keys are per leader. */
   clear(): void {
     this.#entries.clear();
     this.#length = 0;
@@ -137,7 +137,7 @@ export class ReadCache {
   }
 }
 
-/** The time and the fingerprint distinguish a new topic's messages from those of a deleted topic with the same name. */
+/** The key includes time and fingerprint, to tell a recreated topic from a deleted one with the same name. */
 function cacheKeyOf({ topic, epoch }: CallInput<'aeron.read'>, { start, batches: [first] }: ReadResult): string {
   return `${epoch} ${start.offset} ${first?.timeMs} ${first?.fingerprint} ${topic}`;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the relay needs from the sockets on one side, and from the cluster on the other. */
+/** The relay's interfaces to the client sockets and to the cluster. */
 
 import type { CallErrorCode, Outcome } from '@aeron/service-protocol/internal';
 import type { ClientHost } from '@aeron/thin-client/internal';
@@ -14,11 +14,11 @@ export interface Peer {
    */
   send(frame: Uint8Array): void;
   /**
-   * Takes a response from a shared read without a frame, which saves copying its messages. Only a peer in this thread
-   * has this method. It may close connections, but must send nothing before it returns.
+   * Delivers the response of a shared read without encoding a frame. Only in-thread peers implement it. It may close
+   * connections, but must not send before it returns.
    */
   onOutcome?(requestId: number, outcome: Outcome): void;
-  /** Stops the delivery of frames. Those that were read already may still come. */
+  /** Stops the delivery of frames. Frames that were already read may still arrive. */
   pause(): void;
   /** Resumes the delivery of frames. The peer must not call the `Connection` before this method returns. */
   resume(): void;
@@ -30,13 +30,13 @@ export interface Peer {
 
 /** The relay's end of a connection. */
 export interface Connection {
-  /** Takes each frame from the client, except for `open`. The relay may keep the frame. */
+  /** Handles a frame from the client, other than `open`. The relay may keep the frame. */
   onFrame(frame: Uint8Array): void;
   /** Ends the session of the connection. The peer is not called again. Idempotent. */
   close(): void;
 }
 
-/** The relay, as the servers for WebSocket and HTTP see it. */
+/** The relay's interface to the WebSocket and HTTP servers. */
 export interface RelayAcceptor {
   /** Why the gateway can't reach a leader. Undefined while it can. */
   readonly unavailableReason: string | undefined;
@@ -76,11 +76,7 @@ export interface UpstreamListener {
   onClosed(connectionId: number, code: CallErrorCode, message: string): void;
   /** The leader asks the gateway to pause or resume sending this caller's messages. */
   onThrottled(caller: string, isHeld: boolean): void;
-  /**
-   * Receives a message from the service for one session.
-   *
-   * @param message valid only during the call.
-   */
+  /** Receives a message from the service for one session. `message` is valid only during the call. */
   onResponse(sessionId: number, message: Uint8Array): void;
 }
 

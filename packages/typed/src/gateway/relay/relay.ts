@@ -32,16 +32,12 @@ import { type Task, TimeSlices } from './time-slices.ts';
 
 const CHECK_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
-/**
- * A check runs once a second. After `UNAVAILABLE_CHECK_COUNT` checks without a leader, the client is notified. After
- * `TIMEOUT_CHECK_COUNT`, its connection is closed, so that it tries another gateway.
- */
+/** Seconds without a leader before the client is notified, and before it is disconnected to try another gateway. */
 const UNAVAILABLE_CHECK_COUNT = 3;
 const TIMEOUT_CHECK_COUNT = 10;
 /**
- * An idle client is disconnected after this many checks. So a client whose event loop is blocked stays connected for as
- * long as it would over UDP (docs/internals/typed-services.md#consumers). The listener notices a dead machine much
- * sooner.
+ * Seconds of silence before a client is disconnected. It matches the UDP session timeout, so a blocked event loop is
+ * tolerated equally (docs/internals/typed-services.md#consumers). `Liveness` detects a dead machine much sooner.
  */
 const IDLE_CHECK_COUNT = 300;
 /** The relay stops reading a client's requests while more than this many bytes of its responses are unread. */
@@ -52,8 +48,7 @@ const MAX_TOTAL_LENGTH = 128 * 1024 ** 2;
 /** The relay adds up the memory of all connections whenever the sum may have grown by this many bytes. */
 const CHECK_LENGTH = 16 * 1024 ** 2;
 /**
- * The maximum length of a query that may use a shared read. The gateway keeps each such query in memory while its loop
- * runs, so a longer query is passed to the leader unchanged instead.
+ * The maximum length of a query that may use a shared read, since the gateway retains it. Longer ones are forwarded.
  */
 const MAX_FOLLOW_LENGTH = 1024;
 const MAX_TEXT_LENGTH = 1000;
@@ -69,10 +64,7 @@ export class Relay implements RelayAcceptor {
   #uncheckedLength = 0;
   #hasWarned = false;
 
-  /**
-   * @param connect opens the gateway's session with the cluster. It is called once, by the method `connect` or when the
-   * first client connects.
-   */
+  /** @param connect opens the gateway's cluster session. Called once: by `connect()`, or for the first client. */
   constructor(host: RelayHost, connect: (listener: UpstreamListener) => Upstream) {
     this.#host = host;
     this.#connect = connect;
@@ -158,10 +150,7 @@ export class Relay implements RelayAcceptor {
   }
 }
 
-/**
- * Chooses the connections to close, so that the others fit into `maxLength`. It repeatedly takes the largest connection
- * of the caller that holds the most bytes at that point.
- */
+/** Chooses connections to close until the rest fit in `maxLength`: always the largest one of the largest caller. */
 export function chooseEvicted<Holder extends { readonly caller: string; readonly heldBytes: number }>(
   connections: readonly Holder[],
   maxLength: number,
@@ -205,13 +194,10 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
-  /** The frames that wait for the caller's time slice, and their memory. The client is paused while there are any. */
+  /** The frames that wait for the caller's time slice. Reading from the client is paused while there are any. */
   readonly #inbox: Uint8Array[] = [];
   #inboxLength = 0;
-  /**
-   * In the state `ready`, the relay has sent the frame `ready` for a new round, and the client has not yet responded
-   * with `begin`. A new round starts whenever the session reaches a leader.
-   */
+  /** `ready`: the relay has sent a `ready` frame and awaits `begin`. This handshake repeats with each new leader. */
   #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
   #round = 0;
   #maxRequestBytes = 0;
@@ -365,7 +351,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
     }
   }
 
-  /** @returns whether the gateway serves the query itself. */
+  /** Tries to serve a query from a shared read. @returns false if it must be forwarded to the leader. */
   #tryFollow(message: Uint8Array): boolean {
     const { reads } = this.#dependencies;
     const request = message.length <= MAX_FOLLOW_LENGTH ? decodeRequest(decode(message)) : undefined;
@@ -401,8 +387,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   }
 
   /**
-   * Pauses or resumes reading from the client. It pauses while requests wait for the leader, or while the client has
-   * too many unread responses.
+   * Pauses reading from the client while its requests are queued or its responses are unread, and resumes otherwise.
    */
   #applyBackpressure(): void {
     if (this.#state === 'closed') {

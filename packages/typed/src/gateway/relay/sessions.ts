@@ -22,16 +22,10 @@ const RETRY_DELAY_MS = 1;
 const QUANTUM_LENGTH = 64 * 1024;
 /** The heap that a queued message takes in addition to its bytes. */
 export const WAITING_OVERHEAD_LENGTH = 256;
-/**
- * A caller sends at most this many messages in one period. The leader must buffer the messages that it can't admit, and
- * its request to throttle the caller takes some time to arrive. This rate limits what piles up until then.
- */
+/** The rate limit per caller and period. It bounds what the leader must buffer until its throttle request arrives. */
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
-/**
- * A caller's messages wait while this many of its `aeron.follow` are pending. The leader would admit hundreds, and the
- * calls of all others would wait behind them.
- */
+/** The maximum pending `aeron.follow` requests per caller. The leader would admit hundreds, delaying other callers. */
 const MAX_FOLLOW_COUNT = 16;
 /**
  * The ids of the gateway's own queries start here. MessagePack encodes such a large id with the marker `UINT_64`. So a
@@ -41,22 +35,17 @@ const FIRST_OWN_ID = 2 ** 52;
 const UINT_64 = 0xcf;
 
 export interface SessionListener {
-  /** The session has reached a leader. */
+  /** Called when the leader has opened the session. */
   onOpened(isNew: boolean): void;
   /** Called when the leader is lost. All pending messages of this session are lost too. */
   onInterrupted(): void;
   onClosed(code: CallErrorCode, message: string): void;
-  /**
-   * Receives a message from the service.
-   *
-   * @param message valid only during the call.
-   */
+  /** Receives a message from the service. `message` is valid only during the call. */
   onResponse(message: Uint8Array): void;
   /** Called when the session has no queued messages left. */
   onDrained(): void;
 }
 
-/** The sessions of one caller. */
 class CallerSessions {
   readonly caller: string;
   /** The sessions that have a queued message, in round-robin order. */
@@ -77,7 +66,7 @@ interface Queued {
   readonly followId: number | undefined;
 }
 
-/** Copies a small view that must wait. It would otherwise keep the whole chunk from its socket in memory, uncounted. */
+/** Copies a small view before it is queued, so that it does not retain its whole socket chunk. */
 function detached(bytes: Uint8Array): Uint8Array {
   return 2 * bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes;
 }
@@ -92,7 +81,7 @@ export interface Session {
   readonly pendingQueries: Map<number, (outcome: Outcome) => void>;
   /** The ids of the `aeron.follow` requests that are pending, including cancelled ones. */
   readonly followIds: number[];
-  /** Whether any leader was asked to open the session. */
+  /** Whether an open request for this session was sent to any leader. */
   wasAnnounced: boolean;
   /** The memory that the messages in `waiting` take, in bytes. */
   waitingLength: number;
@@ -171,10 +160,8 @@ export class Sessions implements UpstreamListener {
   }
 
   /**
-   * Sends a query of the gateway itself, with the permissions of the given session. The query's id is random. Otherwise
-   * the client of that session could forge the response by making a call with the same id.
-   *
-   * @returns a function that cancels the query, and takes it out of the queue if it is still there.
+   * Sends a query on the gateway's behalf, with the permissions of `session`. The id is random, so that the session's
+   * client can't forge the response by reusing it. @returns a function that cancels and dequeues the query.
    */
   sendQuery<Name extends BuiltInQuery>(
     session: Session,
@@ -201,7 +188,7 @@ export class Sessions implements UpstreamListener {
     return FIRST_OWN_ID + (this.#host.randomInt32() >>> 12) * 2 ** 32 + (this.#host.randomInt32() >>> 0);
   }
 
-  /** The leader is lost. Nothing is sent until `onLeader`. */
+  /** Handles the loss of the leader: detaches all sessions, and sends nothing until `onLeader`. */
   interrupt(): void {
     const opened = [...this.#byId.values()];
     this.#cancelRetry?.();
@@ -254,7 +241,7 @@ export class Sessions implements UpstreamListener {
 
   onResponse(sessionId: number, message: Uint8Array): void {
     const session = this.#byId.get(sessionId);
-    // The message is copied first, because the bytes in the outcome are views into it, and the receiver may keep them.
+    // Copy the message first, because the outcome holds views into it, which the receiver may keep.
     const response = message[1] === UINT_64 ? decodeResponse(decode(new Uint8Array(message))) : undefined;
     if (response === undefined || response.id < FIRST_OWN_ID) {
       session?.listener?.onResponse(message);
@@ -359,10 +346,7 @@ export class Sessions implements UpstreamListener {
     });
   }
 
-  /**
-   * Sends the queued messages, caller by caller. A caller that has sent something and has more moves to the end of the
-   * set, where this loop reaches it again.
-   */
+  /** Sends the queued messages round-robin. A caller with more is re-added to the set, so this loop visits it again. */
   #sendWaiting(): void {
     for (const callerSessions of this.#busyCallers) {
       if (
@@ -375,7 +359,7 @@ export class Sessions implements UpstreamListener {
     }
   }
 
-  /** @returns the number of bytes that the caller sent. */
+  /** Sends up to one quantum of a caller's queued messages. @returns the number of bytes sent. */
   #sendQuantum(callerSessions: CallerSessions): number {
     let sentLength = 0;
     for (const session of callerSessions.busy) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Shares one read of a topic among all clients that follow it with equal permissions. A follower here is one client's
- * loop that reads a topic. See docs/internals/typed-services.md#the-gateway.
+ * read loop on a topic, not a Raft follower. See docs/internals/typed-services.md#the-gateway.
  *
  * Each follower first sends `aeron.follow` in its own session. The leader checks the follower's permission, and returns
  * its audience, which identifies the callers that may see the same messages. The shared read of an audience fails as
@@ -30,34 +30,24 @@ import { TopicTail } from './topic-tail.ts';
 /** The maximum number of pending requests per follower. The leader has the same limit. */
 const MAX_REQUESTS_PER_FOLLOWER = 8;
 /**
- * The maximum number of followers in total, and for one caller. The reads of further loops go to the leader unchanged,
- * and the leader counts them against their caller's quota. Each connection may have one follower beyond these limits,
- * so that a few callers can't keep all others from sharing.
+ * The follower limits, in total and per caller. Further reads are forwarded to the leader, where they count against the
+ * caller's quota. Each connection may have one follower regardless, so that a few callers can't lock out the rest.
  */
 const MAX_FOLLOWER_COUNT = 40_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
-/** A follower takes about this much of the heap. A name in its filter takes `NAME_LENGTH` besides its characters. */
+/** The approximate heap per follower, and the overhead per event name in its filter. */
 const FOLLOWER_LENGTH = 1024;
 const NAME_LENGTH = 32;
 const MAX_READ_LENGTH = 256 * 1024;
 const MIN_READ_LENGTH = 4 * 1024;
-/**
- * A budget in bytes that limits the size of responses. It is divided by the number of followers, either those of the
- * caller or those of the shared read. The result is roughly the limit for one response.
- */
+/** The byte budget for responses. Divided by the follower count, it gives the approximate limit for one response. */
 const RESPONSES_LENGTH = 16 * 1024 ** 2;
-/**
- * The memory limit for the tails of all shared reads, and how long a tail keeps a message. A tail holds the newest
- * messages of a topic.
- */
+/** The memory limit for the cached tails (newest messages) of all shared reads, and the maximum age of a message. */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
-/** The age limit while followers wait for a time slice. Without the tail, each would fetch its own copy. */
+/** The maximum age of a cached message while followers wait for a time slice, so that they need not refetch it. */
 const BUSY_TAIL_AGE_MS = 30_000;
-/**
- * A follower that is behind by more than this many messages keeps several reads in flight, if their responses fit into
- * `RESPONSES_LENGTH`.
- */
+/** The lag, in messages, above which a follower pipelines its reads if they fit into `RESPONSES_LENGTH`. */
 const BACKLOG_COUNT = 1000;
 
 export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxBytes' | 'only'> & { readonly from: Start };
@@ -67,10 +57,7 @@ export interface FollowerOwner {
   readonly session: Session;
   /** The followers of this connection, by the ids that the client has given them. */
   readonly followers: Map<number, Follower>;
-  /**
-   * Whether the client has left too much data unread. If so, the connection's followers get nothing until `resume` is
-   * called.
-   */
+  /** Whether the client is back pressured. If so, its followers are not served until `resume` is called. */
   readonly awaitsDrain: boolean;
   /** Sends a response to the client. This call may close the connection. */
   respond(requestId: number, outcome: Outcome): void;
@@ -81,24 +68,21 @@ export interface Follower extends Task {
   readonly id: number;
   readonly owner: FollowerOwner;
   readonly input: FollowInput;
-  /** The requests that wait, oldest first. */
+  /** The ids of the pending requests, oldest first. */
   readonly requestIds: number[];
-  /**
-   * The cursor at which the follower's last response ended. Undefined until the leader has resolved where the follower
-   * starts.
-   */
+  /** Where the follower's last response ended. Undefined until the leader has resolved the start position. */
   cursor: TopicCursor | undefined;
   shared: SharedRead | undefined;
-  /** Set while the follower reads a backlog. This function passes its waiting requests on to the leader. */
+  /** Forwards the pending requests to the leader. Set only while the follower reads a backlog. */
   requestMore?: (() => void) | undefined;
-  /** Set while it waits for a query in its own session. */
+  /** Cancels the follower's pending query in its own session, if there is one. */
   cancelQuery: (() => void) | undefined;
 }
 
 interface SharedRead {
   readonly key: string;
   readonly audience: number;
-  /** Set if only one caller may follow. The read then borrows a session of that caller. */
+  /** Set if the read is private to one caller. It then runs in one of that caller's sessions. */
   readonly caller: string | undefined;
   readonly followers: Set<Follower>;
   /** The followers that have reached the end of the tail, and wait for new messages. */
@@ -133,11 +117,7 @@ export class SharedReads {
     };
   }
 
-  /**
-   * Tries to serve a client's waiting read in the gateway.
-   *
-   * @returns false if the read must be passed on to the leader instead.
-   */
+  /** Tries to serve a client's long-poll read in the gateway. @returns false if it must be forwarded to the leader. */
   tryAdd(owner: FollowerOwner, id: number, requestId: number, input: FollowInput): boolean {
     let follower = owner.followers.get(id);
     if (follower === undefined) {
@@ -178,10 +158,7 @@ export class SharedReads {
     }
   }
 
-  /**
-   * Continues to serve the followers of a connection. Each follower moves to the end of the order after it is served,
-   * so that none starves.
-   */
+  /** Resumes serving a connection's followers. Each moves to the back after it is served, so that none starves. */
   resume(owner: FollowerOwner): void {
     for (const follower of owner.awaitsDrain ? [] : [...owner.followers.values()]) {
       if (!owner.awaitsDrain && owner.followers.delete(follower.id)) {
@@ -194,7 +171,7 @@ export class SharedReads {
   /** Drops old messages from the tails. Call it about once a second. */
   check(): void {
     for (const shared of this.#reads.values()) {
-      // One large message can exceed a tail's share. Without it, each follower that is due would fetch its own copy.
+      // Skip the size limit while followers are due. One large message can exceed it, and each would then refetch it.
       this.#trim(shared, { keepsLength: shared.due.size > 0 });
     }
   }
@@ -238,12 +215,11 @@ export class SharedReads {
     const { topic, from, only } = follower.input;
     this.#requestFor(follower, 'aeron.follow', { topic, from: follower.cursor ?? from }, (result) => {
       const { start, end, audience, hasSameVisibility } = result as CallResult<'aeron.follow'>;
-      // A filter costs the leader work. So a filtered read is shared only among the followers of one caller, and its
-      // work is charged to that caller.
+      // Filtering costs the leader work, so share a filtered read only within one caller, who is charged for it.
       const caller = hasSameVisibility && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
-      // After a permission change, all followers return at about the same position. The new read starts there, or each
-      // of them would fetch the messages since then separately.
+      // After a permission change, all followers rejoin at about the same position. Start the new shared read there, so
+      // that they don't each fetch the gap separately.
       const hasCaughtUp = follower.cursor !== undefined && end.offset - start.offset <= BACKLOG_COUNT;
       const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, hasCaughtUp ? start : end);
       this.#reads.set(key, shared);
@@ -328,10 +304,7 @@ export class SharedReads {
     });
   }
 
-  /**
-   * Asks the leader for the messages after the tail. It is called only while a follower waits, so slow followers cause
-   * no work.
-   */
+  /** Fetches the messages after the tail from the leader. Called only on demand, so slow followers cause no work. */
   #fetch(shared: SharedRead, follower: Follower, from: TopicCursor): void {
     if (shared.cancelQuery !== undefined) {
       return;
@@ -369,10 +342,7 @@ export class SharedReads {
       caller === undefined ? this.#own.read(input, onOutcome) : this.#cache.read(session, input, onOutcome);
   }
 
-  /**
-   * Handles the failure of a shared read. A permission error may not apply to every follower. So it is not passed on,
-   * and each follower retries in its own session.
-   */
+  /** Handles a failed shared read. After a permission error, each follower retries in its own session instead. */
   #onFailure(shared: SharedRead, outcome: Failure): void {
     const isPermissionError =
       outcome.code === 'FENCED' || (outcome.code === 'FORBIDDEN' && shared.caller === undefined);
@@ -418,12 +388,7 @@ export class SharedReads {
     }
   }
 
-  /**
-   * Serves the followers that wait at the end of the tail.
-   *
-   * @param isLater defers all of them to a later event loop iteration. It is for code that is in the middle of ending
-   * or serving several shared reads or followers.
-   */
+  /** Serves the followers that wait at the end of the tail. `isLater` defers them to avoid re-entering the caller. */
   #wake(shared: SharedRead, { isLater = false } = {}): void {
     const { waiting, due } = shared;
     const endMs = this.#host.nowMs() + ITERATION_MS;
@@ -464,7 +429,7 @@ export class SharedReads {
   }
 
   #trim({ tail, due, followers }: SharedRead, { keepsLength = false } = {}): void {
-    // Half of the memory is split per follower, so that many reads with one follower can't empty a popular tail.
+    // Split half of the memory by follower count, so that many single-follower reads can't starve a popular one.
     const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
     tail.trim(
       keepsLength ? tail.length : share * TAILS_LENGTH,
@@ -500,7 +465,7 @@ function newSharedRead(
   };
 }
 
-/** This follower's weight. A filtered one can have its own shared read, whose key contains the filter. */
+/** How much a follower counts towards the follower limits. A filter adds weight for the memory that it takes. */
 function weightOf({ only }: FollowInput): number {
   const length = only?.reduce((sum, name) => sum + NAME_LENGTH + 4 * name.length, 0) ?? 0;
   return 1 + Math.ceil(length / FOLLOWER_LENGTH);

@@ -7,9 +7,9 @@ import { portableHost } from '@aeron/thin-client/internal';
 import { FairQueue } from './fair-queue.ts';
 import type { RelayHost } from './relay-dependencies.ts';
 
-/** After queued work has run for this long, the thread reads its sockets. */
+/** The time budget for queued work per event loop iteration. */
 export const ITERATION_MS = 1;
-/** After a caller's queued work has run for this long, the next caller's runs. */
+/** The length of one caller's time slice. */
 const SLICE_MS = 0.25;
 /** In each period, a caller may work for `ITERATION_MS` without queueing. */
 const PERIOD_MS = 4;
@@ -18,22 +18,22 @@ const RANDOM_COUNT = 1024;
 export interface Task {
   readonly caller: string;
   /**
-   * The topic whose messages the task delivers. One publisher can create work for thousands of callers, which would
-   * leave any other caller a thousandth of the time. So every second slice goes to the next topic, not the next caller.
+   * The topic whose messages the task delivers. Every second slice is scheduled by topic instead of by caller, so that
+   * one topic with thousands of readers can't starve the other callers.
    */
   readonly topic?: string;
   /** Does a short part of the work. @returns whether work is left. */
   step(): boolean;
 }
 
-/** The host for a real thread. A delay of 0 lets the thread read its sockets once, where a timer would sleep. */
+/** The `RelayHost` for a real thread. A delay of 0 uses `setImmediate`, because a timer would sleep. */
 export function threadHost(report: (error: Error) => void): RelayHost {
   const host = portableHost(report);
   const soon = (run: () => void) => {
     const immediate = setImmediate(run);
     return () => clearImmediate(immediate);
   };
-  // Each call of the generator takes many microseconds, however few bytes it yields.
+  // Random numbers are generated in batches, because each call of `getRandomValues` takes many microseconds.
   let randoms: number[] = [];
   const randomInt32 = (): number => {
     randoms = randoms.length > 0 ? randoms : [...crypto.getRandomValues(new Int32Array(RANDOM_COUNT))];
@@ -74,7 +74,7 @@ export class TimeSlices {
       }
       this.#spentMs.set(caller, spentMs);
       if (spentMs >= ITERATION_MS) {
-        // One step can outlast the period, which must not give its caller new time.
+        // Extend the period, so that a step that outlasts it does not earn its caller a fresh budget.
         this.#periodEndMs += spentMs - earlierMs;
       }
     }
@@ -112,7 +112,7 @@ export class TimeSlices {
     const endMs = this.#host.nowMs() + SLICE_MS;
     this.#isTopicNext = !this.#isTopicNext && this.#byTopic.callerCount > 1;
     const [, tasks] = (this.#isTopicNext ? this.#byTopic : this.#queue).nextTurn();
-    // A task stays first until it is done, because tasks that are half done take much memory.
+    // Finish each task before starting the next, because partly done tasks hold much memory.
     for (const task of tasks) {
       while (task.step()) {
         if (this.#host.nowMs() >= endMs) {

@@ -19,7 +19,7 @@ interface Chunk extends ReadResult {
 
 export class TopicTail {
   end: TopicCursor;
-  /** The memory that it takes, in bytes. */
+  /** The memory used by the tail, in bytes. */
   length = 0;
   readonly #chunks: Chunk[] = [];
 
@@ -27,11 +27,7 @@ export class TopicTail {
     this.end = end;
   }
 
-  /**
-   * Appends the result of a read.
-   *
-   * @param result must begin at `end`.
-   */
+  /** Appends the result of a read, which must begin at `end`. */
   add(result: ReadResult, nowMs: number): void {
     const length = result.batches.reduce(
       (sum, { records }) => sum + BATCH_OVERHEAD_LENGTH + records.length,
