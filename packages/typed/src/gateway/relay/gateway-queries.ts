@@ -10,7 +10,7 @@ import type { Task } from './time-slices.ts';
 
 /** The maximum number of unacknowledged queries. Any response acknowledges its query and all earlier ones. */
 const WINDOW_COUNT = 64;
-/** A read may be a long poll, so after this many unacknowledged queries, send a no-op that is answered immediately. */
+/** A read may be a long poll, so after this many unacknowledged queries, send a no-op with an immediate response. */
 const CONFIRM_COUNT = 16;
 /** An unused reader id, which makes `aeron.stop` a no-op. */
 const NO_READER = 0;

@@ -388,7 +388,7 @@ export class SharedReads {
     }
   }
 
-  /** Serves the followers that wait at the end of the tail. `isLater` defers them to avoid re-entering the caller. */
+  /** Serves the followers that wait at the end of the tail. `isDeferred` queues them, to avoid re-entrancy. */
   #wake(shared: SharedRead, { isLater = false } = {}): void {
     const { waiting, due } = shared;
     const endMs = this.#host.nowMs() + ITERATION_MS;
