@@ -40,7 +40,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
-/** `instanceof` would reject an array from another realm, such as the sandbox of a test. */
+/** Whether a value is a Uint8Array. `instanceof` would reject one from another realm, such as a test's sandbox. */
 function isBytes(value: unknown): boolean {
   return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
 }
@@ -71,7 +71,7 @@ const argumentKinds = () =>
 
     integer,
     int32: kind('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
-    /** A larger number may have been rounded. */
+    /** An integer below 2^53. Larger numbers are rejected, because they may have been rounded. */
     safeInteger: kind('an integer below 2^53', Number.isSafeInteger),
     int64: kind('a signed 64-bit integer, as a bigint if 2^53 or more', (value) =>
       typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
@@ -201,7 +201,7 @@ export function pickWaitOptions<Timeout>(options: {
   return { ...(signal !== undefined && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) };
 }
 
-/** Describes an unknown option. It shows only a simple value, because a misspelt option may hold a password. */
+/** Returns the error message for an unknown option. It hides string values, because the option may hold a password. */
 export function unknownOption(name: string, value: unknown, known: readonly string[]): string {
   const nearest = nearestName(name, known) ?? known.find((each) => each.toLowerCase().startsWith(name.toLowerCase()));
   const advice = nearest === undefined ? '' : `. Did you mean ${nearest}?`;

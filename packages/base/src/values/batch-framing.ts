@@ -13,12 +13,12 @@ const QUERY_TYPE = 2;
 const MAX_COMMAND_COUNT = 1000;
 /** The maximum number of bytes that `putBatchHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
-/** The kind of a message that has no readable name. */
+/** The call kind (see `callKind`) of a message whose name can't be read. */
 const UNNAMED_CALL_KIND = -1;
 /** The number of fields between the type and the name of a call. */
 const COMMAND_FIELD_COUNT = 5;
 const QUERY_FIELD_COUNT = 1;
-/** The largest message that enters the log without a timeout on its schema validation. No valid batch is larger. */
+/** Messages up to this length are appended to the log without prior schema validation. No valid batch is larger. */
 const MAX_UNCHECKED_LENGTH = 8192;
 /** The names of built-in calls start with these bytes, and no service may use such a name. */
 const BUILT_IN_PREFIX = Array.from('aeron.', (letter) => letter.charCodeAt(0));
@@ -99,8 +99,8 @@ export function putBatchHeader(bytes: Uint8Array, count: number): number {
 }
 
 /**
- * Computes the kind of the call at this offset. A kind is a number for the call's name, under which a service reports
- * what such calls cost.
+ * Computes the kind of the call at this offset. The kind is a hash of the call's name. A service reports the cost of
+ * its calls per kind.
  *
  * @returns the kind; undefined if the call runs no handler, such as a read of events.
  */
@@ -122,9 +122,9 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
 }
 
 /**
- * Whether a message may make all members run a schema of the service on a large input. The leader has such a message
- * validated before it enters the log. Only a single query or built-in command in the usual encoding is exempt: one
- * member runs a query, and a built-in command has no schema of the service.
+ * Whether the leader must validate a message before appending it to the log, because all members would otherwise run a
+ * service's schema on a large input. A large message is exempt only if it is a single query (only one member runs it)
+ * or a single built-in command (it has no service schema), in the usual encoding.
  */
 export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: number): boolean {
   if (end - offset <= MAX_UNCHECKED_LENGTH) {
@@ -145,7 +145,7 @@ export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: nu
   return !isBuiltIn;
 }
 
-/** @param typeOffset the offset of the type of a command or a query. */
+/** Returns the offset of a call's name. @param typeOffset the offset of the type field of a command or a query. */
 function nameOffsetOf(bytes: Uint8Array, typeOffset: number, end: number): number {
   const fieldCount = bytes[typeOffset] === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT;
   const position = skipPackedValues(bytes, typeOffset + 1, end, fieldCount);

@@ -10,7 +10,7 @@ export function isPromiseLike(value: unknown): value is PromiseLike<unknown> {
 }
 
 /**
- * Rejects an async callback up front. It costs one load, so a poll can call it once instead of per result.
+ * Checks that a callback is not async. The check is cheap, so a poll can run it once instead of checking each result.
  *
  * @throws AeronError INVALID_ARGUMENT for an async function or a generator function.
  */

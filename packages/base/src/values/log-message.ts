@@ -45,7 +45,9 @@ export interface LogMessage extends LogDetails {
   readonly message: string;
 }
 
-/** The list of all settings is long, and contains no input from peers. */
+/**
+ * Higher size limits for the SETTINGS message, because the list of settings is long and contains no input from peers.
+ */
 const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
 const MAX_NAME_LENGTH = 100;
 const MAX_FIELD_COUNT = 32;
@@ -96,7 +98,7 @@ function boundedFields(fields: LogFields): LogFields {
 
 export function errorLogMessage(error: Error, component: string, timeMs: number): LogMessage {
   const { code, category } = isAeronError(error) ? error : ({ code: 'AERON', category: 'ERROR' } as const);
-  // The end of an outage is an error object only so that it reaches the handler that was notified of its start.
+  // The end of an outage is logged as info. It is an error object only to reach the handler that saw the outage start.
   const level = code.endsWith('_REACHABLE') ? 'info' : category === 'WARN' ? 'warn' : 'error';
   const message = String(error.message);
   const fields = isAeronError(error) ? { ...error.fields } : {};
@@ -133,7 +135,10 @@ export function withJournalPriority(text: string, level: LogLevel, descriptor: 1
   return isJournal(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;
 }
 
-/** A child process inherits JOURNAL_STREAM even if its output is redirected, so the device and inode must match. */
+/**
+ * Whether a file descriptor is connected to journald. The device and inode must match JOURNAL_STREAM, because a child
+ * process inherits that variable even if its output is redirected.
+ */
 function isJournal(descriptor: number): boolean {
   type Files = { fstatSync(descriptor: number, options: { bigint: true }): { dev: bigint; ino: bigint } };
   try {
@@ -145,7 +150,7 @@ function isJournal(descriptor: number): boolean {
   }
 }
 
-/** The default of clients, which also works in a browser. */
+/** Returns a logger that prints to the console. It is the default for clients, and also works in a browser. */
 export function consoleLogger(method: 'error' | 'log' = 'error'): Logger {
   const descriptor = method === 'log' ? 1 : 2;
   return loggerFromSink((record) =>

@@ -88,7 +88,7 @@ export function fieldsOf(message: MessageText): LogFields {
   return hasFields(message) ? message.fields : NO_FIELDS;
 }
 
-/** Checks the shape, because a message loses its class when it is sent to another thread. */
+/** Whether a value is a `TextWithFields`. It checks the shape, because a message loses its class between threads. */
 function hasFields(value: unknown): value is TextWithFields {
   return typeof value === 'object' && value !== null && 'fields' in value && 'text' in value;
 }
@@ -105,7 +105,10 @@ function addField(fields: Record<string, LogFields[string]>, name: string, value
   }
 }
 
-/** @returns `path` for a literal that ends with `path=`. An option such as `--log-level=` is advice, not a field. */
+/**
+ * Returns the field name at the end of a literal, such as `path` for `path=`. CLI options like `--log-level=` don't
+ * count.
+ */
 function trailingFieldName(literal: string): string | undefined {
   if (!literal.endsWith('=')) {
     return undefined;
@@ -118,7 +121,7 @@ function trailingFieldName(literal: string): string | undefined {
   return /^[a-z]/.test(name) && /^[\s(]?$/.test(literal[start - 1] ?? '') ? name : undefined;
 }
 
-/** A field must survive JSON serialization and transfer between threads. */
+/** Converts a value to a field value that survives JSON serialization and transfer between threads. */
 function fieldValueOf(value: unknown): LogFields[string] {
   if (typeof value === 'boolean' || Number.isFinite(value)) {
     return value as boolean | number;

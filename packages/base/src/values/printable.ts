@@ -4,8 +4,8 @@
  */
 
 /**
- * A terminal acts on control characters, format characters can reverse the text around them, and some readers start a
- * new line at Unicode's separators.
+ * The characters to escape: control characters, which a terminal acts on; format characters, which can reverse text;
+ * and Unicode separators, which some readers treat as line breaks.
  */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
@@ -34,7 +34,7 @@ export interface TextLimits {
   readonly maxLineCount: number;
 }
 
-/** For a message or a stack. Each line of a log message gets a prefix, so the number of lines needs a bound too. */
+/** The limits for a message or a stack trace. The line count is limited too, because each logged line gets a prefix. */
 const ERROR_TEXT_LIMITS: TextLimits = { maxLength: 4096, maxLineCount: 32 };
 /** The space for the note that replaces the middle of a string. */
 const ELISION_NOTE_LENGTH = 64;

@@ -92,7 +92,7 @@ export function digestView(hash: number, view: DataView, offset: number, length:
   return result;
 }
 
-/** A range of an array is first copied here, because that costs less than a new view, or joining its bytes to words. */
+/** Scratch memory for `digestBytes`. Copying a range here is cheaper than creating a DataView or assembling words. */
 const scratchBytes = new Uint8Array(MAX_DIGEST_BYTES);
 const scratchView = new DataView(scratchBytes.buffer);
 

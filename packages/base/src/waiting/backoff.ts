@@ -11,7 +11,9 @@ export class Backoff {
     this.#current = min;
   }
 
-  /** @param randomInt32 adds jitter: the result is then 50 to 100 % of the delay. Take it from the platform. */
+  /**
+   * Returns the next delay. @param randomInt32 a random number from the platform, for jitter: 50 to 100 % of the delay.
+   */
   next(randomInt32?: number): number {
     const delay = this.#current;
     this.#current = Math.min(2 * delay, this.#max);

@@ -5,7 +5,7 @@
  */
 import { type NanoClock, NS_PER_MS, type Scheduler } from './time.ts';
 
-/** Node's timers overflow beyond this. */
+/** The maximum timer delay. Node's timers overflow beyond it. */
 const MAX_DELAY_MS = 0x7fffffff;
 
 interface TimerDependencies {

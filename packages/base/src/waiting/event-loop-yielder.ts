@@ -47,8 +47,8 @@ export class EventLoopYielder {
   }
 
   /**
-   * @returns a promise that settles as `result` does. If the time slice is used up, it settles no earlier than the next
-   * event loop iteration.
+   * Returns a promise that settles like `result`, but only in the next event loop iteration if the time slice is used
+   * up.
    */
   settleFairly<T>(result: Promise<T>): Promise<T> {
     const nextIteration = this.yieldIfDue();

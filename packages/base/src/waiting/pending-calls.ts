@@ -66,7 +66,7 @@ export class PendingCalls<Call extends PendingCall> {
     return this.#slotByKey.size === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
   }
 
-  /** In the order in which they were added. */
+  /** Returns all pending calls, in the order in which they were added. */
   all(): Call[] {
     return Array.from(this.#slotByKey.values(), (slot) => this.#slots[slot] as Call);
   }

@@ -18,7 +18,7 @@ export function originalGlobal<Value>(name: string, value: Value): Value {
 const timers = nodeModule<typeof globalThis>('node:timers') ?? globalThis;
 const realPerformance = originalGlobal('performance', globalThis.performance);
 
-/** A browser rejects a timer function that is called as a method of another object. */
+/** Returns an unfaked global function, bound to `globalThis`, because browsers reject any other `this` for timers. */
 function bound<Name extends keyof typeof globalThis>(owner: typeof globalThis, name: Name): (typeof globalThis)[Name] {
   return originalGlobal(name, owner[name])?.bind(globalThis);
 }
@@ -40,7 +40,7 @@ export const realTime = {
   clearTimeout: bound(timers, 'clearTimeout'),
   setInterval: bound(timers, 'setInterval'),
   clearInterval: bound(timers, 'clearInterval'),
-  /** A browser has none, so its type does not refer to Node's. */
+  /** Undefined in a browser. The type is written out so that it does not depend on Node's typings. */
   setImmediate: bound(timers, 'setImmediate') as (callback: () => void) => Immediate,
   clearImmediate: bound(timers, 'clearImmediate') as (immediate: Immediate | undefined) => void,
   queueMicrotask: bound(globalThis, 'queueMicrotask'),

@@ -17,9 +17,9 @@ import { type NanoClock, NS_PER_MS } from './time.ts';
 /** A request fails once the service has closed this many sessions instead of responding. */
 const MAX_SESSION_CLOSES = 3;
 /**
- * A query is not sent to the next leader if it has waited this long while the last leader was still connected. Such a
- * query may have blocked the service. The value lies between two times. The stream to a dead leader stays connected for
- * 5 s, and a leader whose service is blocked keeps running for at least 10 s.
+ * A query that was pending this long while the previous leader was still connected may have blocked the service, so it
+ * is not retried on the next leader. The value lies between 5 s, for which the stream to a dead leader stays connected,
+ * and 10 s, the minimum for which a leader with a blocked service keeps running.
  */
 const POISON_QUERY_AFTER_NS = 7e9;
 
@@ -37,7 +37,9 @@ export interface Envelope {
 export interface RequestLimits {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
-  /** If `timeoutMs` is the remainder of a timeout that the user gave, that option as `name=value`, for the error. */
+  /**
+   * The user's timeout option as `name=value`, for the error message. Set if `timeoutMs` is only the remainder of it.
+   */
   readonly timeoutOptionText?: MessageText | undefined;
   /** Whether the timeout restarts whenever an earlier request of this client gets a response. */
   readonly extendsTimeoutOnProgress: boolean;
@@ -83,7 +85,7 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   describeStall(): MessageText;
   /** The largest message that the cluster accepts, if that is known. */
   maxLength(): number | undefined;
-  /** Called when the last request that is matched by key completes. */
+  /** Called when a request completes and no request that is matched by key remains. */
   onIdle?(): void;
 }
 
@@ -392,7 +394,9 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 }
 
-/** An SBE field of 64 bits takes `5` and returns `5n`, which a `Map` would treat as another key. */
+/**
+ * Converts a small bigint key to a number. An SBE int64 field turns `5` into `5n`, which a `Map` treats as different.
+ */
 function normalizeKey<Key>(key: Key): Key | number {
   return typeof key === 'bigint' && Number.isSafeInteger(Number(key)) ? Number(key) : key;
 }

@@ -23,9 +23,8 @@ const PASSES_PER_CLOCK_READ = 8;
 /** The minimum timer delay of an event loop. */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
- * How many short parks in a row the runner replaces with yields. A park is short if it is below the timer resolution.
- * The yields let an agent that has just become idle react fast. Further short parks use the shortest timer, so that an
- * idle agent does not keep its core busy.
+ * The number of consecutive parks below the timer resolution that the runner replaces with yields, so that an agent
+ * that has just become idle reacts fast. After that it uses the shortest timer, so that an idle agent does not spin.
  */
 const SHORT_PARKS_AS_YIELDS = 12;
 

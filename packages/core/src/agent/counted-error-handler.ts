@@ -28,8 +28,9 @@ export class CountedErrorHandler {
   /** Handles one error. The function needs no `this`, so it can be passed as a callback. */
   readonly onError: ErrorHandler;
   /**
-   * Like `onError`, for an error caused by a caller. The error log is never emptied, so a caller may fill only half of
-   * the space that others have left free. Its further errors are still counted, and passed to the delegate.
+   * Like `onError`, for an error caused by a remote caller. The error log is never emptied, so each caller may use only
+   * half of the space that other callers have left. Beyond that, its errors are only counted and passed to the
+   * delegate.
    */
   readonly onCallerError: (error: Error, caller: string) => void;
   /** The error messages caused by callers, and their bytes. The length of the error log bounds both collections. */
@@ -67,7 +68,7 @@ export class CountedErrorHandler {
     }
   }
 
-  /** @returns whether the message may be recorded. A message that is already recorded takes no more space. */
+  /** Charges an error message to the caller's share of the error log; duplicates are free. @returns whether it fits. */
   #tryCharge(caller: string, text: string, errorLog: DistinctErrorLog): boolean {
     if (this.#callerMessages.has(text)) {
       return true;

@@ -16,7 +16,9 @@ export const IDLE_YIELD = -1;
 export interface IdleStrategy {
   readonly alias: string;
   /**
-   * @param workCount of the last duty cycle; 0 means idle.
+   * Decides what to do after a duty cycle.
+   *
+   * @param workCount the work count of that duty cycle; 0 means idle.
    * @returns IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns.
    */
   idle(workCount: number): number;
@@ -82,7 +84,7 @@ export class BackoffIdleStrategy implements IdleStrategy {
   private idleCount = 0;
   private parkPeriodNs: number;
 
-  /** Does not check the limits; `createIdleStrategy` does. */
+  /** Checks only that the limits are non-negative integers, not how they relate to each other. */
   constructor(limits: BackoffLimits = DEFAULT_BACKOFF, alias = 'backoff') {
     checkOptions('limits', limits, BACKOFF_LIMITS);
     checkArgument('alias', alias, Expect.text);

@@ -39,12 +39,11 @@ export class DriverSnapshotReader {
     this.#cnc = cnc;
   }
 
-  /** @throws AeronError as `openCncFile`. */
+  /** Opens the driver's CnC file. @throws AeronError as `openCncFile`. */
   static async open(call: DriverFileContext): Promise<DriverSnapshotReader> {
     return new DriverSnapshotReader(call.platform, await openCncFile(call));
   }
 
-  /** Takes a snapshot. */
   snapshot(): DriverSnapshot {
     if (this.#platform.clock.epochMs() - heartbeatOf(this.#cnc) > STALE_HEARTBEAT_AGE_MS) {
       this.#followRestart();

@@ -13,12 +13,11 @@ import { type DriverFileInfo, driverInfo } from './driver-snapshot.ts';
 import { formatDateTime, formatTime, jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
-/** The tasks of the tool. */
 export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';
 
 /**
- * @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if the driver must be running for the task but is not;
- * INSUFFICIENT_CAPACITY if the buffer for commands is full.
+ * Runs a task of the tool. @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if the driver must be running for the
+ * task but is not; INSUFFICIENT_CAPACITY if the buffer for commands is full.
  */
 export async function* driverTool(call: ToolContext, task: DriverToolTask): AsyncGenerator<string> {
   const info = await readInfo(call, task);
@@ -42,7 +41,7 @@ export async function* driverTool(call: ToolContext, task: DriverToolTask): Asyn
   }
 }
 
-/** Path, process id and times. */
+/** Formats the driver's path, version, process id and times. */
 function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, heartbeatMs }: DriverFileInfo): string[] {
   const times = `start: ${formatDateTime(startTimestampMs)}, activity: ${formatDateTime(heartbeatMs)}`;
   return [

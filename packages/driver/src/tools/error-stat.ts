@@ -29,8 +29,8 @@ export interface ErrorStatOptions {
 }
 
 /**
- * @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if `options.file` has no error log at
- * the offset.
+ * Prints the distinct errors. @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if
+ * `options.file` has no error log at the offset.
  */
 export async function* errorStat(call: ToolContext, options: ErrorStatOptions): AsyncGenerator<string> {
   const { path, title, errors } =
@@ -40,7 +40,7 @@ export async function* errorStat(call: ToolContext, options: ErrorStatOptions): 
     : joinLines([title, ...errorLines(errors)]);
 }
 
-/** Each error, and the number of errors. */
+/** Formats each error, followed by the number of errors. */
 function errorLines(errors: readonly DistinctError[]): string[] {
   const lines: string[] = [];
   for (const { observationCount, firstObservationMs, lastObservationMs, text } of errors) {

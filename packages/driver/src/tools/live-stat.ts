@@ -93,7 +93,7 @@ class LiveScreen {
 //   footer                    1-20 of 62   q quit  ↑ ↓ PgUp PgDn Home End scroll
 // ```
 
-/** Style of a line. `changed`: since the previous frame. `alarm`: a problem. */
+/** The style of a line. `changed` marks a change since the previous frame, and `alarm` marks a problem. */
 export type LineStyle = 'plain' | 'title' | 'faint' | 'changed' | 'alarm';
 
 export interface ScreenLine {

@@ -39,7 +39,7 @@ export interface InspectOptions {
   readonly visible: boolean;
 }
 
-/** @throws AeronError LOG_BUFFER_CORRUPT if the file is not a log; FILE_ACCESS or MAPPING if it can't be read. */
+/** Dumps a log file. @throws AeronError LOG_BUFFER_CORRUPT if it is not a log; FILE_ACCESS or MAPPING if unreadable. */
 export function* inspectLog({ platform, json, signal }: ToolContext, options: InspectOptions): Generator<string> {
   const log = LogBuffers.map(platform.mapper, options.path, 'read-only');
   try {
@@ -66,7 +66,7 @@ function titleLines(path: string, nowMs: number): string[] {
   return [RULE, `${formatLongDate(nowMs)} Inspection dump for ${path}`, RULE];
 }
 
-/** The metadata of a log. */
+/** Formats the metadata of a log. */
 function infoLines(info: LogInfo, skipDefaultHeader: boolean): string[] {
   return [
     `   Is connected: ${info.isConnected}`,
@@ -175,8 +175,6 @@ export function* bodyText(
   }
 }
 
-// Reads the metadata of a log.
-
 /** A decoded tail counter. */
 export interface TailInfo {
   /** Can exceed the term length. */
@@ -253,7 +251,9 @@ export interface FrameSlot {
   readonly bodyLength: number;
 }
 
-/** @param scanOverZeroes whether to continue after gaps, which a late join or a loss leaves. */
+/**
+ * Iterates over a term's frames. @param scanOverZeroes whether to continue after gaps left by a late join or a loss.
+ */
 export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generator<FrameSlot> {
   const header = new DataHeaderFlyweight();
   for (let offset = 0; offset + HEADER_LENGTH <= term.capacity; ) {

@@ -10,8 +10,7 @@ const HEADER =
   '#OBSERVATION_COUNT,TOTAL_BYTES_LOST,FIRST_OBSERVATION,LAST_OBSERVATION,SESSION_ID,STREAM_ID,CHANNEL,SOURCE';
 
 /**
- * @throws AeronError FILE_ACCESS if the report does not exist or can't be read; CNC_NOT_READY if there is no driver;
- * MAPPING.
+ * Prints the loss report. @throws AeronError FILE_ACCESS if it is unreadable; CNC_NOT_READY without a driver; MAPPING.
  */
 export async function* lossStat(call: ToolContext): AsyncGenerator<string> {
   const { platform, directory, json } = call;

@@ -9,7 +9,7 @@ import { takeSnapshot, warnIfDriverStopped } from './driver-snapshot.ts';
 import { jsonLine } from './text.ts';
 import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
 
-/** @throws AeronError as `openCncFile`. */
+/** Prints the positions of each stream. @throws AeronError as `openCncFile`. */
 export async function* streamStat(call: ToolContext): AsyncGenerator<string> {
   const snapshot = await takeSnapshot(call);
   warnIfDriverStopped(call, snapshot);
@@ -55,7 +55,7 @@ const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([
   DRIVER_COUNTERS.RECEIVER_NAKS_SENT.typeId,
 ]);
 
-/** Sorted by session, stream and channel. */
+/** Returns the position counters of each stream, sorted by session, stream and channel. */
 function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] {
   return groupByStream(counters, STREAM_TYPE_IDS).map(({ sessionId, streamId, channel, counters: rows }) => ({
     sessionId,

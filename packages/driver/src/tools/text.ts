@@ -52,21 +52,19 @@ function digits(value: number, count: number): string {
 
 // Formats the output for `--json`: one document per line. Pure.
 
-/** Integers above 2^53 are written as strings, because many JSON parsers would round them. */
+/** Formats a line of JSON. Integers above 2^53 become strings, because many JSON parsers would round them. */
 export function jsonLine(value: unknown): string {
   return `${jsonText(value)}\n`;
 }
 
-// Formats numbers for the tools. Pure.
-
 const GROUPING = new Intl.NumberFormat('en-US');
 
-/** With commas between groups of three digits. */
+/** Formats a number with thousands separators. */
 export function groupDigits(value: bigint | number): string {
   return GROUPING.format(value);
 }
 
-/** Decimal digits of a non-negative integer. */
+/** The number of decimal digits of a non-negative integer. */
 export function digitCount(value: number): number {
   return String(Math.max(value, 0)).length;
 }

@@ -46,7 +46,7 @@ export function cncFileLine(path: string): string {
   return `Command \`n Control file ${path}`;
 }
 
-// Explains why a tool failed, and how to fix it. Slow path.
+// The advice for a permission error.
 
 function permissionAdvice(): string[] {
   return [
@@ -55,7 +55,7 @@ function permissionAdvice(): string[] {
   ];
 }
 
-/** @returns lines of advice for standard error, or undefined if the error's message needs no addition. */
+/** Returns lines of advice on how to fix an error, or undefined if the error's message is enough. */
 export function adviceFor(error: Error, platform: ToolPlatform, directory: string | undefined): string[] | undefined {
   if (isPermissionError(error)) {
     return permissionAdvice();
