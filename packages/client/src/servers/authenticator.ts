@@ -2,8 +2,6 @@
 /** Authentication with an archive or a cluster: the server's side, the client's side, and a simple authenticator. */
 import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 
-// The server's side of authentication, for archives and clusters.
-
 /** The operations that an authenticator can perform on a session that awaits authentication. */
 export interface SessionProxy {
   /** Identifies the session in every call of one authenticator. */
@@ -42,16 +40,11 @@ export interface SessionProxy {
  * @source aeron-client/Authenticator
  */
 export interface Authenticator {
-  /**
-   * Called when a client requests a connection. Discard any state that you have for this session id, because a
-   * restarted server reuses ids.
-   */
+  /** Called on a connect request. Discard any state for this session id, because a restarted server reuses ids. */
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
   /** Called when a client responds to a challenge. Further responses to the same challenge are dropped. */
   onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
-  /**
-   * Called when the server can respond to the session: authenticate, challenge or reject it, or wait for the next call.
-   */
+  /** Called when the server can respond to the session. Authenticate, challenge or reject it, or defer the decision. */
   onConnectedSession(session: SessionProxy, nowMs: number): void;
   /** Like `onConnectedSession`, for a session that has responded to its challenge. */
   onChallengedSession(session: SessionProxy, nowMs: number): void;
@@ -71,8 +64,6 @@ export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
   onChallengedSession: (session: SessionProxy) => void session.authenticate(NO_PRINCIPAL),
 });
 
-// The client's side of authentication with an archive or a cluster.
-
 /**
  * Supplies the credentials with which a client proves its identity. Only the server's authenticator interprets the
  * bytes.
@@ -84,7 +75,7 @@ export interface CredentialsSupplier {
   onChallenge(encodedChallenge: Uint8Array): Uint8Array;
 }
 
-/** @throws AeronError INVALID_ARGUMENT if a method is async. */
+/** Throws INVALID_ARGUMENT if a method of the supplier is async. */
 export function checkCredentialsSupplier(supplier: CredentialsSupplier | undefined): void {
   checkSynchronous('encodedCredentials', supplier?.encodedCredentials);
   checkSynchronous('onChallenge', supplier?.onChallenge);
@@ -98,15 +89,10 @@ export const NULL_CREDENTIALS: CredentialsSupplier = Object.freeze({
   onChallenge: () => NO_CREDENTIALS,
 });
 
-// Authentication by a fixed list of credentials.
-
 /** A principal, and the credentials with which it proves its identity. */
 export interface SimplePrincipal {
   readonly encodedPrincipal: Uint8Array;
-  /**
-   * The credentials that the client must send. Make the principal's name a part of them, because no two principals may
-   * have the same credentials.
-   */
+  /** The credentials that the client must send. They must be unique, so include the principal's name in them. */
   readonly encodedCredentials: Uint8Array;
 }
 
@@ -119,7 +105,7 @@ export interface SimplePrincipal {
  */
 export class SimpleAuthenticator implements Authenticator {
   readonly #principals: readonly SimplePrincipal[];
-  /** Principals of the sessions that are to be accepted. */
+  /** The principal of each session whose credentials matched, until the session is authenticated. */
   readonly #accepted = new Map<number, Uint8Array>();
 
   /** @throws TypeError if a principal or its credentials are not a `Uint8Array`. */
@@ -159,7 +145,7 @@ export class SimpleAuthenticator implements Authenticator {
   }
 }
 
-/** Copies the bytes. It does not use `slice`, because the `slice` of a Buffer shares memory with the original. */
+/** Validates and copies the bytes. It avoids `slice`, which on a Buffer shares memory with the original. */
 function checkedCopy(name: string, bytes: Uint8Array): Uint8Array {
   checkArgument(name, bytes, Expect.bytes);
   return Uint8Array.from(bytes);

@@ -64,7 +64,7 @@ export interface AuthorisationRule {
   readonly encodedPrincipal?: Uint8Array;
 }
 
-/** A misspelt field would make a rule apply to all principals, and a string such as 'false' would allow access. */
+/** Rules are validated strictly: a misspelt field would match all principals, and the string 'false' is truthy. */
 const RULE: OptionKinds<AuthorisationRule> = {
   isAllowed: Expect.required(Expect.boolean),
   protocolId: Expect.required(Expect.int32),
@@ -144,9 +144,6 @@ function ruleKey(
   return `${principalKey}/${protocolId}/${actionId ?? 'all'}/${type === undefined ? 'all' : `${typeof type} ${String(type)}`}`;
 }
 
-// Servers call authenticators and authorisation services only through this file. Any failure in them rejects the
-// request.
-
 /**
  * Wraps an authorisation service so that it never throws, and authorises a request only if `service` returns `true`.
  */
@@ -178,7 +175,7 @@ export interface AuthenticationDependencies {
 export class Authentication {
   readonly #dependencies: AuthenticationDependencies;
   readonly #session: SessionProxy;
-  /** The authenticator gets this in place of the session. */
+  /** The proxy that the authenticator receives instead of the session. */
   readonly #proxy: SessionProxy;
   #principal: Uint8Array | undefined;
   #isRejected = false;
@@ -214,7 +211,7 @@ export class Authentication {
     this.#call('onConnectRequest', this.#session.sessionId, encodedCredentials);
   }
 
-  /** @returns false if no challenge is awaiting a response. Then the authenticator does not see the credentials. */
+  /** Passes credentials to the authenticator. Returns false, and drops them, if no challenge is outstanding. */
   onChallengeResponse(encodedCredentials: Uint8Array): boolean {
     if (!this.#isAwaitingResponse) {
       return false;
@@ -224,7 +221,7 @@ export class Authentication {
     return true;
   }
 
-  /** Asks for a decision, and passes it to the session. Call it while the session is connected and undecided. */
+  /** Polls the authenticator and applies its decision. Call it while the session is connected and undecided. */
   poll(): void {
     if (!this.#isDecided && !this.#isAwaitingResponse && this.#pendingCallCount === 0) {
       this.#call(this.#isChallenged ? 'onChallengedSession' : 'onConnectedSession', this.#proxy);
@@ -262,9 +259,8 @@ export class Authentication {
   }
 
   /**
-   * Rejects the client if a method returned an Error, or if a method that receives credentials returned `false`. A
-   * `false` from any other method is not a rejection. Such a method may just pass on the result of `challenge`, where
-   * `false` means that the challenge was not sent yet.
+   * Rejects the client if a method returned an Error, or a method that receives credentials returned `false`. Other
+   * methods may return `false` from `challenge`, which only means "not sent yet".
    */
   #checkResult(method: keyof Authenticator, result: unknown): void {
     if (result instanceof Error) {

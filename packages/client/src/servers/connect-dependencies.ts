@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options that the clients of archive and cluster have in common. */
 
 import type { Logger } from '@aeron/core';
 import {
@@ -23,7 +22,7 @@ import {
 import { Aeron } from '../api/aeron.ts';
 import { type CredentialsSupplier, checkCredentialsSupplier, NULL_CREDENTIALS } from './authenticator.ts';
 
-/** The options of a client of an archive or a cluster that are objects, not data. */
+/** The options of an archive or cluster client that are objects or functions, as opposed to settings. */
 export interface ConnectDependencies {
   /** The Aeron client to use. It stays open when this client closes. If omitted, this client connects its own. */
   readonly aeron?: Aeron | undefined;
@@ -43,7 +42,7 @@ export interface ConnectDependencies {
 
 /** The resolved options that the clients of archive and cluster have in common. */
 export interface ConnectConfig<Settings> {
-  /** The options that are data. */
+  /** The resolved settings, which are plain data. */
   readonly settings: Settings;
   /** Access to the operating system. */
   readonly platform: Platform;
@@ -69,7 +68,7 @@ const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
 /**
  * Resolves and checks the options.
  *
- * @param server names the kind of client in its log messages.
+ * @param server the server type, used in log messages.
  * @param ownKinds the additional options that the caller reads itself.
  * @throws ConfigurationError listing all invalid options; AeronError INVALID_ARGUMENT for an Aeron client from a second
  * copy of this package.

@@ -9,7 +9,7 @@ interface Client {
 }
 
 export class CounterWatch {
-  /** The counter id that was last passed to `follow`. A hot path compares with this field first, to avoid that call. */
+  /** The watched counter id. Hot paths compare with it first, to avoid calling `follow`. */
   counterId: number | undefined = undefined;
   readonly #client: Client;
   readonly #job: Job | undefined;
@@ -20,7 +20,7 @@ export class CounterWatch {
     this.#job = job;
   }
 
-  /** Watches this counter instead of the last one; none for undefined or `NULL_COUNTER_ID`. Idempotent. */
+  /** Switches the watch to this counter, or removes it for undefined or `NULL_COUNTER_ID`. Idempotent. */
   follow(counterId: number | undefined): void {
     if (counterId !== this.counterId) {
       const { waitSchedule, countersReader } = this.#client;

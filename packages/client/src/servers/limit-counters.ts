@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Counters for the limits that an archive, a consensus module or a service enforces. This file also limits the warnings
- * that one peer can cause.
- */
+/** Counters for the limits that an archive, a consensus module or a service enforces, and per-peer warning limits. */
 
 import {
   LIMIT_COUNTER_TYPE_ID,
@@ -31,7 +28,7 @@ export async function addLimitCounters<Owner extends LimitOwner>(
   return Object.fromEntries(await Promise.all(added));
 }
 
-/** Reports an error that a peer caused. The error is only created if the peer has not caused too many. */
+/** Reports an error that a peer caused, rate-limited per peer. `create` is called only within the limit. */
 export type PeerWarner = (identity: string, create: () => Error) => void;
 
 export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {
@@ -42,7 +39,7 @@ export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, o
   };
 }
 
-/** Like `Promise.all`, but for the values of an object, so that each counter is listed once, next to its name. */
+/** Like `Promise.all`, but for the values of an object. */
 export async function allKeyed<Table extends object>(
   table: Table,
 ): Promise<{ [Key in keyof Table]: Awaited<Table[Key]> }> {

@@ -23,12 +23,9 @@ import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
-/** Polls may briefly skip an idle peer, but only if the peer has more images than this. */
+/** The number of images above which polls may briefly skip an idle peer. */
 const POLL_ALL_MAX_IMAGES = 16;
-/**
- * An idle peer is skipped for this time multiplied by the number of its images. The value is about 25 times the cost of
- * polling an empty image.
- */
+/** How long an idle peer is skipped, per image. It is about 25 times the cost of polling an empty image. */
 const SKIP_PER_IMAGE_NS = 5000;
 const MAX_SKIP_NS = 1_000_000;
 /** For this long after its last request, a peer counts as active. */
@@ -44,14 +41,11 @@ interface Peer {
 
 export class PeerReader {
   readonly #assembler: PeerAssembler;
-  /**
-   * The job that polls this reader; see `registerJob`. Undefined if signals are not used, so that each poll reads all
-   * images.
-   */
+  /** The job that polls this reader; see `registerJob`. Undefined without signals, when each poll reads all images. */
   #job: Job | undefined;
   /** For each image, the job that its signals wake. */
   readonly #listeners = new Map<Image, Job>();
-  /** The subscription replaces this array whenever an image is added or removed. */
+  /** The last seen image list. The subscription replaces the array on any change, so identity comparison suffices. */
   #images: readonly Image[] = [];
   #peersByIdentity = new Map<string, Peer>();
   /** The peers that may have unread frames. */
@@ -80,7 +74,7 @@ export class PeerReader {
     this.#regroup(subscription.images);
   }
 
-  /** Call it when the subscription closes. @cold */
+  /** Releases all images. Call it when the subscription closes. @cold */
   close(): void {
     this.#regroup([]);
   }
@@ -124,10 +118,7 @@ export class PeerReader {
     return count;
   }
 
-  /**
-   * Removes the images and peers without unread frames from the lists to poll.
-   * @returns whether any image has frames left.
-   */
+  /** Removes drained images and peers from the poll lists. Returns whether any image still has unread frames. */
   #removeIdle(): boolean {
     const peers = this.#peers;
     for (let i = peers.length - 1; i >= 0; i--) {
@@ -153,9 +144,7 @@ export class PeerReader {
     }
   }
 
-  /**
-   * Reads the images of one peer round-robin. The first image that delivers something is read last in the next round.
-   */
+  /** Reads a peer's images round-robin. The first image that yields fragments is read last in the next round. */
   #pollPeer(peer: Peer, fragmentLimit: number): number {
     const { images } = peer;
     const { onFragment } = this.#assembler;
@@ -245,10 +234,10 @@ class PeerAssembler {
   readonly #builders = new Map<Image, BufferBuilder>();
   /** For each identity, the one image that may exceed the identity's memory limit in order to complete its message. */
   readonly #overLimitImages = new Map<string, Image>();
-  /** The images that have lost a message. No later message of these images may be delivered. */
+  /** The rejected images. They lost a message, so none of their later messages may be delivered. */
   readonly #lossyImages = new Set<Image>();
 
-  /** @param quotas the per-peer limits against which the capacity of the assembly buffers is counted. */
+  /** @param quotas the per-peer limits on the capacity of the assembly buffers. */
   constructor(delegate: ControlledFragmentHandler, quotas: PeerQuotas, onError: ErrorHandler) {
     this.#delegate = delegate;
     this.#quotas = quotas;
@@ -265,7 +254,7 @@ class PeerAssembler {
       : this.#onPart(buffer, offset, length, header);
   };
 
-  /** Call it when the image closes. @cold */
+  /** Frees the state of a closed image. @cold */
   remove(image: Image): void {
     this.#free(image);
     this.#lossyImages.delete(image);
@@ -310,10 +299,7 @@ class PeerAssembler {
     return action;
   }
 
-  /**
-   * Passes a complete message to the delegate.
-   * @param limit the builder's limit before the last fragment was added. It is restored if the delegate aborts.
-   */
+  /** Passes a complete message to the delegate. On ABORT, restores `limit`, which excludes the last fragment. */
   #deliver(builder: BufferBuilder, limit: number, header: Header): ControlledAction {
     const action = this.#delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
     const image = header.context as Image;
@@ -359,9 +345,7 @@ class PeerAssembler {
   }
 
   /**
-   * Frees memory, starting with the buffers that hold no message. If that is not enough, it rejects images one by one.
-   * Each time, it picks the peer that holds the most memory, and rejects that peer's image with the largest buffer.
-   * @cold
+   * Frees empty buffers, and then rejects images, largest peer and buffer first, until usage is within the limit. @cold
    */
   #reclaimMemory(): void {
     const quotas = this.#quotas;
@@ -393,7 +377,7 @@ class PeerAssembler {
   }
 }
 
-/** Keeps the order. `splice` would allocate, and `copyWithin` is slow. */
+/** Removes an item in place, keeping the order. `splice` would allocate, and `copyWithin` is slow. */
 function removeAt<Item>(items: Item[], index: number): void {
   for (let i = index + 1; i < items.length; i++) {
     items[i - 1] = items[i] as Item;

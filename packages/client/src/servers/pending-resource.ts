@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A publication, subscription or counter that was requested from the media driver, for code that polls and never waits.
- */
+/** A publication, subscription or counter that was requested from the driver, for code that polls without awaiting. */
 
 import { ErrorCode, toAscii } from '@aeron/codecs/internal';
 import type { Aeron, CounterDetails } from '../api/aeron.ts';
@@ -15,7 +13,7 @@ import { RegistrationError } from '../waiting/client-errors.ts';
 export interface ResourceCalls<R> {
   /** Sends the request to the media driver. @returns the registration id. */
   add(): number;
-  /** @returns null until the driver responds. @throws RegistrationError if it rejected the request. */
+  /** Returns the resource, or null until the driver responds. @throws RegistrationError if the driver rejected it. */
   get(registrationId: number): R | null;
   /** Removes the resource, or cancels the request. */
   remove(registrationId: number): void;
@@ -23,10 +21,7 @@ export interface ResourceCalls<R> {
 
 type CounterDescription = Exclude<CounterDetails, string> & { readonly typeId: number };
 
-/**
- * The retry delay after a temporary rejection. The driver rejects requests temporarily while an endpoint of the same
- * channel is closing.
- */
+/** The retry delay after a temporary rejection, which occurs while an endpoint of the same channel is closing. */
 const RETRY_DELAY_NS = 20_000_000;
 const NO_HANDLERS: ImageHandlers = { availableImageHandler: null, unavailableImageHandler: null };
 
@@ -41,10 +36,7 @@ export class PendingResource<R> {
     this.registrationId = calls.add();
   }
 
-  /**
-   * @returns undefined until the driver responds.
-   * @throws RegistrationError if the driver rejected the request permanently.
-   */
+  /** Returns the resource, or undefined while it is pending. @throws RegistrationError on a permanent rejection. */
   poll(nowNs: number): R | undefined {
     if (this.#retryAtNs !== undefined) {
       if (nowNs < this.#retryAtNs) {

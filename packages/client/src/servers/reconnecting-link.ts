@@ -34,9 +34,7 @@ export function ownAeronOptions(config: Config, signal?: AbortSignal) {
 
 /** The base class of a client that reconnects. It makes progress only while its subclass keeps calling `connect`. */
 export abstract class ReconnectingLink<Opened> {
-  /**
-   * The Aeron client. If it has closed, the next attempt to connect replaces it, unless it was passed in the options.
-   */
+  /** The Aeron client. Unless it came from the options, it is replaced on the next connect attempt after it closes. */
   aeron: Aeron;
   /** No attempt starts or continues before this time. */
   protected retryAtNs = Number.NEGATIVE_INFINITY;
@@ -74,7 +72,7 @@ export abstract class ReconnectingLink<Opened> {
     return this.#attempt?.nextPollNs ?? this.retryAtNs;
   }
 
-  /** Takes one step towards a session. Call it while there is none. @returns the work count. */
+  /** Advances the connect attempt by one step, and returns the work count. Call it while there is no session. */
   protected connect(): number {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (this.#isStopped || nowNs < this.retryAtNs || (this.#attempt === undefined && !this.mayStartAttempt())) {

@@ -10,53 +10,44 @@ import type { Aeron } from '../api/aeron.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
 
-/**
- * If the client can't be woken, this many polls without work run in consecutive event loop iterations before polling
- * slows down.
- */
+/** Without wake-ups, the number of idle polls in consecutive event loop iterations before polling backs off. */
 const EAGER_POLLS = 100;
 /** The interval between retries. A subscription whose publisher sends no wake-ups is also polled at this interval. */
 const RETRY_INTERVAL_MS = 20;
 /**
- * The maximum interval between two polls. The application can make requests directly on a session, without notifying
- * the runner. The deadlines of such requests are noticed at most this late.
+ * The maximum poll interval. It bounds how late the runner notices the deadline of a request that the application made
+ * directly on the session.
  */
 const MAX_POLL_DELAY_NS = 1_000_000_000;
 
-/**
- * A value for `nextPollNs` that asks for a poll after the retry interval. Use it if the reason for a retry can go away
- * without a wake-up.
- */
+/** A `nextPollNs` value that requests a poll after the retry interval, for conditions that clear without a wake-up. */
 export const RETRY_SOON = Number.NEGATIVE_INFINITY;
 
 /** The dependencies that a client needs to run in the event loop. */
 export interface SessionRunnerConfig {
   readonly platform: Platform;
-  /** Invoked while something is awaited. */
+  /** The invoker of an agent in this thread, which is called while a result is awaited. */
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
 }
 
 export interface PollableSession {
   readonly aeron: Aeron;
-  /** @returns the work count. */
+  /** Runs one duty cycle, and returns the work count. */
   poll(): number;
   /** Whether a caller is waiting for a result. Polling keeps the process alive only while this is true. */
   readonly isAwaited: boolean;
   /**
-   * Whether only messages on the client's subscription can complete its waits. If so, other signals cause no poll,
-   * which matters when hundreds of clients share one Aeron client.
+   * Whether only messages on the subscription can complete a wait. If so, other signals are ignored, which matters when
+   * hundreds of clients share one Aeron client.
    */
   readonly awaitsOnlyMessages?: boolean;
-  /**
-   * The next time at which `poll` must be called, even if no wake-up comes. A time in the past is treated as
-   * `RETRY_SOON`.
-   */
+  /** The deadline for the next `poll` if no wake-up comes. A time in the past is treated as `RETRY_SOON`. */
   readonly nextPollNs: number;
   /** The subscription for unsolicited messages. Undefined while the client is not connected. */
   readonly subscription: Subscription | undefined;
 }
 
-/** The limits that end a wait early. */
+/** The abort signal and the timeout of a wait. */
 export interface WaitLimits {
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs: number;
@@ -78,7 +69,7 @@ export class SessionRunner {
     this.#waiter.pause(this.#run, 1);
   }
 
-  /** Polls soon, because what is awaited has changed. */
+  /** Schedules a poll soon. Call it when a new result is awaited. */
   wake(): void {
     if (!this.#isStopped) {
       this.#waiter.expectWork();
@@ -96,8 +87,8 @@ export class SessionRunner {
     const { clock } = this.#config.platform;
     const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
     let probeAgain = (): void => undefined;
-    // The schedule does not run this wait as a separate job. Instead, `probe` is called only after each poll. So a
-    // response that has already arrived is always seen before the deadline is checked.
+    // Call `probe` only after a poll, not as a separate job, so that a received response is seen before the deadline is
+    // checked.
     const afterNextPoll = {
       onIdle: (callback: () => void): boolean => {
         probeAgain = callback;
@@ -112,7 +103,7 @@ export class SessionRunner {
     return this.#polled.aeron.waitSchedule.yielder.settleFairly(result);
   }
 
-  /** Completes the waits whose condition holds, or that have timed out. Each poll does so. */
+  /** Settles the waits whose condition holds or that timed out. It runs after each poll. */
   checkConditions(): void {
     if (this.#conditions.size > 0) {
       for (const probeAgain of [...this.#conditions]) {
@@ -121,10 +112,7 @@ export class SessionRunner {
     }
   }
 
-  /**
-   * Stops polling. The pending waits call their probes one last time. Each probe must throw then, or its wait never
-   * ends.
-   */
+  /** Stops polling, and calls each pending probe one last time. A probe must then throw, or its wait never ends. */
   stop(): void {
     this.#isStopped = true;
     this.checkConditions();
@@ -146,7 +134,7 @@ export class SessionRunner {
     }
   }
 
-  /** @returns whether to poll again immediately. */
+  /** Polls once, and returns whether to poll again immediately. */
   #pollOnce(): boolean {
     const polled = this.#polled;
     const waiter = this.#waiter;
@@ -205,9 +193,7 @@ export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: SessionRunnerCo
   return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
 }
 
-/**
- * Invokes agents of this thread, such as an embedded media driver, which must run before the awaited result can arrive.
- */
+/** Invokes this thread's agents, such as an embedded media driver, which the awaited result may depend on. */
 function invokeAgents(aeron: Aeron, { agentInvoker }: SessionRunnerConfig): void {
   agentInvoker?.invoke();
   aeron.conductorAgentInvoker?.invoke();
@@ -234,7 +220,7 @@ export function pollUntil<T>(
 /** Opens a session in steps. */
 export interface SessionConnector<Session> {
   readonly step: string;
-  /** See `PollableSession`. */
+  /** The deadline for the next `poll`, as in `PollableSession`. */
   readonly nextPollNs: number;
   poll(): Session | undefined;
 }

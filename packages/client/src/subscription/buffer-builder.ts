@@ -152,7 +152,7 @@ export class BufferBuilder {
   }
 }
 
-/** Grows a capacity by half until it suffices; at least 4096 and at most 2^31 - 9 bytes. */
+/** Grows a capacity by a factor of 1.5 until it is large enough. The result is between 4096 and 2^31 - 9 bytes. */
 export function suitableCapacity(capacity: number, requiredCapacity: number): number {
   let suitable = Math.max(capacity, MIN_ALLOCATED_CAPACITY);
   while (suitable < requiredCapacity) {

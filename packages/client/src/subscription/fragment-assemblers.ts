@@ -15,9 +15,6 @@ import { ControlledAction, type ControlledFragmentHandler, type FragmentHandler 
 import type { Header } from './header.ts';
 import { SessionBuilders } from './session-builders.ts';
 
-// Assembles fragmented messages of any number of sessions. Messages in one frame are passed on without a copy.
-// Fragments are copied until the last one has arrived.
-
 /**
  * Assembles fragmented messages. Pass `onFragment` to `poll`; the delegate then receives whole messages.
  *
@@ -69,9 +66,6 @@ export class FragmentAssembler {
     }
   }
 }
-
-// Assembles fragmented messages of any number of sessions for a controlled handler. Messages in one frame are passed on
-// without a copy. Fragments are copied until the last one has arrived.
 
 /** Like {@link FragmentAssembler}, for `controlledPoll`. @source aeron-client/ControlledFragmentAssembler */
 export class ControlledFragmentAssembler {
@@ -130,8 +124,6 @@ export class ControlledFragmentAssembler {
   }
 }
 
-// Assembles fragmented messages of one image. An image has a single session, so no look-up by session is needed.
-
 /** Like {@link FragmentAssembler}, for the fragments of one image. @source aeron-client/ImageFragmentAssembler */
 export class ImageFragmentAssembler {
   /** Receives whole messages. */
@@ -174,9 +166,6 @@ export class ImageFragmentAssembler {
     }
   }
 }
-
-// Assembles fragmented messages of one image for a controlled handler. An image has a single session, so no look-up by
-// session is needed.
 
 /**
  * Like {@link ControlledFragmentAssembler}, for the fragments of one image.

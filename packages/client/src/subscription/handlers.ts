@@ -56,8 +56,6 @@ export type RawBlockHandler = (
   termId: number,
 ) => void;
 
-// The results of controlled fragment handlers. They are small integers because a poll compares them for each fragment.
-
 /**
  * What a controlled handler can return for a fragment.
  *

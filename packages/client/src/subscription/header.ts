@@ -36,10 +36,10 @@ export class Header {
   /** For a batch of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollBatched`. @internal */
   batchFragmentLength = 0;
   /**
-   * The term offset before which the messages of a message batch must start. It is 0 outside `pollBatched`. @internal
+   * The term offset at which a message batch must end: no message may start there. 0 outside `pollBatched`. @internal
    */
   batchLimitOffset = 0;
-  /** The bytes after this frame that the handler consumed as a message batch. @internal */
+  /** The number of bytes after this frame that the handler consumed through `MessageBatchScanner`. @internal */
   consumedBatchLength = 0;
 
   /** @internal */

@@ -75,8 +75,7 @@ export interface ImageParameters {
 const SPY_PREFIX = 'aeron-spy:';
 const NO_COUNTERS = AtomicBuffer.allocate(0);
 
-// The fields that polls read have initial values, which tell V8 their types and so save type checks. The fields of
-// AtomicBuffer have initial values for the same reason.
+// The base class of `Image`. Fields that polls read have initial values, so that V8 knows their types.
 export abstract class ImageState {
   readonly subscription: ImageSubscription;
   readonly sessionId: number;
@@ -98,19 +97,16 @@ export abstract class ImageState {
   readonly mtuLength: number;
   /** Id of the counter with the subscriber position. */
   readonly subscriberPositionId: number;
-  /** @internal For the conductor. */
+  /** @internal The mapped log, for use by the conductor. */
   readonly logBuffers: LogBuffers;
-  /**
-   * @internal The watch that wakes this client when the image has new data. An agent that is woken in another way may
-   * close it.
-   */
+  /** @internal Wakes this client when the image has new data. An agent with its own watch may close it. */
   dataWatch: Watch;
 
   /** @internal */
   readonly dataWaitQueue: WaitQueue;
   /** @internal */
   protected readonly consumedWaitQueue: WaitQueue;
-  /** The driver is woken when one of these bits of the position changes. @internal */
+  /** The position bits whose change wakes the driver, so that it is signalled once per step, not per poll. @internal */
   protected readonly stepMask: number = 0;
   /** @internal */
   protected readonly counterValues: AtomicBuffer = NO_COUNTERS;
@@ -216,7 +212,7 @@ export abstract class ImageState {
     await this.#conductor.rejectImage(this.correlationId, this.position, reason, options);
   }
 
-  /** @internal Keeps the last values of the properties, then stops all use of the log. */
+  /** @internal Saves the final property values, and stops all use of the log. */
   closeLocally(): void {
     if (this.closed) {
       return;
@@ -243,8 +239,6 @@ export abstract class ImageState {
     return this.toString();
   }
 }
-
-// How far a subscriber is behind the publisher. Not for the hot path.
 
 /**
  * The number of bytes after `position` that can be read now, or as soon as their writers commit them.
@@ -278,9 +272,7 @@ function contiguousEnd(logBuffers: LogBuffers, position: number): number {
   return end;
 }
 
-// Errors for invalid data in shared memory. The image that reports one stops reading.
-
-/** The properties of an image that its errors contain. */
+/** The image properties that are included in corruption errors. */
 export interface ImageErrorInfo {
   readonly sessionId: number;
   readonly subscriberPositionId: number;

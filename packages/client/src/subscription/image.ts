@@ -37,10 +37,7 @@ const LIMIT_POSITION = Expect.either(Expect.limit(0), Expect.bigint64);
 const NOTHING_READABLE = -1;
 const NO_TERM = AtomicBuffer.allocate(0);
 const NO_HEADER = new Header(0, 0);
-/**
- * The second header word of a fragment that is neither the first nor the last. `ENDS_MESSAGE` is the bit that marks the
- * last fragment.
- */
+/** The second header word of a middle fragment. `ENDS_MESSAGE` is the flag of a message's last fragment. */
 const MIDDLE_FRAGMENT = 0x00010000;
 const ENDS_MESSAGE = 0x00004000;
 const TWO_POW_32 = 4294967296;
@@ -51,23 +48,14 @@ export class Image extends ImageState {
   readonly #terms: readonly AtomicBuffer[];
   readonly #header: Header = NO_HEADER;
   #termBuffer: AtomicBuffer = NO_TERM;
-  /**
-   * The stream position at which the term in `#termBuffer` starts. The initial value makes V8 store the field as a
-   * double from the start.
-   */
+  /** The start position of the term in `#termBuffer`. It is initialised to -0.5 so that V8 stores it as a double. */
   #termBeginPosition = -0.5;
   /** The same position as two int32 words. All positions inside a term have the same high word. */
   #termBeginLow = 0;
   #termBeginHigh = 0;
-  /**
-   * The id of the current term. A frame with another term id is not read. Such a frame appears if the publisher
-   * overtook this untethered subscriber and reused the memory.
-   */
+  /** The current term id. Frames with another id are ignored: the publisher lapped this untethered subscriber. */
   #termId = 0;
-  /**
-   * The number of bytes of the current term that may be read. It is the term length, or 0 before the first poll and
-   * after the image has stopped.
-   */
+  /** The readable bytes of the current term: its length, or 0 before the first poll and after the image stops. */
   #readableLength = 0;
   #isReadable = true;
 
@@ -248,7 +236,7 @@ export class Image extends ImageState {
     if (initialOffset < 0) {
       return 0;
     }
-    // Fields and constants are copied once; otherwise they would be loaded again after each call of the handler.
+    // Cache fields in locals, or they would be reloaded after each handler call.
     const termBuffer = this.#termBuffer;
     const words = termBuffer.int32;
     const termId = this.#termId;
@@ -405,7 +393,7 @@ export class Image extends ImageState {
   #enterTerm(position: number): number {
     const maxPosition = computeMaxPossiblePosition(this.termBufferLength);
     if (position === maxPosition) {
-      return NOTHING_READABLE; // The stream has used up its positions, and there is no further term.
+      return NOTHING_READABLE; // The stream reached its maximum position, so there is no next term.
     }
     const isPossible = position >= 0 && position < maxPosition;
     if (!isPossible || (position & ALIGNMENT_MASK) !== 0) {
@@ -472,8 +460,7 @@ export class Image extends ImageState {
   }
 
   /**
-   * Publishes a position that is given as a term id and an offset. These are small integers, whereas a whole position
-   * would be allocated on the heap wherever V8 does not inline this method.
+   * Publishes a position given as a term id and offset, because passing a full position could allocate a heap number.
    */
   #publishInTerm(termId: number, offset: number): void {
     const words = this.counterValues.int32;

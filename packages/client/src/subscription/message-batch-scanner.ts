@@ -38,10 +38,10 @@ export class MessageBatchScanner {
   }
 
   /**
-   * Finds the batch after the handler's message. An assembled message has none.
+   * Finds the batch of messages that follows the handler's message. An assembled message never has a batch.
    *
    * @param length the length of the handler's message, at least the length of the prefix.
-   * @returns the number of messages in the batch, without the handler's.
+   * @returns the number of messages in the batch, excluding the handler's.
    */
   scan(header: Header, length: number, maxCount = MAX_BATCH_MESSAGES): number {
     const { buffer, offset, batchLimitOffset } = header;

@@ -149,9 +149,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /**
-   * Serves `next` at the start of an iteration, and after its end. These calls count against the client's shared time
-   * budget, `yielder`. Otherwise a loop over many short iterations would block the event loop, because no single
-   * iterator would use up its own budget.
+   * Handles `next` at the start and after the end of an iteration. It uses the client's shared time slice, so that many
+   * short iterations cannot block the event loop.
    */
   #nextAtStartOrEnd(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted) {
@@ -171,7 +170,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
   }
 
-  /** This is separate from `next`, because a closure inside `next` would make every call of `next` allocate. */
+  /** Queues a `next` call. It is a separate method, because a closure in `next` would make every call allocate. */
   #request(): Promise<IteratorResult<Message, undefined>> {
     return new Promise((resolve, reject) => {
       this.#requests.push({ resolve, reject });
@@ -242,7 +241,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this.#subscription.isClosed || this.#conductor.isClosed;
   }
 
-  /** @throws AeronError IMAGE_LOST if a publisher disconnected without ending its stream. */
+  /** Whether all publishers ended their streams. @throws AeronError IMAGE_LOST if one disconnected without doing so. */
   #hasDisconnected(): boolean {
     if (!this.#endsOnDisconnect) {
       return false;
@@ -288,8 +287,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 }
 
-// `for await` over arrays of messages. Awaiting a promise takes longer than reading a small message, so one wait for
-// many messages is much faster than one for each.
+// The default batch size of `batches()`, which amortises the cost of awaiting over many small messages.
 
 const DEFAULT_MAX_MESSAGES = 256;
 

@@ -65,11 +65,7 @@ export class MessageReader {
     this.#source = source;
   }
 
-  /**
-   * Reserves the reader for one iteration.
-   *
-   * @throws AeronError AERON if another owner has reserved it. Two owners would invalidate each other's message views.
-   */
+  /** Reserves the reader for one iteration, since two would invalidate each other's views. @throws AeronError AERON. */
   acquire(owner: object): void {
     if (this.#owner !== undefined && this.#owner !== owner) {
       throw new AeronError('AERON', 'the subscription already has an active iterator: close it first');
@@ -131,7 +127,7 @@ export class MessageReader {
     return undefined;
   }
 
-  /** Reads the available messages as copies. @param limit maximum number. */
+  /** Reads up to `limit` available messages, as copies. */
   readBatch(limit: number): Message[] {
     const batch = this.#batch;
     const { images } = this.#source;

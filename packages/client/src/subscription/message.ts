@@ -17,7 +17,7 @@ import type { Image } from './image.ts';
 
 const TWO_POW_32 = 4294967296;
 
-/** Node's Buffer class. Calling it takes 26 ns, and `Buffer.from` takes 87 ns. */
+/** Node's internal Buffer constructor, which takes 26 ns, compared with 87 ns for `Buffer.from`. */
 const BufferView = Reflect.get(Buffer, Symbol.species) as new (
   memory: ArrayBufferLike,
   offset: number,
@@ -164,20 +164,15 @@ function throwOutOfBounds(offset: number, length: number, messageLength: number)
   );
 }
 
-/** A copy of `length` bytes at `offset`. */
 function copyPayloadBytes(buffer: AtomicBuffer, offset: number, length: number): Buffer {
   const copy = Buffer.allocUnsafe(length);
   buffer.getBytes(offset, copy, 0, length);
   return copy;
 }
 
-// Messages that own their payload. Small payloads share blocks of Node's buffer pool, so that a copy creates no
-// separate buffer object.
-
 /**
- * The length of a block that several messages share. It is the largest size that Node allocates from its buffer pool.
- * Pooled memory can't be transferred to another thread, so transferring one message can't detach the block from the
- * other messages.
+ * The size of a block that small message copies share: the largest that Node allocates from its buffer pool. Pooled
+ * memory cannot be transferred to another thread, so one message cannot detach the others' block.
  */
 const BLOCK_LENGTH = 4088;
 const MAX_SHARED_LENGTH = 512;

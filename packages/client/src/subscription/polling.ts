@@ -92,7 +92,7 @@ export class Polling {
     return this.#isRunning;
   }
 
-  /** Sets whether a message is expected. Only then does polling keep the process alive. @internal */
+  /** Sets whether a message is expected, in which case polling keeps the process alive. @internal */
   setAwaited(isAwaited: boolean): void {
     this.#waiter.keepAlive = isAwaited;
     if (isAwaited) {

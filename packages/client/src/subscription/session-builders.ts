@@ -15,7 +15,6 @@ export class SessionBuilders {
     this.#initialBufferLength = initialBufferLength;
   }
 
-  /** The builder of a session, if it has one. */
   find(sessionId: number): BufferBuilder | undefined {
     if (this.#last === undefined || sessionId !== this.#lastSessionId) {
       this.#last = this.#bySessionId.get(sessionId);
@@ -33,7 +32,7 @@ export class SessionBuilders {
     return builder;
   }
 
-  /** @returns false if there was none. */
+  /** Removes a session's builder. Returns false if it had none. */
   remove(sessionId: number): boolean {
     this.#last = undefined;
     return this.#bySessionId.delete(sessionId);

@@ -102,11 +102,7 @@ export class Subscription {
     return this.#isClosed;
   }
 
-  /**
-   * Whether at least one publisher is connected.
-   *
-   * @cold
-   */
+  /** Whether at least one publisher is connected. @cold */
   get isConnected(): boolean {
     return this.#images.some((image) => !image.isClosed);
   }
@@ -132,10 +128,7 @@ export class Subscription {
     return this.#images.find((image) => image.sessionId === sessionId);
   }
 
-  /**
-   * @throws AeronError INVALID_ARGUMENT when there is no such image.
-   * @cold
-   */
+  /** Returns the image at an index. @throws AeronError INVALID_ARGUMENT if there is none. @cold */
   imageAtIndex(index: number): Image {
     checkArgument('index', index, Expect.nonNegativeInteger);
     const image = this.#images[index];
@@ -303,11 +296,7 @@ export class Subscription {
     );
   }
 
-  /**
-   * The number of bytes that have been published but not read yet, summed over all images.
-   *
-   * @cold
-   */
+  /** The number of bytes that were published but not read yet, summed over all images. @cold */
   get lag(): number {
     return this.#images.reduce((sum, image) => sum + image.lag, 0);
   }
@@ -339,16 +328,12 @@ export class Subscription {
     return this.#isClosed ? NO_CHANNEL_STATUS_ID : this.#conductor.channelStatus(this.#channelStatusId);
   }
 
-  /**
-   * Local addresses of the channel endpoint, as `ip:port`. Empty until the channel is active.
-   *
-   * @cold
-   */
+  /** Local addresses of the channel endpoint, as `ip:port`. Empty until the channel is active. @cold */
   get localSocketAddresses(): string[] {
     return this.channelStatus === CHANNEL_ACTIVE ? this.#conductor.localSocketAddresses(this.#channelStatusId) : [];
   }
 
-  /** The first local address. The value is kept once it is known. */
+  /** The first local address, cached once it is known. */
   get resolvedEndpoint(): string | undefined {
     this.#resolvedEndpoint ??= this.localSocketAddresses[0];
     return this.#resolvedEndpoint;

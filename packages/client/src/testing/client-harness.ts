@@ -57,7 +57,7 @@ export class ClientHarness {
     return promise;
   }
 
-  /** Advances the time by 1 ms. */
+  /** Advances the time by 1 ms, after letting the driver read commands. */
   tick(): void {
     if (this.isDriverAlive) {
       this.driver.readCommands();

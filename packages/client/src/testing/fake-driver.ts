@@ -126,7 +126,7 @@ export class FakeDriver {
     return driver;
   }
 
-  /** Another process on the same host, for a client. */
+  /** Returns the platform of a client process on the same host. */
   clientPlatform(environment: Readonly<Record<string, string>> = {}): SimulatedPlatform {
     return this.world.platform(HOST, { environment });
   }
@@ -143,7 +143,7 @@ export class FakeDriver {
     this.ring.putConsumerHeartbeatTimeMs(this.platform.clock.epochMs());
   }
 
-  /** Reads and responds to the commands of all clients. @returns the commands of this call. */
+  /** Reads and responds to the pending commands of all clients, and returns them. */
   readCommands(): ReceivedCommand[] {
     const received: ReceivedCommand[] = [];
     this.heartbeat();
@@ -161,7 +161,7 @@ export class FakeDriver {
     return received;
   }
 
-  /** The last command of this name. */
+  /** Returns the fields of the last command with this name. */
   last(name: CommandName): DissectedFields {
     const command = this.commands.findLast((each) => each.name === name);
     if (command === undefined) {
@@ -226,7 +226,7 @@ export class FakeDriver {
     });
   }
 
-  /** @returns the counter of the subscriber's position. */
+  /** Sends ON_AVAILABLE_IMAGE, and returns the id of the subscriber position counter. */
   availableImage(correlationId: number, subscriptionRegistrationId: number, stream: FakeStream): number {
     const event = new ImageBuffersReadyFlyweight();
     const source = 'aeron:ipc';

@@ -147,7 +147,7 @@ export class SubscriptionFixture {
   errorHandler: (error: Error) => void = (error) => this.errors.push(error);
   #nextId = 1;
 
-  /** @param platform used in place of `loop`, for measurements. */
+  /** @param platform replaces the manual `loop`, for benchmarks. */
   constructor(channel = 'aeron:ipc', platform?: { readonly clock: Clock; readonly scheduler: Scheduler }) {
     this.conductor = new FakeConductor(platform?.clock ?? this.loop, platform?.scheduler ?? this.loop);
     this.subscription = new Subscription({

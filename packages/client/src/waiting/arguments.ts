@@ -1,31 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Argument checks that several classes of the client share. See `Expect` for the rule. */
+/** Argument checks that several client classes share. */
 import { toMilliseconds } from '@aeron/core';
 import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 import type { WaitOptions } from './resource-conductor.ts';
 
 const POLL_LIMIT = Expect.limit(0);
 
-/** The option `timeoutMs` in ms, if there is one. */
+/** Returns the `timeoutMs` option in milliseconds, or undefined. */
 export function timeoutOptionMs(options: WaitOptions): number | undefined {
   return toMilliseconds('timeoutMs', options.timeoutMs);
 }
 
-/**
- * An id that the client or the driver assigned. Such ids fit into a number, so a larger one matches nothing.
- *
- * @throws AeronError INVALID_ARGUMENT.
- */
+/** Validates an id and converts it to a number. Real ids are safe integers, so a larger one matches nothing. */
 export function checkedId(value: number | bigint, name: string): number {
   checkArgument(name, value, Expect.int64);
   return Number(value);
 }
 
-/**
- * Checks the arguments of a poll. Typical arguments pass a test that is short enough for V8 to inline.
- *
- * @throws AeronError INVALID_ARGUMENT.
- */
+/** Validates a poll's arguments, with a fast path that V8 can inline. @throws AeronError INVALID_ARGUMENT. */
 export function checkPoll(handler: unknown, limitName: 'fragmentLimit' | 'blockLengthLimit', limit: number): void {
   if (typeof handler !== 'function' || typeof limit !== 'number' || limit >>> 0 !== limit) {
     checkPollSlowPath(handler, limitName, limit);

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The client's error classes. Check `code` instead of the class: it also works when several versions of the package are
- * installed.
- */
+/** The client's error classes. Test `code`, not the class, because several package versions may be installed. */
 
 import { ErrorCode, errorCodeName } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorOptions, type ErrorCategory } from '@aeron/core';

@@ -31,7 +31,7 @@ export class ClientGuard {
     return this.state === 'active';
   }
 
-  /** @throws AeronError CLOSED or REENTRANT_CALL. */
+  /** Throws CLOSED if the client is closed, or REENTRANT_CALL inside a callback. */
   ensureUsable(): void {
     this.ensureActive();
     this.ensureNotReentrant();
@@ -43,11 +43,7 @@ export class ClientGuard {
     }
   }
 
-  /**
-   * Whether the application may release a resource now.
-   * @returns false once the client is closing, because the client then closes all its resources anyway.
-   * @throws AeronError REENTRANT_CALL.
-   */
+  /** Whether a resource may be released now. False once the client is closing. @throws AeronError REENTRANT_CALL. */
   mayRelease(): boolean {
     if (this.isActive) {
       this.ensureNotReentrant();

@@ -8,15 +8,14 @@ import type { EventEmitter } from 'node:events';
 
 type AnyListener = (...args: readonly unknown[]) => unknown;
 
-/** @returns whether the event has listeners. */
+/** Calls each listener of the event, and returns whether there were any. */
 export function emitSafely<Events extends Record<keyof Events, unknown[]>, E extends keyof Events & string>(
   emitter: EventEmitter<Events>,
   onListenerError: (error: unknown) => void,
   event: E,
   ...args: Events[E]
 ): boolean {
-  // `rawListeners` returns a copy of the list. For a listener added with `once`, it has the wrapper that removes the
-  // listener when called.
+  // `rawListeners` returns a copy that includes the self-removing wrappers of `once` listeners.
   const listeners = (emitter as EventEmitter).rawListeners(event) as AnyListener[];
   for (const listener of listeners) {
     try {

@@ -11,10 +11,7 @@ import type { WaitSchedule } from './wait-schedule.ts';
 export interface WaitOptions {
   /** Cancels the wait. The promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /**
-   * Timeout in ms, after which the call rejects with a timeout error. Commands to the driver use `driverTimeoutMs` by
-   * default.
-   */
+  /** The timeout, after which the call rejects. For commands to the driver, the default is `driverTimeoutMs`. */
   readonly timeoutMs?: Duration;
 }
 
@@ -47,12 +44,9 @@ export interface ResourceConductor {
   localSocketAddresses(channelStatusId: number): string[];
   /** Runs a duty cycle of the client, so that a waiting resource sees the driver's messages. @returns work count. */
   service(): number;
-  /** @returns the correlation id, which is also the registration id of an added destination. */
+  /** Adds or removes a destination. Returns the correlation id, which is an added destination's registration id. */
   changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number>;
-  /**
-   * Like `changeDestination`, but without waiting for the driver.
-   * @returns the correlation id, for `aeron.isCommandActive`.
-   */
+  /** Like `changeDestination`, but without waiting. Returns the correlation id, for `aeron.isCommandActive`. */
   asyncChangeDestination(change: DestinationChange): number;
 }
 

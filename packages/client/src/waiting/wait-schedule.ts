@@ -32,23 +32,19 @@ export class WaitSchedule {
   readonly file: WakeFile | undefined;
   readonly schedule: Schedule;
   /**
-   * The wake source for everything in this client. It is notified by each event of the driver, by new data in any
-   * image, and by a new limit for any publication that has rejected an offer.
+   * Notified by any event of this client: a driver event, new image data, or a back-pressured publication's new limit.
    */
   readonly anyEventSource: WakeSource;
   readonly yielder: EventLoopYielder;
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
-  /**
-   * One function for each watch that the client's agent has on a wait queue. After the `agentJob` of a source has
-   * changed, the function moves its watch to the job that must be woken now.
-   */
+  /** One callback per agent watch. Each moves its watch to the new job when a source's `agentJob` changes. */
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
-  /** The handle of the immediate (as in `setImmediate`) that runs the next pass. */
+  /** The `setImmediate` handle of the next pass. */
   #immediate: unknown;
   #isImmediateRefed = false;
-  /** Whether a job requested during this pass that the process stay alive for the next pass. */
+  /** Whether a job in this pass requested that the process stay alive until the next pass. */
   #wantsRefedImmediate = false;
   /** The number of sleeping waiters that keep the process alive. */
   #keepAliveCount = 0;
@@ -71,7 +67,7 @@ export class WaitSchedule {
     this.anyEventSource = new WakeSource(this);
   }
 
-  /** Whether other threads can wake this client. The first use claims the wake pipe. */
+  /** Whether other threads can wake this client. The first access claims a wake pipe. */
   get canBeWoken(): boolean {
     if (!this.#isStarted) {
       this.#start();
@@ -124,8 +120,7 @@ export class WaitSchedule {
 
   /** Makes a job due after `delayMs`, which is an integer number of milliseconds. */
   scheduleAfter(job: Job, delayMs: number): void {
-    // Subtract half a millisecond, because a timer can fire early. With the exact time, the job would then have to wait
-    // for a second timer.
+    // Subtract 0.5 ms, because a timer can fire early, and the job would then have to wait for a second timer.
     job.wakeAt(this.platform.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
   }
 
@@ -141,10 +136,7 @@ export class WaitSchedule {
     this.#scheduleNextPass();
   }
 
-  /**
-   * Yields the CPU core to other threads, at most once per pass. Otherwise 100 spinning loops would yield the core 100
-   * times.
-   */
+  /** Yields the CPU at most once per pass, however many loops are spinning. */
   yieldCpu(): void {
     if (!this.#hasYielded) {
       this.#hasYielded = true;
@@ -152,7 +144,7 @@ export class WaitSchedule {
     }
   }
 
-  /** Counts the sleeping waiters that keep the process alive. */
+  /** Adjusts the count of sleeping waiters that keep the process alive. */
   adjustKeepAlive(change: 1 | -1): void {
     this.#keepAliveCount += change;
     this.#scheduleNextPass();
@@ -199,8 +191,8 @@ export class WaitSchedule {
   }
 
   /**
-   * The time of the next pass if nothing signals. The sweep, which finds lost wake-ups, counts only if there is a wake
-   * pipe. Without a wake pipe, all waiters poll, so no wake-up can be lost.
+   * The time of the next pass if nothing signals. It includes the sweep for lost wake-ups only if there is a wake pipe,
+   * because otherwise all waiters poll.
    */
   #nextDeadlineNs(): number {
     const { nextDeadlineNs, nextSweepNs } = this.schedule;
@@ -228,10 +220,7 @@ export class WaitSchedule {
     }
   }
 
-  /**
-   * Schedules the next pass. Either that pass follows immediately, or the thread sleeps until the next signal, with the
-   * timer set for the next deadline.
-   */
+  /** Schedules the next pass: immediately if work is due, and otherwise at the next signal or deadline. */
   #scheduleNextPass(): void {
     if (this.#isInPass) {
       return;
@@ -288,14 +277,14 @@ interface SleepingWaiter {
  */
 export class WakeSource {
   readonly waitSchedule: WaitSchedule;
-  /** See `registerJob`. */
+  /** The agent job that this source wakes; see `registerJob`. */
   agentJob: Job | undefined = undefined;
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
   /** Whether the source has a producer that sends no wake-ups. It is updated at each attempt to arm the wait queues. */
   hasUnsignalledProducer = false;
   readonly #sleeping: SleepingWaiter[] = [];
-  /** Exists while the source has wait queues. */
+  /** The job that owns this source's wait queues. Undefined while it has none. */
   #job: Job | undefined;
 
   constructor(waits: WaitSchedule) {
@@ -359,7 +348,7 @@ export class WakeSource {
     const sleeping = this.#sleeping;
     const index = sleeping.lastIndexOf(waiter);
     if (index >= 0) {
-      // `copyWithin` is many times slower, which matters when hundreds of clients wait.
+      // Shift by hand, because `copyWithin` is much slower, which matters when hundreds of clients wait.
       for (let i = index + 1; i < sleeping.length; i++) {
         sleeping[i - 1] = sleeping[i] as SleepingWaiter;
       }
