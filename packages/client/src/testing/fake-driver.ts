@@ -313,7 +313,7 @@ export class FakeDriver {
       return;
     }
     if (rejection !== undefined) {
-      this.error(correlationId, rejection, `ERROR - ${name} refused`);
+      this.error(correlationId, rejection, `ERROR - ${name} rejected`);
       return;
     }
     switch (name) {
