@@ -34,7 +34,9 @@ export const IDLE_UNSIGNALLED = -UNSIGNALLED;
 export const IDLE_POLLING = -POLLING;
 const MAX_IDLE_NS = 1_000_000_000;
 const DEFAULT_SWEEP_INTERVAL_MS = 1000;
-/** An aligned interval ends this long before its wake-up, so that it has elapsed at the wake-up. */
+/**
+ * The margin by which `alignedNs` shortens an interval, so that the interval has elapsed when the shared timer fires.
+ */
 const ALIGNMENT_MARGIN_NS = 1000;
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -262,10 +264,7 @@ export class Schedule implements JobWork {
   onWake: (() => void) | undefined = undefined;
   /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
   hasParked = true;
-  /**
-   * The number of times that a job found work although only the sweep had woken it. Each time, a wake-up was lost or
-   * never sent.
-   */
+  /** How often a job found work after only the periodic sweep had woken it. Each case is a lost or missing wake-up. */
   missedWakeUpCount = 0;
   /**
    * The job of an outer schedule that runs this schedule. This field, `isRunning` and `counts` are public only for the
@@ -337,9 +336,9 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Shortens or lengthens an interval that starts in this pass by at most `slackNs`, so that it ends at a multiple of
-   * twice the slack. Periodic work that may be early thus needs only every second wake-up of `wakeAt`. A thread that
-   * polls keeps the exact interval.
+   * Adjusts an interval that starts in this pass by at most `slackNs`, so that it ends at a multiple of twice the
+   * slack. Periodic jobs then share wake-ups, at half the rate that `wakeAt` alone would cause. A polling thread keeps
+   * the exact interval.
    */
   alignedNs(intervalNs: number, slackNs: number): number {
     const periodNs = 2 * slackNs;
@@ -518,7 +517,9 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** Runs the jobs that are in the stage now. The jobs that remain in the stage go first in round-robin order. */
+  /**
+   * Runs the jobs that are in the stage now. Then it rotates the remaining jobs, so that they take turns to run first.
+   */
   #runJobs(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;

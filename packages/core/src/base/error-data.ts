@@ -24,7 +24,7 @@ export interface ErrorData {
   readonly cause?: ErrorData | undefined;
 }
 
-/** @param error any thrown value. */
+/** Converts any thrown value, with its causes, to plain data. */
 export function errorToData(error: unknown, depth = 0): ErrorData {
   if (!(error instanceof Error)) {
     return { name: 'Error', message: String(error) };

@@ -45,9 +45,9 @@ export const FORMATS = {
 } as const satisfies Record<string, Format>;
 
 /**
- * The formats whose data lies within recordings, or whose positions are replicated state. Their format headers are
- * stored separately from the data: in the record of a member, and in the manifest of a backup. A starting member
- * therefore finds the headers before it writes anything.
+ * The formats of data inside recordings, or whose positions are replicated state. Their format headers are stored apart
+ * from the data, in the member's state file and in a backup's manifest, so a starting member checks them before it
+ * writes anything.
  */
 export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.serviceFile,
@@ -71,9 +71,9 @@ export function formatTooNewError(details: MessageText): AeronError {
 }
 
 /**
- * Returns a FORMAT_TOO_NEW error if the version `found` is newer than this release supports, and otherwise undefined.
+ * Returns a FORMAT_TOO_NEW error if `foundVersion` is newer than this release supports, and otherwise undefined.
  *
- * @param place where the version was found, as `name=value`.
+ * @param location where the version was found, as `name=value`.
  */
 export function newerVersionError({ magic, version }: Format, found: number, place = ''): AeronError | undefined {
   return found > version
@@ -81,7 +81,7 @@ export function newerVersionError({ magic, version }: Format, found: number, pla
     : undefined;
 }
 
-/** @throws AeronError FORMAT_TOO_NEW. */
+/** Checks that this release can read a format version. @throws AeronError FORMAT_TOO_NEW. */
 export function checkFormatVersion(format: Format, found: number, place?: string): void {
   const error = newerVersionError(format, found, place);
   if (error !== undefined) {
@@ -111,7 +111,7 @@ function endOfFormatHeader(formatHeader: Uint8Array): string {
   return ` ${(fnv1a(FNV_OFFSET_BASIS, formatHeader, 0, CHECKED_LENGTH) >>> 0).toString(16).padStart(8, '0')}\n`;
 }
 
-/** @throws AeronError FORMAT_TOO_NEW if an intact format header names a newer version, or a format that is unknown. */
+/** Checks a file's format headers. @throws AeronError FORMAT_TOO_NEW for a newer version or an unknown format. */
 export function checkFormatHeaders(content: Uint8Array, path: string): void {
   for (
     let end = FORMAT_HEADER_LENGTH;
@@ -128,7 +128,9 @@ export function checkFormatHeaders(content: Uint8Array, path: string): void {
   }
 }
 
-/** @returns what follows the format headers; undefined if they are corrupt. @throws AeronError FORMAT_TOO_NEW. */
+/**
+ * Returns the content after the format headers, or undefined if they are corrupt. @throws AeronError FORMAT_TOO_NEW.
+ */
 export function skipFormatHeaders(
   formatHeaders: Uint8Array,
   content: Uint8Array,
@@ -142,7 +144,7 @@ export function encodeVersionedJson(format: Format, value: unknown): Uint8Array 
   return new TextEncoder().encode(`${String.fromCharCode(...encodeFormatHeaders(format))}${JSON.stringify(value)}\n`);
 }
 
-/** @returns null if the file is corrupt. @throws AeronError FORMAT_TOO_NEW. */
+/** Decodes JSON that follows a format header. @returns null if it is corrupt. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeVersionedJson(format: Format, content: Uint8Array, path: string): unknown {
   const json = skipFormatHeaders(encodeFormatHeaders(format), content, path);
   try {

@@ -3,10 +3,10 @@
 import { AeronError, toError, withFields } from '@aeron/base/internal';
 
 /**
- * Returns true only if `ask` returns `true`. If `ask` throws, or returns a promise or anything else that is not a
+ * Returns true only if `check` returns `true`. If `check` throws, or returns a promise or anything else that is not a
  * boolean, the permission is denied and the problem is reported to `onError`.
  *
- * @param who the name of the user code in that report.
+ * @param callbackName the name of the user code in that report.
  */
 export function isApproved(who: string, ask: () => unknown, onError: (error: Error) => void): boolean {
   try {

@@ -18,7 +18,7 @@ export class StateMachine<S extends string> {
   readonly #allowed: Transitions<S>;
   readonly #onTransition: TransitionObserver<S> | undefined;
 
-  /** @param name of the resource, for error messages. */
+  /** @param name the name of the resource, for error messages. */
   constructor(name: string, allowed: Transitions<S>, initial: S, onTransition?: TransitionObserver<S>) {
     this.#name = name;
     this.#allowed = allowed;
@@ -26,7 +26,7 @@ export class StateMachine<S extends string> {
     this.#onTransition = onTransition;
   }
 
-  /** @throws AssertionError if the table does not allow the transition; the state stays as it is. */
+  /** Changes the state. @throws AssertionError, without changing it, if the table does not allow the transition. */
   transition(to: S): void {
     const from = this.current;
     assert(this.#allowed[from].includes(to), `invalid state transition: resource=${this.#name} from=${from} to=${to}`);

@@ -86,8 +86,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     const aligned = base % ATOMIC_ALIGNMENT === 0;
     const atomicMemory = aligned ? memory : NO_BYTES;
     const atomicBase = aligned ? base : 0;
-    // The length of a file arrives as a floating-point number. If one buffer stored it that way, V8 would switch this
-    // field of all buffers to floating point, and later each offset that is computed from it.
+    // Force an int32. A file length arrives as a double, and storing one would make V8 use doubles for this field in
+    // all buffers, and for every offset computed from it.
     this.capacity = capacity | 0;
     this.memory = memory;
     this.memoryOffset = base;
@@ -440,8 +440,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   }
 }
 
-// The test for alignment is written out in each method, because a function call is slow until V8 has optimised it. The
-// test also rejects fractions and values beyond 31 bits, which the shift to an index could turn into a valid index.
+// Throws for an unaligned offset. Each method inlines the alignment test, because a call is slow until V8 optimises it.
+// That test also rejects fractions and values beyond 31 bits, which the shift could turn into a valid index.
 function throwUnaligned(offset: number, alignment: number): never {
   throw new RangeError(`offset is not aligned: offset=${offset} alignment=${alignment}`);
 }

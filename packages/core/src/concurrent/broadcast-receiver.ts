@@ -99,7 +99,9 @@ export class BroadcastReceiver {
     return this.isWhole(this.cursor);
   }
 
-  /** Sets type, offset and length. @returns the length of the record, or 0 if it is invalid. */
+  /**
+   * Reads a record's header into `typeId`, `offset` and `length`. @returns the record length, or 0 if it is invalid.
+   */
   private recordLengthAt(position: number): number {
     const index = position & (this.capacity - 1) & ~7;
     const recordLength = this.buffer.getInt32Volatile(index);

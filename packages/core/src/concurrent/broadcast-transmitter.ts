@@ -47,7 +47,7 @@ export class BroadcastTransmitter {
     this.latestOffset = capacity + LATEST_OFFSET;
   }
 
-  /** @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long. */
+  /** Broadcasts a message. @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long. */
   transmit(typeId: number, source: AtomicBuffer, offset: number, length: number): void {
     checkMessage(typeId, length, this.maxMessageLength);
     source.boundsCheck(offset, length);

@@ -65,7 +65,7 @@ export class ManyToOneRingBuffer {
    * unblocked the record while it was written.
    */
   write(typeId: number, source: AtomicBuffer, offset: number, length: number): boolean {
-    source.boundsCheck(offset, length); // before the claim: an error after it would leave the ring blocked
+    source.boundsCheck(offset, length); // check before claiming, because an error after the claim would block the ring
     const bodyOffset = this.tryClaim(typeId, length);
     if (bodyOffset < 0) {
       return false;

@@ -72,8 +72,6 @@ export function checkMessage(typeId: number, length: number, maxMessageLength: n
   }
 }
 
-// The callback of ring buffers and broadcast buffers.
-
 /**
  * Handles one message.
  *

@@ -126,7 +126,7 @@ export function idleStrategyAlias(name: string): string | undefined {
   return IDLE_STRATEGY_ALIASES.find((alias) => alias === name || STRATEGIES[alias]?.otherNames.includes(name));
 }
 
-/** @throws ConfigurationError for an unknown name or malformed init arguments. */
+/** Creates an idle strategy by name. @throws ConfigurationError for an unknown name or malformed init arguments. */
 export function createIdleStrategy(name: string, dependencies: IdleStrategyDependencies = {}): IdleStrategy {
   checkOptions('dependencies', dependencies, {
     initArgs: Expect.text,

@@ -36,7 +36,7 @@ export interface SettingsSources<T> {
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Reports whether the process is being debugged, in which case `debugTimeoutNs` applies. Default: not debugged. */
   readonly host?: { isDebugged(): boolean };
-  /** Gets one line for each value that is replaced by a bound of its setting. */
+  /** Receives a warning for each value that is clamped to the bounds of its setting. */
   readonly warn?: (text: string) => void;
 }
 
@@ -95,9 +95,9 @@ export function resolveSettings<T extends SettingsTable>(
 }
 
 /**
- * Checks the dependencies, which are code, and separates them from the settings. Undefined dependencies are left out.
+ * Separates the injected dependencies from the settings, and validates them. Undefined dependencies are left out.
  *
- * @throws AeronError INVALID_ARGUMENT for a bad dependency; ConfigurationError for an option that is neither.
+ * @throws AeronError INVALID_ARGUMENT for a bad dependency; ConfigurationError for an unknown option.
  */
 export function splitOptions<Options extends object, Key extends keyof Options>(
   options: Options,
@@ -114,7 +114,7 @@ export function splitOptions<Options extends object, Key extends keyof Options>(
     }
     delete settings[key];
   }
-  // Only this function knows the names of both kinds, which the suggestion for an unknown option needs.
+  // Check for unknown options here, because a "did you mean" hint needs the names of both settings and dependencies.
   const unknown = unknownOptions([...Object.keys(table.rows), ...Object.keys(kinds)], settings);
   if (unknown.length > 0) {
     throwIfInvalid([...unknown, ...invalidOptions(table, settings as Record<string, unknown>)]);

@@ -7,7 +7,7 @@ import type { ErrorHandler } from '../agent/agent.ts';
 import { ExpectObject } from '../base/expect-object.ts';
 import type { Platform } from '../platform/platform.ts';
 
-/** The options of a server that are code, not data. */
+/** The options of a server that are not settings: callbacks and other injected dependencies. */
 export interface ServerDependencies {
   /** Called for errors and warnings. They are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;

@@ -24,7 +24,7 @@ export function helpText(tables: readonly SettingsTable[], listsAll: boolean): s
   return Array.from(groups, ([title, lines]) => [`${title}:`, ...lines].join('\n')).join('\n\n');
 }
 
-/** Formats settings as a Markdown table. It names only the variables that don't follow from their properties. */
+/** Formats settings as a Markdown table. It shows an environment variable only if its name is not the derived one. */
 export function settingsMarkdown(rows: SettingRows): string {
   return [
     '| option | property | default | bounds | meaning |',

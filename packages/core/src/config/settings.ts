@@ -49,7 +49,7 @@ export interface Setting<V, I = V> extends SettingInfo {
   readonly defaultValue: V;
   /** Why the setting has no effect here. It is present only for those of Aeron's settings that are ignored. */
   readonly ignoredBecause?: string;
-  /** For an ignored setting, its default in Aeron. That value requests no change, so it gets no warning. */
+  /** For an ignored setting, its default in Aeron. Setting it to that value gives no warning. */
   readonly aeronDefault?: string | undefined;
   /** Converts a string to a value. */
   parse(text: string): Parsed<V>;

@@ -123,17 +123,17 @@ export class AtomicCounter {
     this.buffer.putBigInt64Release(this.offset, value);
   }
 
-  /** @returns the previous value. */
+  /** Adds `delta` atomically. @returns the previous value. */
   increment(): number {
     return this.buffer.getAndAddInt64(this.offset, 1);
   }
 
-  /** @returns the previous value. */
+  /** Adds `delta` atomically. @returns the previous value. */
   decrement(): number {
     return this.buffer.getAndAddInt64(this.offset, -1);
   }
 
-  /** @returns the previous value. */
+  /** Adds `delta` atomically. @returns the previous value. */
   getAndAdd(delta: number): number {
     return this.buffer.getAndAddInt64(this.offset, delta);
   }

@@ -101,7 +101,7 @@ export class CountersManager extends CountersReader {
     return new AtomicCounter(this.valuesBuffer, this.allocate(label, typeId, writeKey), this);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT if the counter is not allocated. */
+  /** Frees a counter. @throws AeronError INVALID_ARGUMENT if it is not allocated. */
   free(counterId: number): void {
     const offset = this.metadataOffsetOf(counterId);
     const buffer = this.metaDataBuffer;

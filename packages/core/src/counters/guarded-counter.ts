@@ -99,7 +99,7 @@ export function readCounters<T>(
   return results;
 }
 
-/** @returns undefined if there is no counter with this type and registration id. */
+/** Returns the value of the counter with this type and registration id, or undefined if there is none. */
 export function counterValueOf(counters: CountersReader, typeId: number, registrationId: number): number | undefined {
   return readCounters(counters, typeId, (id) =>
     counters.getCounterRegistrationId(id) === registrationId ? counters.getCounterValue(id) : undefined,
@@ -170,7 +170,7 @@ export class GuardedCounter {
     return isOurs;
   }
 
-  /** @returns false, without storing, if the counter is gone or has another value. */
+  /** Atomic compare and set. @returns false, without storing, if the counter was freed or has another value. */
   compareAndSet(expected: number, value: number): boolean {
     return this.isOurs && this.#counter.compareAndSet(expected, value);
   }

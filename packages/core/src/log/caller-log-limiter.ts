@@ -4,7 +4,9 @@
  * others.
  */
 const MAX_LOGS_PER_CALLER = 20;
-/** Beyond this many messages in a second, each further caller may log only its first message. */
+/**
+ * Once all callers together have logged this many messages in a second, each caller is limited to one in that second.
+ */
 const THROTTLE_THRESHOLD = 100;
 const MAX_LOGS_PER_SECOND = 1000;
 

@@ -67,7 +67,7 @@ export class ComponentLogger implements Logger {
     this.#clock = clock;
   }
 
-  /** The level comes from the code's table. Use `withFields` to build a message that includes values. */
+  /** Logs a message at the level of its code. Use `withFields` to build a message that includes values. */
   log(code: LogCode, message: MessageText): void {
     const timeMs = this.#clock.epochMs();
     const details = { timeMs, code, component: this.#component, fields: fieldsOf(message) };
@@ -78,14 +78,14 @@ export class ComponentLogger implements Logger {
     this.#deduplicate(errorLogMessage(error, this.#component, this.#clock.epochMs()));
   };
 
-  /** @param subject such as `the archive`. @returns the function that logs the stop. */
+  /** Logs the start of `subject`, such as `the archive`. @returns a function that logs the stop. */
   logStart(subject: string, details: MessageText): () => void {
     const elapsedMs = this.startTimer();
     this.log('STARTED', withFields`${subject} started: version=${VERSION} ${details}`);
     return () => this.log('STOPPED', withFields`${subject} stopped: uptimeMs=${elapsedMs()}`);
   }
 
-  /** Call it when a problem is reported. @returns the function that logs its resolution. */
+  /** Starts timing a problem that was just reported. @returns a function that logs its resolution. */
   beginProblem(code: LogCode): (message: MessageText) => void {
     const elapsedMs = this.startTimer();
     return (message) =>
@@ -98,7 +98,7 @@ export class ComponentLogger implements Logger {
     return () => Math.round((this.#clock.nanoTime() - startNs) / 1e6);
   }
 
-  /** The error handler of a server. The default logger does not log errors that the user's handler gets. */
+  /** Returns a server's error handler. It logs errors too, unless the user passed an `errorHandler` but no `logger`. */
   errorHandlerFor(given: {
     readonly logger?: Logger | undefined;
     readonly errorHandler?: ((error: Error) => void) | undefined;
@@ -156,7 +156,7 @@ export class ComponentLogger implements Logger {
   }
 }
 
-/** The reported, unresolved problems of one owner, by an arbitrary key. */
+/** Tracks the problems that were reported and are not yet resolved, by an arbitrary key. */
 export class ActiveProblems<Key> {
   readonly #ends = new Map<Key, (message: MessageText) => void>();
 
@@ -164,7 +164,7 @@ export class ActiveProblems<Key> {
     return this.#ends.has(key);
   }
 
-  /** Call it when the problem is reported. If it is already active, it keeps its start time. */
+  /** Marks a problem as active. If it is already active, it keeps its start time. */
   begin(key: Key, logger: ComponentLogger, code: AeronErrorCode): void {
     this.#ends.set(key, this.#ends.get(key) ?? logger.beginProblem(code));
   }

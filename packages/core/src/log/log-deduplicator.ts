@@ -9,7 +9,7 @@ import type { LogMessage } from '@aeron/base/internal';
 const PERIOD_NS = 60e9;
 /** This many duplicates are written in each period, so that a reader sees their frequency. */
 const REPEATS_PER_PERIOD = 3;
-/** Bounds the memory. Beyond this, the oldest period ends early. */
+/** The maximum number of distinct messages that are tracked. Beyond it, the oldest period ends early. */
 const MAX_KIND_COUNT = 256;
 
 interface Period {
@@ -19,10 +19,12 @@ interface Period {
 }
 
 export class LogDeduplicator {
-  /** In the order in which the periods end. */
+  /** The current deduplication period of each distinct message, in the order in which the periods end. */
   readonly #periods = new Map<string, Period>();
 
-  /** @returns what to write now: the summaries of the ended periods, and the message unless it is suppressed. */
+  /**
+   * Returns the messages to write now: summaries of the periods that have ended, and `record` unless it is suppressed.
+   */
   deduplicate(record: LogMessage, nowNs: number): LogMessage[] {
     const records: LogMessage[] = [];
     for (const [kind, period] of this.#periods) {
@@ -48,12 +50,14 @@ export class LogDeduplicator {
   }
 }
 
-/** After a problem is resolved, its next report is not a duplicate. A stopped component writes no later summary. */
+/** Whether a message ends a deduplication period early, because the problem was resolved or the component stopped. */
 function endsPeriod({ code, fields }: LogMessage, repeated: LogMessage): boolean {
   return code === 'STOPPED' || code.endsWith('_REACHABLE') || fields.problem === repeated.code;
 }
 
-/** The text of a message without its measurements. A correlation id identifies an attempt, not a subject. */
+/**
+ * Returns a message's text without its measurements. Ids stay, except `correlationId`, which differs for each attempt.
+ */
 function deduplicationKey({ code, message, fields }: LogMessage): string {
   return Object.entries(fields)
     .filter(

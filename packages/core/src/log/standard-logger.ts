@@ -20,7 +20,9 @@ import { droppedLogMessage, LOG_LEVELS } from './component-logger.ts';
 export interface StandardLogOptions {
   readonly logLevel: LogLevel;
   readonly logFormat?: 'text' | 'json';
-  /** Whether `info` goes to standard output. A library leaves that to the application, and uses standard error. */
+  /**
+   * Whether `info` goes to standard output. Libraries use standard error, and leave standard output to the application.
+   */
   readonly usesStandardOutput?: boolean;
 }
 
@@ -52,12 +54,12 @@ function levelOfLine(line: string): LogLevel {
   return (text?.toLowerCase() ?? json ?? 'info') as LogLevel;
 }
 
-/** @returns undefined for a user-supplied logger. */
+/** Returns the options of a standard logger, or undefined for a user-supplied logger. */
 export function standardOptionsOf(logger: Logger): StandardLogOptions | undefined {
   return (logger as Partial<StandardLogger>).standardOptions;
 }
 
-/** The default of a server inside an application. It normally logs nothing, unless it prints its settings. */
+/** The default logger of an embedded server. It logs only warnings and errors, unless `printConfiguration` is set. */
 export function quietLogger({ printConfiguration = false } = {}): Logger {
   return standardLogger({ logLevel: printConfiguration ? 'info' : 'warn', usesStandardOutput: true });
 }

@@ -314,8 +314,8 @@ export function saveOldErrors(
     );
     return usedLength;
   }
-  // Each election logs a warning. If the log has only warnings, the log message should not alarm an operator who
-  // restarts the server weeks later.
+  // Distinguish warnings from errors. Each election logs a warning, which should not alarm an operator at the next
+  // restart.
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {

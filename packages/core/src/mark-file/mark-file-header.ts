@@ -2,9 +2,9 @@
 /**
  * The mark file header fields that record who owns the server's directory, and whether that owner is alive.
  *
- * Java Aeron detects an owner by its activity timestamp alone. Here the owner also locks the file, and writes a lock
- * mark to unused header bytes. If the header has that mark but the lock is free, the owner's process has exited. A
- * restart then need not wait until the timestamp is old.
+ * Java Aeron detects an owner by its activity timestamp alone. Here the owner also locks the file, and records that
+ * fact with a marker (`lockMark`) in unused header bytes. If the header has that marker but the lock is free, the
+ * owner's process has exited. A restart then need not wait until the timestamp is old.
  */
 
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
@@ -24,7 +24,10 @@ export interface MarkFileLayout {
   readonly startTimestamp: number;
   /** Process id, int64. */
   readonly pid: number;
-  /** The mark that shows that the owner has locked the file. It takes 8 bytes that Java Aeron does not use. */
+  /**
+   * The offset of the marker that shows that the owner has locked the file. It takes 8 bytes that Java Aeron doesn't
+   * use.
+   */
   readonly lockMark: number;
   /** The distinct error log, up to the end of the file. */
   readonly errorLog: number;
@@ -86,7 +89,9 @@ export class MarkFileHeader {
     return this.activityTimestampMs === expectedMs && Atomics.compareExchange(bigInt64, index, exact, claim) === exact;
   }
 
-  /** @param lockScope the result of `lockScopeOf`, or undefined if the owner holds no lock. */
+  /**
+   * Writes the owner's fields. @param lockScope the result of `lockScopeOf`, or undefined if the owner holds no lock.
+   */
   putOwner(pid: number, nowMs: number, lockScope: string | undefined): void {
     const buffer = this.#buffer;
     buffer.putInt64(this.#layout.lockMark, 0);
@@ -119,7 +124,7 @@ export class MarkFileHeader {
     this.putActive(CLOSED);
   }
 
-  /** Computes the lock mark: a hash of the lock scope, the owner's process id and its start time, from 1 to 2^52. */
+  /** Computes the marker that shows the file is locked: a hash (1 to 2^52) of lock scope, process id and start time. */
   #lockMark(lockScope: string): number {
     const startMs = this.#buffer.getInt64Volatile(this.#layout.startTimestamp);
     const text = `${lockScope} ${this.pid} ${startMs}`;

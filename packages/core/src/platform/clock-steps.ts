@@ -4,7 +4,7 @@
  * delays deletion to let its time service, or an operator, correct the clock.
  */
 
-/** An unobserved time span counts as a clock step if it is longer than this. */
+/** A gap between two observations of the clock counts as a large clock step if it is longer than this. */
 export const LARGE_STEP_MS = 86_400_000;
-/** Nothing is deleted by age for this long after a large step. */
+/** After a large clock step, age-based deletion is suspended for this long. */
 export const DELETION_DELAY_MS = 3_600_000;
