@@ -26,18 +26,12 @@ import { closedError } from './client-guard.ts';
 import type { ResourceConductor } from './resource-conductor.ts';
 import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
 
-/**
- * The maximum number of consecutive polls without yielding to the event loop. It limits strategies that never yield,
- * such as busy spinning.
- */
+/** The maximum number of idle polls without yielding, so that a busy-spin strategy cannot block the event loop. */
 const MAX_IDLE_ROUNDS = 64;
 const MIN_POLL_DELAY_MS = 1;
 const NO_VERSION = -1;
 
-/**
- * The backoff that is used if a producer sends no wake-ups. It polls again immediately a few times, then once per event
- * loop iteration for about a millisecond, and then once per millisecond.
- */
+/** The default backoff without wake-ups: 10 spins, about 1 ms of event loop yields, then one poll per millisecond. */
 const DEFAULT_LIMITS = {
   maxSpins: 10,
   maxYields: 1_000,
@@ -50,12 +44,9 @@ export interface WaiterOptions {
   readonly idleStrategy?: IdleStrategy | undefined;
   /** Whether a scheduled callback keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
-  /**
-   * If the loop can't be woken, it polls once per event loop iteration for this many iterations, and then once per
-   * millisecond. Default 1000.
-   */
+  /** Without wake-ups, the number of polls, one per event loop iteration, before backing off to 1 ms. Default 1000. */
   readonly eagerPolls?: number;
-  /** Whether the loop also waits for an unsignalled condition. Default false. */
+  /** Whether the loop must keep polling, because it also waits for a condition that nothing signals. Default false. */
   readonly mustPoll?: boolean | undefined;
 }
 
@@ -67,28 +58,27 @@ export interface WaiterOptions {
 export class Waiter {
   readonly #clock: Clock;
   readonly #strategy: IdleStrategy;
-  /** Whether the application has chosen the strategy. */
+  /** Whether the application supplied an idle strategy, which then replaces waiting for wake-ups. */
   readonly #followsStrategy: boolean;
   readonly #mustPoll: boolean;
   readonly #spin: Spin;
   #source: WakeSource;
   /** The version of the source before the last poll. */
   #version: number;
-  /** Exists from the first wait until `cancel`. */
+  /** This waiter's job in the schedule. It exists from the first wait until `cancel`. */
   #job: Job | undefined;
   #callback: (() => void) | undefined;
-  /** While a callback is scheduled: whether it waits for the next pass, for a signal, or for the end of a pause. */
+  /** What the scheduled callback waits for: the next pass (`due`), a signal (`sleeping`) or a timer (`polling`). */
   #state: 'due' | 'sleeping' | 'polling' = 'due';
   #keepAlive: boolean;
   /**
-   * The value of `keepAlive` at the start of this time slice. If it was true, the loop spins and keeps the process
-   * alive for the rest of the slice, even after `keepAlive` is cleared. The reason is that a caller that just received
-   * its response often calls again immediately.
+   * The value of `keepAlive` at the start of this time slice. If true, the loop keeps spinning for the whole slice,
+   * because a caller that just received its response often calls again immediately.
    */
   #wasKeptAlive = false;
   #idleRounds = 0;
   #workCount = 0;
-  /** The clock is read after this many fragments. */
+  /** The number of fragments between two clock reads. */
   #stride = 1;
   #lastReadNs: number;
   #sliceStartNs: number;
@@ -144,7 +134,7 @@ export class Waiter {
     return this.#callback !== undefined;
   }
 
-  /** Call this after a poll that found work. */
+  /** Records a poll that found work, and checks whether the time slice is over. */
   recordWork(workCount: number): void {
     this.#strategy.idle(workCount);
     this.#spin.onWork();
@@ -160,7 +150,7 @@ export class Waiter {
   }
 
   /**
-   * Call this after a poll that found nothing.
+   * Decides how to wait after a poll that found nothing.
    *
    * @param mustPoll whether the caller also waits for an unsignalled condition.
    * @returns true: poll again now. false: `callback` is scheduled for the next poll; `cancel` prevents it.
@@ -199,10 +189,7 @@ export class Waiter {
     return false;
   }
 
-  /**
-   * Schedules `callback` to run after `delayMs`. A signal of the wake source does not end this pause early, but a call
-   * of `wake` does.
-   */
+  /** Schedules `callback` after `delayMs`. A call of `wake` ends the delay early, but a signal does not. */
   pause(callback: () => void, delayMs: number): void {
     this.#source.waitSchedule.scheduleAfter(this.#suspend(callback, 'polling'), delayMs);
   }
@@ -237,7 +224,7 @@ export class Waiter {
     }
   }
 
-  /** Ends a sleep at this time. Only the earliest time is kept, so call it again before each sleep. */
+  /** Sets a deadline for the current sleep. Only the earliest is kept, so call it again before each sleep. */
   wakeAt(deadlineNs: number): void {
     (this.#job ?? this.#addJob()).wakeAt(deadlineNs);
   }
@@ -252,10 +239,7 @@ export class Waiter {
     }
   }
 
-  /**
-   * Call this when work is expected soon. If the loop is polling instead of waiting for a signal, its idle strategy
-   * starts again from the shortest pause.
-   */
+  /** Resets the idle strategy because work is expected soon, and polls early unless the loop waits for a signal. */
   expectWork(): void {
     const callback = this.#callback;
     this.#strategy.reset();
@@ -264,10 +248,7 @@ export class Waiter {
     }
   }
 
-  /**
-   * Drops the scheduled callback and the deadline, and removes the waiter from the schedule. The waiter can be used
-   * again.
-   */
+  /** Cancels the scheduled callback and deadline, and leaves the schedule. The waiter can be reused. */
   cancel(): void {
     const job = this.#job;
     this.#callback = undefined;
@@ -337,7 +318,7 @@ export class Waiter {
   }
 }
 
-/** The limits that end a wait early. */
+/** The abort signal and the timeout of a wait. */
 export interface WaitBounds {
   readonly signal?: AbortSignal | undefined;
   /** The wait fails with `error()` if a probe at or after `deadlineNs` finds nothing. */
@@ -391,9 +372,6 @@ export function waitUntil<T>(
   });
 }
 
-// Waits on the event loop until a condition of a resource holds. If the client's duty cycles are normally run by the
-// application, the wait itself runs one duty cycle per millisecond.
-
 /** Options of a wait. */
 export interface EventWaitOptions {
   /** Cancels the wait; the promise rejects with the signal's reason. */
@@ -406,7 +384,7 @@ export interface EventWaitOptions {
 export interface AwaitedEvent {
   /** Notified when the condition may have changed. */
   readonly wakeSource: WakeSource;
-  /** For error messages. */
+  /** Describes the event in error messages. */
   readonly what: MessageText;
   readonly advice: string;
 }

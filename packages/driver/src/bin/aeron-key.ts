@@ -170,10 +170,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   return keys.map(({ entry }) => [`added ${describe(entry)}`, entry]);
 }
 
-/**
- * Creates an empty peers file if there is none. All users may read it, because it is not secret, and drivers of other
- * users need it.
- */
+/** Creates the peers file if it is missing. It is world-readable, because other users' drivers may need it. */
 function createPeersFile(path: string): void {
   try {
     fs.writeFileSync(path, '', { flag: 'wx', mode: 0o644 });
@@ -198,7 +195,7 @@ function createToken([path = '']: readonly string[], { lifetimeMs }: Options): R
   const [id, issuedMs] = [randomUUID(), Date.now()];
   const expiresMs = issuedMs + lifetimeMs;
   const token = issueToken(decodeKey(privateKey), { cluster, issuedMs, expiresMs, id });
-  // A shell creates the file of `> shop.token` with the umask, which usually lets all users read it.
+  // Restrict a redirected output file, because the shell's umask usually makes it world-readable.
   if (process.platform !== 'win32' && fs.fstatSync(process.stdout.fd, { bigint: true }).isFile()) {
     fs.fchmodSync(process.stdout.fd, 0o600);
   }

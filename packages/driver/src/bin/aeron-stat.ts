@@ -38,16 +38,13 @@ void runToolProgram({
   },
 });
 
-/**
- * Whether the output can show the live screen, which needs cursor control and a size. Containers and terminal recorders
- * can report a size of 0.
- */
+/** Whether stdout supports the live screen: a terminal with a size, which can be 0 in containers and recorders. */
 function isInteractiveTerminal({ platform }: ToolContext): boolean {
   const { isTTY, columns, rows } = process.stdout;
   return isTTY && columns > 0 && rows > 0 && platform.host.environment['TERM'] !== 'dumb';
 }
 
-/** Arguments take precedence over options. */
+/** Merges the positional arguments with the options. The arguments take precedence. */
 function optionsOf(settings: SettingsConfig<typeof aeronStatSettings>, args: readonly string[]): StatOptions {
   const { filter, watch, updateIntervalMs } = parseStatArguments(args);
   const { updateMs, watch: watchOption } = settings;
@@ -58,7 +55,7 @@ function optionsOf(settings: SettingsConfig<typeof aeronStatSettings>, args: rea
   };
 }
 
-/** Shows the live screen. The terminal library is imported here, so that it is loaded only if there is a terminal. */
+/** Shows the live screen, loading the terminal library on demand. */
 async function live(call: ToolContext, options: StatOptions): Promise<undefined> {
   const { createLogUpdate } = await import('log-update');
   const quitting = new AbortController();

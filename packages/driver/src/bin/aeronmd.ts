@@ -51,8 +51,7 @@ void runProgram({
       callingThread: 'owner',
       onTerminationRequested: shutDownGracefully,
     });
-    // After an uncaught exception, the state of the driver is unknown. So the driver is closed as failed, which can
-    // still be done cleanly.
+    // After an uncaught exception the driver's state is unknown, so close it as failed.
     process.on('uncaughtException', (thrown: unknown) => {
       // The rejection is ignored here, because `driver.closed` rejects with the same error.
       driver.fail(toError(thrown)).catch(() => undefined);

@@ -36,7 +36,7 @@ void runToolProgram({
   run: (call, settings, [task]) => driverTool(call, taskOf(task, settings)),
 });
 
-/** `-P` and `-T` stand in for a command. `-P` takes precedence, as in Java Aeron. */
+/** Picks the command from the argument, `-P` or `-T`. `-P` takes precedence, as in Java Aeron. */
 function taskOf(argument: string | undefined, settings: SettingsConfig<typeof driverToolSettings>): DriverToolTask {
   findCommand(COMMANDS, argument ?? 'describe', []);
   if (argument === 'pid' || settings.pid) {

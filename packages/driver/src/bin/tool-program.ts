@@ -44,10 +44,7 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly examples?: readonly string[];
   /** False for a tool that reads a given file. It has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
-  /**
-   * Returns the options that the tool would ignore with these settings, so that they can be rejected. The first element
-   * describes how the tool was called, such as `with --file`, and the other elements are the flags.
-   */
+  /** Returns a description of the mode, such as `with --file`, and the flags that are rejected in that mode. */
   readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];
   run(call: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }

@@ -5,7 +5,7 @@ import { throwInvalidChannel } from './control-protocol-error.ts';
 import { needsScope } from './ip-addresses.ts';
 import type { NameParameter, NameResolution, NameResolver } from './name-resolver.ts';
 
-// Resolves `host:port` to a socket address. Never blocks; must be polled.
+// A request to resolve `host:port` to a socket address.
 
 export interface AddressRequest {
   /** `host:port`, or a name that the resolver replaces with one. */
@@ -17,7 +17,7 @@ export interface AddressRequest {
 /** @source aeron-driver/SocketAddressParser */
 export class AddressResolution {
   readonly request: AddressRequest;
-  /** The host and port to resolve, after the resolver's `lookup` has had the chance to replace the string. */
+  /** The host and port to resolve, after any substitution by the resolver's `lookup`. */
   readonly target: HostAndPort;
   readonly #resolution: NameResolution;
 
@@ -29,7 +29,7 @@ export class AddressResolution {
     this.#resolution = resolver.resolve(this.target.host, parameter, isReResolution);
   }
 
-  /** @returns undefined if the host has no address. */
+  /** Polls the resolution. Returns undefined if the host has no address. */
   step(): 'pending' | SocketAddress | undefined {
     const resolved = this.#resolution.poll();
     if (resolved === 'pending' || resolved === undefined) {
@@ -42,7 +42,7 @@ export class AddressResolution {
   }
 }
 
-// Parses `host:port`, `ip:port` and `[ip6%scope]:port`. It does not resolve names, and has no side effects.
+// The parts of `host:port`, `ip:port` or `[ip6%scope]:port`, before name resolution.
 
 export interface HostAndPort {
   /** A name, or a numeric address without brackets and scope. */
@@ -56,7 +56,7 @@ const NAME_AND_PORT = /^([^:]*):(\d+)$/;
 const IPV6_AND_PORT = /^\[([:0-9a-fA-F]*)(?:%([\w.~-]*))?\]:(\d+)$/;
 
 /**
- * @throws AeronError INVALID_URI for a malformed string, or if the port is missing.
+ * Parses `host:port`. @throws AeronError INVALID_URI if it is malformed or has no port.
  * @source aeron-driver/SocketAddressParser
  */
 export function parseHostAndPort(text: string): HostAndPort {

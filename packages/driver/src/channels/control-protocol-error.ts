@@ -17,7 +17,7 @@ export class ControlProtocolError extends AeronError {
   }
 }
 
-/** @throws AeronError INVALID_URI with the problem and the channel. The client gets the error code INVALID_CHANNEL. */
+/** Throws INVALID_URI with the problem and the channel. The client gets the error code INVALID_CHANNEL. */
 export function throwInvalidUri(channel: string | ChannelUri, problem: MessageText): never {
   throw invalidUri(String(channel), problem);
 }
@@ -27,14 +27,14 @@ export function throwInvalidChannel(message: MessageText): never {
   throw new AeronError('INVALID_URI', message);
 }
 
-// Converts an error into the error code and the message that a client gets. This has no side effects.
+// The error code and message that the driver sends to a client.
 
 export interface ErrorResponse {
   readonly errorCode: number;
   readonly message: string;
 }
 
-/** The maximum number of nested causes to examine. A limit is needed, because a chain can be circular. */
+/** The maximum number of nested causes to examine, because a chain of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 16;
 const NO_SPACE = 'ENOSPC';
 

@@ -28,7 +28,7 @@ export const ANY_INTERFACE: InterfaceSpec = { kind: 'search', host: '0.0.0.0', p
 const SEARCH = /^(?:\[([^\]]*)\]|([^:/[\]]*))(?::(\d+))?(?:\/(\d+))?$/;
 const NAMED = /^\{(.+)\}(?::(\d+))?$/;
 
-/** @throws AeronError INVALID_URI for a malformed string. */
+/** Parses the `interface` parameter. @throws AeronError INVALID_URI if it is malformed. */
 export function parseInterfaceSpec(text: string): InterfaceSpec {
   if (text.startsWith('{')) {
     const named = NAMED.exec(text);
@@ -98,11 +98,7 @@ export function searchInterface(
   return foundAt(found, address.port);
 }
 
-/**
- * Finds the first address of the interface that has this family.
- *
- * @throws AeronError INVALID_URI if there is none.
- */
+/** Finds a named interface's first address of this family. @throws AeronError INVALID_URI if there is none. */
 export function namedInterface(
   { name, port }: { readonly name: string; readonly port: number },
   family: SocketAddress['family'],

@@ -3,7 +3,7 @@
 import { formatFullIpv6, IPV4_ADDRESS_LENGTH, isPrefixEqual, parseIpAddress } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
 
-/** 224.0.0.0/4 or ff00::/8. */
+/** Whether the address is in 224.0.0.0/4 or ff00::/8. */
 export function isMulticastAddress(address: string): boolean {
   const bytes = parseIpAddress(address);
   if (bytes === undefined) {
@@ -13,7 +13,7 @@ export function isMulticastAddress(address: string): boolean {
   return bytes.length === IPV4_ADDRESS_LENGTH ? (first & 0xf0) === 0xe0 : first === 0xff;
 }
 
-/** `0.0.0.0` or `::`. */
+/** Whether the address is `0.0.0.0` or `::`. */
 export function isWildcardAddress(address: string): boolean {
   return parseIpAddress(address)?.every((byte) => byte === 0) ?? false;
 }
@@ -63,10 +63,7 @@ export function isSameSocketAddress(a: SocketAddress, b: SocketAddress): boolean
   return a.port === b.port && isSameAddress(a.address, b.address);
 }
 
-/**
- * Formats an address as Aeron does in the canonical form of a channel. An IPv6 address has all eight groups, as in
- * `0:0:0:0:0:0:0:1`. If it belongs to an interface, the interface's name follows.
- */
+/** Formats an address for a channel's canonical form. IPv6 has all eight groups, and any `%interface` suffix. */
 export function hostAddressText(address: string, interfaceName: string | undefined): string {
   const bytes = parseIpAddress(address);
   if (bytes === undefined || bytes.length === IPV4_ADDRESS_LENGTH) {

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The warning about a path that drops large datagrams. The aeron-view page reads it too, so this file imports nothing.
- */
+/** The warning about a network path that drops large datagrams. It imports nothing, so aeron-view can use it. */
 
 export const LARGE_DATAGRAMS = 'the network seems to drop large datagrams';
 

@@ -16,10 +16,7 @@ export interface ResolvedAddress {
 
 /** The result of a lookup, which can still be pending. */
 export interface NameResolution {
-  /**
-   * @returns `pending`, the address, or undefined if the name has no address. Once the result is no longer `pending`,
-   * it does not change.
-   */
+  /** Returns `pending`, the address, or undefined if the name has none. A completed result never changes. */
   poll(): 'pending' | ResolvedAddress | undefined;
 }
 
@@ -27,11 +24,7 @@ export interface NameResolution {
 export interface NameResolver {
   /** The name of the resolver, for error messages. */
   readonly name: string;
-  /**
-   * Replaces `name` before it is split into host and port. Returns another `host:port`, or `name` itself.
-   *
-   * @param isReLookup whether the name was resolved before.
-   */
+  /** Maps `name` to another `host:port`, or returns it unchanged. `isReLookup` is true for a re-resolution. */
   lookup(name: string, parameter: NameParameter, isReLookup: boolean): string;
   /** Starts to look up an address. @param host a name, or a numeric address without brackets. */
   resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution;
@@ -41,10 +34,7 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
   return { poll: () => result };
 }
 
-/**
- * Returns the error message for a name without an address. It uses the words "Unable to resolve host" and "unresolved"
- * from the C and the Java driver, because users search for them.
- */
+/** Returns the error message for an unresolved name, with the C and Java drivers' key words for searchability. */
 export function unresolvedProblem(
   parameter: NameParameter | 'interface',
   text: string,
@@ -57,7 +47,7 @@ export function unresolvedProblem(
 export interface NameResolverAgent extends NameResolver {
   /** Whether `doWork` has anything to do. */
   readonly hasOwnWork?: boolean;
-  /** @returns the amount of work done. */
+  /** Runs one duty cycle, and returns the work count. */
   doWork(): number;
   /** Called once when the driver stops. */
   close(): void;

@@ -5,7 +5,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from './control-protocol-error.ts';
 
-/** @throws AeronError INVALID_URI for a malformed URI and for other media. */
+/** Parses a channel URI. @throws AeronError INVALID_URI if it is malformed or has a different media type. */
 export function parseChannel(channel: string, media: 'ipc' | 'udp'): ChannelUri {
   const uri = ChannelUri.parse(channel);
   return uri.media === media

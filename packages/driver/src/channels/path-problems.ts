@@ -6,26 +6,14 @@
 import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aeron/core/internal';
 import { type DroppedStream, LARGE_DATAGRAMS } from './large-datagrams-warning.ts';
 
-// This section is about MTU black holes: network paths that silently drop large datagrams.
-
 /** A datagram length that every IP path carries. With headers and encryption, it stays within 576 bytes. */
 export const SMALL_DATAGRAM_BYTES = 512;
-/**
- * The MTU values that the warning suggests. With headers and encryption, the first fits Ethernet, and the second fits
- * the 1280 bytes that IPv6 demands of every tunnel.
- */
+/** The suggested MTUs. With headers and encryption, they fit Ethernet and the IPv6 minimum of 1280 bytes. */
 const COMMON_MTU_LENGTHS = [1408, 1184];
-/**
- * The interval at which a warning is repeated while its fault lasts, so that tools can tell a current fault from a past
- * fault.
- */
+/** How often a warning repeats while its fault lasts, so that tools can tell current faults from past ones. */
 export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 
-/**
- * Creates the warning about a path that drops large datagrams.
- *
- * @param lostLength the length of the datagram that does not arrive, or an upper bound.
- */
+/** Creates the MTU black hole warning. `lostLength` is the length of the lost datagram, or an upper bound. */
 export function largeDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = COMMON_MTU_LENGTHS.find((length) => length < lostLength) ?? SMALL_DATAGRAM_BYTES;
   const text = joinMessages([
@@ -36,10 +24,10 @@ export function largeDatagramsWarning(stream: DroppedStream, lostLength: number,
   return new AeronError('LARGE_DATAGRAMS_DROPPED', text);
 }
 
-// When an interface is deleted and created again, for example by a VPN or a container runtime, its multicast sockets
-// stay open but carry no more traffic.
-
-/** Keeps the sockets of one multicast channel on their interface. */
+/**
+ * Rejoins a channel's multicast group after its interface is recreated, for example by a VPN or a container runtime.
+ * The sockets would otherwise stay open without traffic.
+ */
 export class MulticastMembership {
   readonly #channel: string;
   #isMissing = false;
@@ -49,9 +37,7 @@ export class MulticastMembership {
   }
 
   /**
-   * Makes the sockets join the multicast group again if necessary. Call it about once a second.
-   *
-   * @returns a warning when the interface disappears, and another when the interface returns.
+   * Rejoins the group if needed; call it once a second. Returns a warning when the interface goes down or comes back.
    */
   renew(sockets: readonly DatagramSocket[]): AeronError | undefined {
     const wasMissing = this.#isMissing;

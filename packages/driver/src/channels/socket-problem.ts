@@ -19,7 +19,7 @@ export function withSocketAdvice(message: string, osCode: unknown): string {
   return advice === undefined ? message : `${message} (${advice})`;
 }
 
-/** Describes the error of a send or a connect. Only EINVAL means the same there as when a socket is opened. */
+/** Describes a send or connect error. It adds advice only for EINVAL, because the other advice is about binding. */
 export function describeSendFailure(error: unknown): string {
   const { message, code } = toError(error) as NodeJS.ErrnoException;
   return code === 'EINVAL' ? withSocketAdvice(message, code) : message;

@@ -40,10 +40,7 @@ export interface UdpChannelDependencies {
   readonly multicastTtl: number;
   /** Whether the driver has transport security. */
   readonly hasKeys?: boolean;
-  /**
-   * Returns a new number for a canonical form. The number distinguishes channels that are equal but must not share an
-   * endpoint.
-   */
+  /** Returns a unique suffix for the canonical form of a channel that must not share an endpoint. */
   readonly nextUniqueNumber: () => number;
 }
 
@@ -73,7 +70,7 @@ export class UdpChannelResolution {
     this.#control = this.#startAddress(this.#parameters.controlText, 'control');
   }
 
-  /** @throws AeronError INVALID_URI if a name has no address or the interface does not exist. */
+  /** Polls the resolution. @throws AeronError INVALID_URI if a name has no address or the interface does not exist. */
   step(): 'pending' | UdpChannel {
     this.#channel ??= this.#tryResolve();
     return this.#channel ?? 'pending';
@@ -112,7 +109,7 @@ export class UdpChannelResolution {
     return address;
   }
 
-  /** @returns undefined until the host name is resolved. */
+  /** Finds the channel's interface. Returns undefined while its host name is being resolved. */
   #stepInterface(family: SocketAddress['family'], isMulticast: boolean): FoundInterface | undefined {
     this.#interface ??= this.#startInterface();
     const { text, host } = this.#interface;
@@ -163,7 +160,7 @@ export class UdpChannelResolution {
     });
   }
 
-  /** @param found the interface; undefined if `local` is the explicit control address. */
+  /** Builds a unicast channel. The interface is undefined if `local` is the explicit control address. */
   #unicast(remote: SocketAddress, local: SocketAddress, found: FoundInterface | undefined): UdpChannel {
     const { controlText = '', endpointText = this.#hostAndPortText(remote) } = this.#parameters;
     const hasExplicitControl = found === undefined;
@@ -234,11 +231,8 @@ function anyAddress(family: SocketAddress['family']): SocketAddress {
   return { family, address: wildcardAddress(family), port: 0 };
 }
 
-// A multicast address for data has an odd last byte, and the next address is used for control frames. This code has no
-// side effects.
-
 /**
- * Returns the address to which receivers send control frames.
+ * Returns the multicast control address, which is the data address plus 1.
  *
  * @throws AeronError INVALID_URI if the last byte of the data address is even.
  */
@@ -256,18 +250,13 @@ export function multicastControlAddress(data: SocketAddress): SocketAddress {
   return { family: data.family, address: formatIpAddress(bytes) + scope, port: data.port };
 }
 
-// The socket parameters of a UDP channel. This code is pure, and resolves no names.
-
-/**
- * The timestamp offset that selects the reserved value field of the frame header. It is negative, because that field
- * lies before the payload.
- */
+/** The offset of the frame header's reserved value, relative to the payload. A timestamp can be written there. */
 const RESERVED_VALUE_TIMESTAMP_OFFSET = -8;
 
 /** The parts of a channel that need no name resolution. */
 export type UdpChannelParameters = Readonly<ReturnType<typeof udpChannelParameters>>;
 
-/** @throws AeronError INVALID_URI naming the parameter. */
+/** Parses and validates a UDP channel's parameters. @throws AeronError INVALID_URI that names the parameter. */
 function udpChannelParameters(text: string) {
   const uri = parseChannel(text, 'udp');
   checkAtsDisabled(uri);
@@ -333,10 +322,7 @@ function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPath
   return { path: { id, keyName: owner && keyNameOf(owner) } };
 }
 
-/**
- * Rejects the parameter `ats` (Aeron Transport Security), as the C driver does. The Java driver ignores it, but then
- * data would silently be sent unencrypted.
- */
+/** Rejects `ats` (Aeron Transport Security), as the C driver does. Ignoring it would silently send plaintext. */
 function checkAtsDisabled(uri: ChannelUri): void {
   const text = uri.get('ats') ?? 'false';
   if (text !== 'false') {
@@ -347,7 +333,7 @@ function checkAtsDisabled(uri: ChannelUri): void {
   }
 }
 
-/** As in Java Aeron, an unknown value means no control mode. */
+/** Parses `control-mode`. As in Java Aeron, an unknown value means none. */
 function controlModeOf(text: string | undefined): ControlMode {
   return text === 'manual' || text === 'dynamic' || text === 'response' ? text : 'none';
 }

@@ -2,21 +2,16 @@
 /** A UDP channel with its parameters and resolved addresses. Plain data, which agents can exchange. */
 import type { SocketAddress } from '@aeron/core/internal';
 
-/**
- * Time without a frame from the other side after which a name is resolved again, and a dynamic destination is removed.
- */
+/** The inactivity timeout after which a name is re-resolved and a dynamic destination is removed. */
 export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 
-/**
- * How often a subscription sends a probe on each of its paths, to keep the path open through a NAT. A NAT drops a path
- * after 30 s or more without traffic, or when the NAT restarts.
- */
+/** The interval between a subscription's NAT keep-alive probes. A NAT mapping can expire after 30 idle seconds. */
 export const PATH_PROBE_INTERVAL_NS = 1_000_000_000;
 
 /** How the endpoint gets its destinations. @source aeron-driver/ControlMode */
 export type ControlMode = 'none' | 'manual' | 'dynamic' | 'response';
 
-/** The parameter `security`. */
+/** The values of the `security` URI parameter. */
 export type ChannelSecurity = 'members' | 'replicas' | 'clients' | 'replies' | 'off';
 
 /** The addresses and parameters of a UDP channel, after its names were resolved. @source aeron-driver/UdpChannel */
@@ -29,14 +24,14 @@ export interface UdpChannel {
   readonly isMulticast: boolean;
   readonly hasExplicitEndpoint: boolean;
   readonly hasExplicitControl: boolean;
-  /** The `endpoint` and `control` parameters, which can be resolved again. */
+  /** The unresolved `endpoint` and `control` parameters, kept for re-resolution. */
   readonly endpointText: string | undefined;
   readonly controlText: string | undefined;
   /** The `security` parameter, or undefined if the URI has none. */
   readonly security?: ChannelSecurity | undefined;
   /** The name of the security key of the peer that requested the publication. Only that peer can receive it. */
   readonly ownerKeyName?: string | undefined;
-  /** The parameter `path-id`, and the name of the only key that may open that path. */
+  /** The `path-id` parameter (a NAT traversal path), and the name of the security key that a peer needs to open it. */
   readonly path?: { readonly id: bigint; readonly keyName: string | undefined };
   readonly acceptsPaths?: boolean;
   /** The tag of the channel, which is the first value of the parameter `tags`. */
@@ -49,7 +44,7 @@ export interface UdpChannel {
   readonly localControl: SocketAddress;
   readonly interfaceAddress: string | undefined;
   readonly interfaceName: string | undefined;
-  /** The multicast TTL. 0 means the default of the operating system. Channels without multicast also have 0. */
+  /** The multicast TTL. 0 means the operating system's default, and is also used for unicast channels. */
   readonly multicastTtl: number;
   /** These three lengths are in bytes. Each is 0 if the URI does not set it. */
   readonly socketReceiveBufferLength: number;
@@ -58,10 +53,7 @@ export interface UdpChannel {
   readonly groupTag: bigint | undefined;
   /** The delay before a NAK, or undefined if the URI does not set it. */
   readonly nakDelayNs: number | undefined;
-  /**
-   * Where a timestamp is written, as a byte offset in the payload. -8 selects the reserved value field, and undefined
-   * means no timestamps.
-   */
+  /** The payload offset at which a timestamp is written. -8 means the reserved value, and undefined means none. */
   readonly sendTimestampOffset: number | undefined;
   readonly receiveTimestampOffset: number | undefined;
 }
@@ -70,10 +62,7 @@ export function canonicalForm(localText: string, remoteText: string): string {
   return `UDP-${localText}-${remoteText}`;
 }
 
-/**
- * Hashes a socket address to a route id. The probe of a path carries this id, to tell the sender to which address the
- * probe was sent.
- */
+/** Hashes a socket address to a route id. A NAT probe carries it, so the sender knows which address was probed. */
 export function routeIdOf({ address, port }: SocketAddress): number {
   let hash = 0;
   for (let i = 0; i < address.length; i++) {

@@ -6,13 +6,13 @@
 import { AeronError, assert, type SocketAddress } from '@aeron/core/internal';
 import type { UdpChannel } from './udp-channel.ts';
 
-/** Both ends are included. */
+/** An inclusive range of ports. */
 export interface PortRange {
   readonly low: number;
   readonly high: number;
 }
 
-/** @param text `low high`, already validated. @returns undefined if the operating system chooses the ports. */
+/** Parses a validated `low high` string. Returns undefined if the operating system chooses the ports. */
 export function parsePortRange(text: string | undefined): PortRange | undefined {
   const ports = /^(\d+) +(\d+)$/.exec(text ?? '');
   const high = Number(ports?.[2] ?? 0);
@@ -64,10 +64,7 @@ export class WildcardPortManager {
     }
   }
 
-  /**
-   * Returns the next unused port after the port that was picked last. Ports that were just released, or that another
-   * process uses, are therefore tried again last.
-   */
+  /** Picks the next free port round-robin, so that recently released or unbindable ports are retried last. */
   #pick({ low, high }: PortRange): number {
     const count = high - low + 1;
     for (let i = 0; i < count; i++) {

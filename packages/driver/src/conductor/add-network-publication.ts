@@ -131,11 +131,7 @@ function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDep
   }
 }
 
-/**
- * Finds an existing publication that the client can share.
- *
- * @throws AeronError if the channel contradicts its existing endpoint.
- */
+/** Finds a publication that the client can share. @throws AeronError if the channel conflicts with its endpoint. */
 function findShared(
   { streamId, isExclusive }: AddPublicationRequest,
   channel: UdpChannel,
@@ -189,9 +185,6 @@ function respond(
   }
 }
 
-// The following code creates a network publication once its log and its endpoint exist. It allocates the counters and
-// the slot of shared state, and passes the publication to the sender. Conductor only.
-
 export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counters'> {
   readonly clientId: number;
   readonly canonicalChannel: string;
@@ -203,7 +196,11 @@ export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counter
 /** The owner id of counters that belong to no client. */
 const NO_CLIENT = -1;
 
-/** @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use. */
+/**
+ * Creates a network publication with its counters and shared state slot, and passes it to the sender.
+ *
+ * @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots are in use.
+ */
 function createNetworkPublication(
   spec: NetworkPublicationSpec,
   dependencies: ConductorDependencies,

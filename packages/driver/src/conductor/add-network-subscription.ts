@@ -66,7 +66,7 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, depende
   }
 }
 
-/** Subscriptions that share images must have the same options. */
+/** Checks that the subscription's options match those of the subscriptions with which it shares images. */
 function checkOptionConflict(
   endpoint: ReceiveEndpointRecord,
   channel: UdpChannel,

@@ -52,7 +52,7 @@ export function isShareable(publication: Publication, streamId: number, params: 
   );
 }
 
-/** @throws AeronError AERON if the URI contradicts the existing publication that the client would share. */
+/** Throws if the URI conflicts with the existing publication that the client would share. */
 export function checkSharedPublication(uri: ChannelUri, params: PublicationParams, existing: SharedPublication): void {
   const mismatch = sharedPublicationMismatch(uri, params, existing);
   if (mismatch !== undefined) {

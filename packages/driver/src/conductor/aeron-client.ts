@@ -125,8 +125,7 @@ export class AeronClient implements ManagedResource {
   }
 }
 
-// The clients of the driver. A client's record is created by the first command that needs such a record. Conductor
-// only.
+// The driver's clients. A record is created lazily, by the first command that needs one. Conductor only.
 
 export class Clients extends ManagedResources<AeronClient> {
   readonly #dependencies: BaseDependencies;

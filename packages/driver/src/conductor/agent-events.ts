@@ -40,7 +40,6 @@ export class AgentEvents {
     return this.#tasks.length > 0;
   }
 
-  /** @returns the amount of work done. */
   doWork(): number {
     let workCount = 0;
     for (let i = 0; i < this.#inboxes.length; i++) {
@@ -202,7 +201,7 @@ export class AgentEvents {
     return workCount;
   }
 
-  /** @returns whether the task is complete. */
+  /** Advances a task by one step, and returns whether it completed. */
   #step(task: Steps): boolean {
     try {
       return task.next().done === true;
@@ -233,8 +232,7 @@ function* resolvePath(
   receiver.send({ kind: 'path-resolved', target, address });
 }
 
-// A request to resolve a host name again. The sender and the receiver make it when they have received nothing from an
-// address for a while. Conductor only.
+// The sender's or receiver's request to re-resolve the host name of an inactive address.
 //
 // @source aeron-driver/DriverConductor (ReResolveEndpointAddress, ReResolveControlAddress)
 

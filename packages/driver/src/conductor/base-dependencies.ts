@@ -48,7 +48,7 @@ export class BaseDependencies {
   readonly clock = new CachedClock();
 
   readonly schedule: Schedule;
-  /** Handles the timer tick, client commands and the events of the other agents. */
+  /** The job that handles the timer tick, client commands and the events of the other agents. */
   readonly job: Job;
   readonly streamWakes: StreamWakes;
   readonly timerSlackNs: number;
@@ -70,10 +70,9 @@ export class BaseDependencies {
   nextTickNs = 0;
   /** Whether `tickWithin` has scheduled the next tick earlier than usual. */
   isTickEarly = false;
-  /** The time of the last tick that found a client in this process inactive for longer than its liveness timeout. */
+  /** When a timer tick last found an in-process client inactive beyond its liveness timeout. */
   clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
-  /** @param work what the conductor's `job` runs. */
   constructor(resources: DriverResources, queues: DriverQueues, work: JobWork) {
     const { config, stateMemory, onError } = resources;
     this.resources = resources;
@@ -107,10 +106,7 @@ export class BaseDependencies {
     this.stateSlots = new StateSlots(stateMemory);
   }
 
-  /**
-   * Whether the command queue of another agent is full. The conductor then takes no client command, because that
-   * command might need the agent.
-   */
+  /** Whether another agent's command queue is full. If so, the conductor reads no client commands. */
   get isApplyingBackPressure(): boolean {
     return (
       this.nativeProxy.isApplyingBackPressure ||
@@ -119,10 +115,7 @@ export class BaseDependencies {
     );
   }
 
-  /**
-   * Whether a client in this process was paused recently. Such a client may be in the middle of writing a message, and
-   * will finish it when it resumes. Nothing may be unblocked until the client has had time to do so.
-   */
+  /** Whether an in-process client paused recently. If so, nothing may be unblocked, as it may still finish a write. */
   isClientPaused(nowNs: number): boolean {
     return nowNs - this.clientPausedAtNs < this.config.clientLivenessTimeoutNs;
   }
@@ -141,7 +134,7 @@ export class BaseDependencies {
     this.onError(toError(error));
   }
 
-  /** An id that is unique in the driver and its clients. */
+  /** Returns an id that is unique across the driver and its clients. */
   nextId(): number {
     return this.resources.toDriver.nextCorrelationId();
   }
@@ -150,7 +143,6 @@ export class BaseDependencies {
     return this.resources.platform.host.randomInt32();
   }
 
-  /** Adds 1 to a system counter. */
   increment(name: SystemCounterName): void {
     this.resources.systemCounters.get(name).incrementRelease();
   }

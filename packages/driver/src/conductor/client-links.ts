@@ -5,9 +5,7 @@ import type { AeronClient } from './aeron-client.ts';
 import type { ClientProxy } from './client-proxy.ts';
 import type { Publication } from './publication.ts';
 
-// One client's use of a publication, which several clients can share. Conductor only.
-
-/** @source aeron-driver/PublicationLink */
+/** One client's use of a publication, which several clients can share. @source aeron-driver/PublicationLink */
 export class PublicationLink implements ManagedResource {
   readonly registrationId: number;
   readonly client: AeronClient;
@@ -30,9 +28,7 @@ export class PublicationLink implements ManagedResource {
   }
 }
 
-// A counter that a client added. It is freed when the client is gone. Conductor only.
-
-/** @source aeron-driver/CounterLink */
+/** A counter that a client added. It is freed when the client is gone. @source aeron-driver/CounterLink */
 export class CounterLink implements ManagedResource {
   readonly registrationId: number;
   readonly counter: AtomicCounter;

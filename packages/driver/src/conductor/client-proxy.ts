@@ -16,7 +16,7 @@ import { AtomicBuffer, type BroadcastTransmitter, NO_WAIT_QUEUE, type WaitQueue 
 import type { DriverEvents } from '../status/driver-events.ts';
 import { logClientMessage } from '../status/driver-events.ts';
 
-/** Longer strings are truncated. Enough for a message with two URIs of 4095 characters. */
+/** The length at which strings are truncated. It fits a message with two URIs of 4095 characters. */
 const TEXT_MAX_LENGTH = 12 * 1024;
 const EVENT_MAX_LENGTH = TEXT_MAX_LENGTH + 1024;
 
@@ -61,7 +61,7 @@ export class ClientProxy {
     this.send('ON_ERROR', { offendingCommandCorrelationId, errorCode, message: message.slice(0, TEXT_MAX_LENGTH) });
   }
 
-  /** @param error its `sourceAddress` has 4 bytes (IPv4) or 16 bytes (IPv6) in network order. */
+  /** Broadcasts ON_PUBLICATION_ERROR. `sourceAddress` is 4 (IPv4) or 16 (IPv6) bytes in network order. */
   onPublicationError(error: Omit<Fields<'ON_PUBLICATION_ERROR'>, 'addressType'>): void {
     const addressType = error.sourceAddress.length === IPV4_ADDRESS_LENGTH ? AddressType.IPV4 : AddressType.IPV6;
     this.send('ON_PUBLICATION_ERROR', { ...error, addressType, message: error.message.slice(0, TEXT_MAX_LENGTH) });

@@ -17,7 +17,7 @@ export interface CommandTarget {
   readonly name: CommandName;
   readonly clientId: number | undefined;
   readonly correlationId: number;
-  /** Empty if the command has none. */
+  /** The command's channel, or an empty string. */
   readonly channel: string;
   /** The publication or subscription that the command closes, or whose destinations it changes. */
   readonly resourceId: number | undefined;
@@ -57,10 +57,7 @@ export function readCommandTarget(name: CommandName, correlationId: number, mess
   return { name, clientId, correlationId, channel, resourceId, destinationId };
 }
 
-/**
- * Whether the first step of a command does nothing but look up host names. Removing a spy destination needs no lookup,
- * because the spy is identified by the channel string.
- */
+/** Whether a command's first step is a host name lookup. A spy destination is removed by its string, without one. */
 export function startsWithLookup({ name, channel }: CommandTarget): boolean {
   const isLocal =
     channel.startsWith('aeron:ipc') || (name === 'REMOVE_RCV_DESTINATION' && channel.startsWith('aeron-spy:'));
@@ -88,11 +85,7 @@ function mayOverlap(a: Destination, b: Destination): boolean {
   return a.endpointId === b.endpointId && (a.address === b.address || mayBeAlias);
 }
 
-/**
- * Computes what a command changes and uses.
- *
- * @param earlier the footprints of the commands that still wait, oldest first.
- */
+/** Computes the resources that a command touches. `earlier` has the deferred commands' footprints, oldest first. */
 export function footprintOf(subject: CommandTarget, earlier: readonly Footprint[], registries: Registries): Footprint {
   switch (subject.name) {
     case 'ADD_PUBLICATION':
@@ -117,10 +110,7 @@ export function footprintOf(subject: CommandTarget, earlier: readonly Footprint[
   }
 }
 
-/**
- * Whether a waiting command must still run after its client has closed, because other clients or peers would notice its
- * effect.
- */
+/** Whether a deferred command must still run after its client closes, because others would notice its effect. */
 export function outlivesClient({ name, clientId, resourceId }: CommandTarget, registries: Registries): boolean {
   const { publicationLinks, subscriptionLinks } = registries;
   const endpoint = endpointOf(resourceId, registries);
@@ -239,7 +229,7 @@ function channelAddresses(channel: string, side: Side): string[] {
   ];
 }
 
-/** @returns undefined if the address has no port, or lets the operating system choose it. */
+/** Returns an address's port, or undefined if it is missing or 0. */
 function portOf(address: string): string | undefined {
   return /:0*([1-9]\d*)(\/\d+)?$/.exec(address)?.[1];
 }

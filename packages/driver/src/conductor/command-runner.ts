@@ -38,10 +38,7 @@ const CORRELATED_LENGTH = 16;
 /** The id used to respond to a message that is too short to contain a correlation id. */
 const UNKNOWN_CORRELATION_ID = 0;
 
-/**
- * How long a command may wait for a name lookup before it is deferred. With faster lookups, commands run in the order
- * of the ring buffer, as in Java Aeron.
- */
+/** How long a name lookup may block later commands. Faster lookups keep ring buffer order, as in Java Aeron. */
 const LOOKUP_DEFER_AFTER_NS = 100 * NS_PER_MS;
 /** If a command waits longer than this for a name lookup, the wait is reported in the error log. */
 const SLOW_LOOKUP_NS = 2000 * NS_PER_MS;
@@ -51,8 +48,8 @@ const SLOW_LOOKUP_NS = 2000 * NS_PER_MS;
  */
 const MAX_DEFERRED_COUNT = 4096;
 /**
- * A duty cycle takes one command, so that commands don't delay data. Under a CPU quota, cycles can be this far apart.
- * Each then takes several commands, or a cluster member's hundred counters would delay its start by many seconds.
+ * A duty cycle normally runs one command, so as not to delay data. If cycles are this far apart (CPU throttling), each
+ * runs several, or adding a cluster member's hundred counters would take many seconds.
  */
 const SLOW_CYCLE_NS = 100 * NS_PER_MS;
 const COMMANDS_PER_SLOW_CYCLE = 4;
@@ -95,7 +92,7 @@ export class CommandRunner {
     return this.#deferred.size > 0;
   }
 
-  /** @returns the number of commands that started or completed. A command that only waits is not counted. */
+  /** Runs client commands, and returns how many started or completed. */
   doWork(): number {
     const { clock } = this.#dependencies;
     const isSlow = this.#lastWorkNs !== undefined && clock.nanoTime() - this.#lastWorkNs >= SLOW_CYCLE_NS;
@@ -157,8 +154,7 @@ export class CommandRunner {
       return;
     }
     const steps = this.#runLater(handler, copyCommand(buffer, offset, length), length);
-    // Start this command's name lookup now, while it waits. Otherwise the lookups of queued commands would run one
-    // after another, and their delays would add up.
+    // Start the deferred command's name lookup now, so that queued lookups run concurrently.
     if (startsWithLookup(subject)) {
       assert(steps.next().value === AWAITS_LOOKUP, 'a command must resolve its host names before it changes anything');
     }
@@ -195,8 +191,7 @@ export class CommandRunner {
 
   #stepCurrent(command: Command): number {
     const state = this.#step(command);
-    // If other commands are already deferred, the name server is known to be slow, so defer this command immediately.
-    // Otherwise each command would first wait for `LOOKUP_DEFER_AFTER_NS`, and those waits would add up.
+    // If commands are already deferred, the name server is slow, so defer this one immediately.
     const isSlow = state === AWAITS_LOOKUP && (this.hasDeferred || this.#ageNs(command) > LOOKUP_DEFER_AFTER_NS);
     if (isSlow) {
       this.#deferred.add({ ...command, ...this.#orderOf(command) });
@@ -207,7 +202,7 @@ export class CommandRunner {
     return state === 'done' ? 1 : 0;
   }
 
-  /** Continues the deferred commands, until one of them becomes the current command. @returns how many completed. */
+  /** Resumes deferred commands until one becomes the current command. Returns how many completed. */
   #resumeDeferred(): number {
     let endedCount = 0;
     for (const command of this.#deferred) {

@@ -65,7 +65,6 @@ export interface CommandHandler {
   readonly run: (dependencies: ConductorDependencies, length: number) => Steps | undefined;
 }
 
-/** The remaining steps of a command, or undefined if the command is complete. */
 type RemainingSteps = Steps | undefined;
 type RunCommand<F extends Flyweight, Result> = (
   message: F,
@@ -77,7 +76,7 @@ function handler<F extends Flyweight>(flyweight: F, run: RunCommand<F, Remaining
   return { flyweight, run: (dependencies, length) => run(flyweight, dependencies, length) };
 }
 
-/** A command that never waits. */
+/** Creates the handler of a command that completes synchronously. */
 function immediate<F extends Flyweight>(flyweight: F, run: RunCommand<F, void>): CommandHandler {
   return handler(flyweight, (message, dependencies, length) => {
     run(message, dependencies, length);
@@ -154,8 +153,6 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
   };
 }
 
-// Client commands about the client itself and the driver as a whole.
-
 /**
  * Refreshes the client's heartbeat. An unknown client is ignored.
  * @source aeron-driver/DriverConductor (onClientKeepalive)
@@ -172,7 +169,7 @@ function clientClose({ clientId }: CorrelatedMessageFlyweight, { clients }: Cond
   clients.byId(clientId)?.onClosedByCommand();
 }
 
-/** Returns a session id that is free on all channels of the stream. It is not reserved. */
+/** Sends the client a session id that is free on all channels of the stream, without reserving it. */
 function nextAvailableSessionId(
   { correlationId, streamId }: GetNextAvailableSessionIdMessageFlyweight,
   { clientProxy, sessionIds }: ConductorDependencies,
@@ -193,8 +190,6 @@ function terminateDriver({ token }: TerminateDriverFlyweight, { config, resource
     resources.onTerminationRequested();
   }
 }
-
-// Client commands that add and remove counters. All clients are notified of them.
 
 /** The counter is freed when the client removes it or is gone. @source aeron-driver/DriverConductor (onAddCounter) */
 function addCounter(

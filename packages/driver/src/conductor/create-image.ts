@@ -167,15 +167,13 @@ function throwInvalidSetup({ streamId, sessionId, sourceAddress }: ImageSetup, p
   );
 }
 
-// The following code creates an image once its log exists. It allocates the counters and the slot of shared state,
-// passes the image to the receiver, and notifies the subscribers. Conductor only.
-
 /** The owner id of counters that belong to no client. */
 const NO_CLIENT = -1;
 const INT32_RANGE = 2 ** 32;
 
 /**
- * Creates the image. This function takes ownership of the log, and frees the log if the creation fails.
+ * Creates the image, passes it to the receiver, and notifies the subscribers. It takes ownership of the log, and frees
+ * the log if the creation fails.
  *
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use.
  */
@@ -196,7 +194,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     const stateIndex = stateSlots.allocate();
     keep({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedImageState(stateSlot(resources.stateMemory, stateIndex));
-    // As in Java Aeron, without brackets around IPv6 addresses.
+    // Formatted as in Java Aeron, without brackets around IPv6 addresses.
     const sourceIdentity = `${setup.sourceAddress.address}:${setup.sourceAddress.port}`;
     const lossDetector = createLossDetector(spec, state, sourceIdentity, dependencies);
     const { terms, termLength } = log;
@@ -211,7 +209,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       lossDetector,
     });
     if (state.reservedPosition > 0) {
-      // This tells clients not to touch all pages. The receiver reads the current end from its own state.
+      // Publish the reservation, so that clients do not pre-touch all pages. The receiver reads it from its own state.
       new SharedReservation(log.metadata).publish(state.reservedPosition, false);
     }
     const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };
@@ -238,10 +236,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
   });
 }
 
-/**
- * Allocates the image's counters. The order is the same as in Java Aeron, because users see the counter ids. Congestion
- * control may add its own counters.
- */
+/** Allocates the image's counters, in the same order as Java Aeron because users see the counter ids. */
 function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: TrackResource) {
   const { correlationId, endpoint, links } = spec;
   const { sessionId, streamId, termLength, mtuLength } = spec.setup;
@@ -286,15 +281,15 @@ function createLossDetector(
     : new LossDetector(delays, (termId, offset, length) => record.onGap(termId, offset, length));
 }
 
-// Handles gaps in an image: the receiver sends a NAK, and the loss report counts each lost byte once, although a gap is
-// detected repeatedly and can grow. Conductor only.
-
-/** @source aeron-driver/PublicationImage (onGapDetected, reportLoss) */
+/**
+ * Schedules NAKs for an image's gaps, and counts each lost byte once in the loss report, even if a gap is detected
+ * repeatedly. @source aeron-driver/PublicationImage (onGapDetected, reportLoss)
+ */
 class ImageLossRecord implements GapRequests {
   readonly #state: SharedImageState;
   readonly #stream: LossSource;
   readonly #clock: Pick<Clock, 'epochMs'>;
-  /** Undefined if the report is full. */
+  /** The loss report, or undefined once it is full. */
   #report: LossReport | undefined;
   #entry: LossReportEntry | undefined;
   #termId: number | undefined;

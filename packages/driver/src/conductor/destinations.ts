@@ -14,8 +14,6 @@ import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 import { awaitAddresses, awaitOpen, type DestinationRequest, type Steps } from './steps.ts';
 
-// ADD_DESTINATION and REMOVE_DESTINATION: the destinations of a publication with `control-mode=manual`. Conductor only.
-
 /**
  * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender requests its
  * re-resolution later.
@@ -86,7 +84,7 @@ function findSendEndpoint(
   return publication.endpoint;
 }
 
-// ADD_RCV_DESTINATION and REMOVE_RCV_DESTINATION for UDP channels. Conductor only.
+// Matches a destination that adds or removes a NAT traversal path.
 
 const PATH_DESTINATION = /^aeron:udp\?path-to=([^|=]+)$/;
 
@@ -116,12 +114,7 @@ export function* removeReceiveDestination(request: DestinationRequest, dependenc
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
-/**
- * Adds or removes a `path-to` destination. The receiver requests the name resolution later, so a slow lookup does not
- * delay this command.
- *
- * @returns false if the channel has no `path-to`.
- */
+/** Adds or removes a `path-to` destination, whose name is resolved later. Returns false for any other channel. */
 function tryChangePath(
   { correlationId, registrationId, channel }: DestinationRequest,
   isAdded: boolean,

@@ -38,9 +38,9 @@ export class DriverConductor implements Agent {
   readonly #clock: Clock;
   readonly #commands: CommandRunner;
   readonly #agentEvents: AgentEvents;
-  /** The parts of the job that serves commands. Each returns the amount of work done. */
+  /** The stages of the conductor's main job. Each returns its work count. */
   readonly #stages: readonly (() => number)[];
-  /** The parts of a timer tick. An error in one part does not affect the others. */
+  /** The stages of a timer tick. An error in one does not affect the others. */
   readonly #tickStages: readonly ((nowNs: number, nowMs: number) => void)[];
   #blockedCommands: BlockedCommandsCheck;
   #threadCheckDeadlineNs = 0;
@@ -58,8 +58,8 @@ export class DriverConductor implements Agent {
     dependencies.job.watch(namedWaitQueue(resources.wakeFile, 'conductor'), 'optional');
     nativeProxy.registerJob(dependencies.job);
     if (this.schedule.watches !== undefined) {
-      // A Java or C client does not wake the driver, so a sleeping driver must poll periodically for its first command.
-      // Those wake-ups take most of an idle driver's CPU time, so their interval is twice the timer slack.
+      // Java and C clients do not wake the driver, so it must poll for their first command. Those polls dominate idle
+      // CPU time, so their interval is twice the timer slack.
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, check: () => this.#checkForCommand() };
     }
@@ -160,8 +160,7 @@ export class DriverConductor implements Agent {
       job.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;
-    // The thread check can be overdue, because it waits until pending commands are done. So wake no sooner than 1 ms
-    // from now.
+    // Wake at least 1 ms from now, because the thread check can be overdue while commands are pending.
     const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemoryManager.nextStepNs) + 1, now.ns + NS_PER_MS);
     if (dueNs < job.deadlineNs) {
       job.wakeAt(dueNs, timerSlackNs);
@@ -233,10 +232,11 @@ export class DriverConductor implements Agent {
   }
 }
 
-// A client that dies while it writes a command blocks all commands behind it. This check finds and skips such a
-// command. Conductor only, at each timer tick.
-
-/** @source aeron-driver/DriverConductor (checkForBlockedToDriverCommands) */
+/**
+ * Unblocks the command ring after a client died while writing a command. It runs at each timer tick.
+ *
+ * @source aeron-driver/DriverConductor (checkForBlockedToDriverCommands)
+ */
 class BlockedCommandsCheck {
   readonly #ring: ManyToOneRingBuffer;
   readonly #timeoutNs: number;
@@ -251,7 +251,7 @@ class BlockedCommandsCheck {
     this.#timeOfLastMoveNs = nowNs;
   }
 
-  /** @returns whether a command was skipped. */
+  /** Skips a command that stayed incomplete beyond the timeout, and returns whether it did. */
   unblockIfStuck(nowNs: number): boolean {
     const position = this.#ring.consumerPosition;
     if (position !== this.#lastPosition || this.#ring.producerPosition <= position) {

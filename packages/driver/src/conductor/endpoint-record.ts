@@ -63,7 +63,6 @@ class EndpointStatus {
   readonly #channel: string;
   #problem = '';
 
-  /** @param channel URI, for error messages. */
   constructor(counter: AtomicCounter, channel: string) {
     this.counterId = counter.id;
     this.#counter = counter;
@@ -75,10 +74,7 @@ class EndpointStatus {
     return this.#state.current;
   }
 
-  /**
-   * @returns whether the sockets are open.
-   * @throws AeronError CHANNEL_ENDPOINT if they can't be opened.
-   */
+  /** Returns whether the sockets are open. @throws AeronError CHANNEL_ENDPOINT if opening them failed. */
   poll(): boolean {
     if (this.state === 'ERRORED' || this.state === 'CLOSED') {
       throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#problem}: ${this.#channel}`);
@@ -86,7 +82,7 @@ class EndpointStatus {
     return this.state === 'ACTIVE';
   }
 
-  /** @param boundAddress the socket's local address. Undefined if only the endpoint's destinations have sockets. */
+  /** Marks the endpoint as active. `boundAddress` is undefined if only its destinations have sockets. */
   onOpened(boundAddress: string | undefined): void {
     this.#state.transition('ACTIVE');
     if (boundAddress !== undefined) {

@@ -17,14 +17,10 @@ import { closeEach } from './with-cleanup-on-error.ts';
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected readonly dependencies: BaseDependencies;
   readonly #name: string;
-  /**
-   * The endpoints by id and by canonical form. A cluster leader has an endpoint for each client, so these two lookups
-   * must not scan all endpoints.
-   */
+  /** The endpoints by id and by canonical form. They are indexed because a cluster leader has one per client. */
   readonly #endpoints = new Map<number, Endpoint>();
   readonly #canonicalFormIndex = new Map<string, Endpoint[]>();
 
-  /** @param name the name for this registry's endpoints in error messages. */
   constructor(dependencies: BaseDependencies, name: string) {
     this.dependencies = dependencies;
     this.#name = name;
@@ -60,7 +56,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     return found;
   }
 
-  /** @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the endpoint is closing. */
+  /** Throws RESOURCE_TEMPORARILY_UNAVAILABLE if the endpoint is closing. */
   throwIfClosing(endpoint: Endpoint): void {
     if (endpoint.status.state === 'CLOSING') {
       throw new ControlProtocolError(
@@ -70,7 +66,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** The sockets could not be opened. @returns whether the endpoint belongs to this registry. */
+  /** Removes an endpoint whose sockets failed to open. Returns whether it belonged to this registry. */
   onOpenFailed(endpointId: number, problem: string): boolean {
     const endpoint = this.#remove(endpointId);
     endpoint?.status.onFailed(problem);
@@ -104,7 +100,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** Logs in Aeron's format. */
+  /** Logs a channel event in the format of Aeron's event log. */
   protected log(event: `${'SEND' | 'RECEIVE'}_CHANNEL_${'CREATION' | 'CLOSE'}`, channel: UdpChannel): void {
     const { events } = this.dependencies;
     if (events.isOn[event]) {
@@ -115,7 +111,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** @throws AeronError INVALID_URI if the socket would listen without security keys, and the settings forbid that. */
+  /** Throws INVALID_URI if the socket would listen without security keys and the settings forbid that. */
   protected checkExposure(channel: UdpChannel, security = channel.security): void {
     const address = this.listeningAddress(channel);
     const rejection = address && this.dependencies.exposureGuard.rejection(address, security);

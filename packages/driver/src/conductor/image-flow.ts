@@ -24,19 +24,13 @@ import { SubscribedFlow } from './subscribed-flow.ts';
  * The minimum subscriber progress that justifies an extra status message. Less progress would not free a memory page.
  */
 const REPORTED_STEP_LENGTH = 4096;
-/**
- * After this time without packets, a sender counts as idle. It is unlikely to repair a gap soon, so its gaps must not
- * keep the driver busy with short timers.
- */
+/** The inactivity after which a sender counts as idle, so that its gaps no longer cause frequent scans. */
 const SENDER_IDLE_NS = 20_000_000;
 /** While a sender is idle, the interval between scans for gaps doubles, up to this maximum. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
-/**
- * An image may use this many bytes of memory for each byte that has arrived. Without this limit, a sender could use up
- * memory with padding and gaps, which cost it nothing to send.
- */
+/** The maximum memory per received byte. It stops a sender from exhausting memory with padding and gaps. */
 const USED_TO_RECEIVED_RATIO = 4;
-/** If a peer already uses a lot of memory, its image may reserve this many bytes for each byte that it uses. */
+/** The maximum reserved bytes per used byte, for the images of a peer that is close to its memory quota. */
 const RESERVED_TO_USED_RATIO = 4;
 /** The minimum window of an image, regardless of what other streams use. It fits two frames of the maximum length. */
 export const MIN_IMAGE_WINDOW_LENGTH = 128 * 1024;
@@ -51,9 +45,9 @@ export interface ImageFlowFields {
   readonly termLength: number;
   readonly initialTermId: number;
   readonly joinPosition: number;
-  /** Writer: receiver. */
+  /** The `rcv-hwm` counter, which the receiver writes. */
   readonly hwmPosition: AtomicCounter;
-  /** Writer: conductor. */
+  /** The `rcv-pos` counter, which the conductor writes. */
   readonly rebuildPosition: AtomicCounter;
   readonly state: SharedImageState;
   readonly congestionControl: CongestionControl;
@@ -70,14 +64,14 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private readonly state: SharedImageState;
   private readonly congestionControl: CongestionControl;
   private readonly lossDetector: ImageLossDetector;
-  /** Reused in each update. */
+  /** The congestion control's input, reused in each update to avoid allocation. */
   private readonly rebuild: {
     rebuildPosition: number;
     hwmPosition: number;
     isScanTruncated: boolean;
     initialTermId: number;
   };
-  /** Reused in each update. */
+  /** The congestion control's input, reused in each update to avoid allocation. */
   private readonly progress: { -readonly [Name in keyof RebuildProgress]: RebuildProgress[Name] };
   /** The last seen value of `rcv-hwm`. */
   private readonly highest = new Int64Cell();
@@ -87,10 +81,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private smWindowLength: number;
   private readonly cleaner: TermCleaner;
   private fastestPosition = 0;
-  /**
-   * Whether the next update sends a status message even for little progress of the subscribers. Both ends can then free
-   * the memory of the data that has been read.
-   */
+  /** Whether the next update sends a status message even for little progress, so that both ends can free memory. */
   private isReportRequested = false;
   private rttChangeNumber: number;
   private readonly reservation: LogReservation | undefined;
@@ -101,8 +92,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   /** Congestion control's target window for the last status message. The reservation may have allowed less. */
   private targetWindowLength: number;
   /**
-   * `lastPacket` is the time of the last packet, by the receiver's clock. `heard` is the conductor's time at which a
-   * search for gaps last saw a new packet or other progress.
+   * The time of the last packet (receiver's clock), and of the last progress that a gap scan saw (conductor's clock).
    */
   private readonly lastPacket = new Int64Cell();
   private readonly heard = new Int64Cell();
@@ -160,7 +150,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return this.rebuildPosition;
   }
 
-  /** The image is complete up to here. */
+  /** The position up to which the image has no gaps. */
   get rebuildPosition(): number {
     return this.rebuildCounter.getPlain();
   }
@@ -170,7 +160,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return this.rebuildCounter.getPlain() === this.hwmPosition.get();
   }
 
-  /** @returns 1 if the receiver must send a status message, else 0. */
+  /** Updates the positions and the window. Returns 1 if it scheduled a status message, and otherwise 0. */
   update(now: CycleTime): number {
     this.hasHwmMoved = this.hwmPosition.getInto(this.highest);
     this.hasMoved = this.hasHwmMoved;
@@ -209,10 +199,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return 1;
   }
 
-  /**
-   * Returns the lowest position that can still be read. Also makes the next update report what the subscribers have
-   * read since the last status message.
-   */
+  /** Returns the lowest position that can still be read, and requests an early status message. */
   neededPosition(): number {
     this.isReportRequested = true;
     return this.slowestBelow(this.state.sentSmPosition);
@@ -277,7 +264,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
   }
 
-  /** Searches for gaps, starting at the position up to which the image is known to be complete. */
+  /** Advances the rebuild position, and scans for gaps beyond it. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
     // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.
@@ -336,7 +323,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
       ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : maxWindowLength;
     reservation.onWritten(Math.min(this.highest.value, reservation.end));
-    // A peer with many idle streams would spend its quota on their windows, so a window grows only with its traffic.
+    // Grow the window only with traffic, or a peer's many idle streams would use up its quota.
     const busyLength = reservation.owner.isWellUnderQuota(maxWindowLength)
       ? Number.POSITIVE_INFINITY
       : RESERVED_TO_USED_RATIO * reservation.usedLength;
