@@ -63,7 +63,7 @@ describe('adding publications', () => {
       errorCode: 'INVALID_CHANNEL',
       errorCodeValue: 1,
       category: 'ERROR',
-      message: expect.stringMatching(/^ADD_PUBLICATION refused, correlationId=\d+ errorCodeValue=1$/),
+      message: expect.stringMatching(/^ADD_PUBLICATION rejected, correlationId=\d+ errorCodeValue=1$/),
     });
   });
 

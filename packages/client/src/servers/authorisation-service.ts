@@ -93,7 +93,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
   /** @param defaultDecision the service that decides if no rule matches. */
   constructor(rules: readonly AuthorisationRule[], defaultDecision: AuthorisationService = DENY_ALL) {
     checkArgument('rules', rules, Expect.listOf(Expect.record));
-    checkArgument('otherwise', defaultDecision, ExpectObject.authorisationService);
+    checkArgument('defaultDecision', defaultDecision, ExpectObject.authorisationService);
     const decisions = new Map<string, boolean>();
     for (const rule of rules) {
       checkOptions('rule', rule, RULE);
