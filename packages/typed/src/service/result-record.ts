@@ -36,7 +36,7 @@ export class ResultRecord {
   readonly #cluster: Cluster;
   readonly #path: string;
   #file: { readonly view: DataView; readonly bytes: Uint8Array; unmap(): void } | undefined;
-  /** The newest record of an earlier run, until the replay has reached it. */
+  /** The last record of the previous run. It is cleared once the replay has reached its position. */
   #expected: ReturnType<typeof newestRecord>;
   #offset = FIRST_SLOT;
 
@@ -52,11 +52,7 @@ export class ResultRecord {
     }
   }
 
-  /**
-   * Records the hash, or compares it during a replay. Call it after each message and timer.
-   *
-   * @throws AgentTerminationError if the replay produces different results.
-   */
+  /** Records the hash after an entry, or compares it during a replay. @throws AgentTerminationError on a mismatch. */
   onEntry(hash: number): void {
     const { logPosition, time } = this.#cluster;
     const expected = this.#expected;
@@ -101,7 +97,7 @@ export class ResultRecord {
         'If no code has changed, a handler is not deterministic',
       ]),
     );
-    // The old record has the same position as the next one, so the next start could mistake it for the newer.
+    // Invalidate both slots: the next record has the same position, so a restart could pick the stale one.
     for (const offset of [FIRST_SLOT, SECOND_SLOT]) {
       this.#file?.view.setInt32(offset + CHECKSUM, ~checksumOf(this.#file.bytes, offset), true);
     }
@@ -109,8 +105,7 @@ export class ResultRecord {
 
   #open(): void {
     const { files, mapper } = this.#cluster.aeron.platform;
-    // If this member's results diverged from the majority, the replay is meant to give different results. So the old
-    // record is deleted.
+    // Delete the old record if this member diverged from the majority, because the replay should then differ.
     const hasDiverged = this.#cluster.hasDiverged();
     if (files.kind(this.#path) === 'file' && (hasDiverged || files.length(this.#path) !== FILE_LENGTH)) {
       files.deleteFile(this.#path);
@@ -129,11 +124,7 @@ export class ResultRecord {
   }
 }
 
-/**
- * Returns the newest record whose checksum is valid, if there is one.
- *
- * @param view the contents of the file.
- */
+/** Returns the newest record with a valid checksum from the file contents in `view`, if there is one. */
 export function newestRecord(
   view: DataView,
   path: string,

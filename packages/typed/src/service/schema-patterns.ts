@@ -18,11 +18,11 @@ export interface PatternCheckOptions {
 
 /** Only a group with a quantifier can backtrack exponentially. */
 const REPEATED_GROUP = /\)[*+{]/;
-/** A lazy schema can create new schemas without end, so the search of one schema resolves at most this many. */
+/** The maximum number of lazy schemas to resolve per schema, because they can generate new ones indefinitely. */
 const MAX_LAZY_COUNT = 2000;
 /** The functions by which Valibot and Zod defer a part of a schema. */
 const LAZY_KEYS: readonly PropertyKey[] = ['getter', 'shape'];
-/** Reading the default value of a Zod schema would call the application's function. */
+/** Getters that are not evaluated. Zod's `defaultValue` would call the application's function. */
 const IGNORED_GETTERS: readonly PropertyKey[] = ['~standard', 'defaultValue'];
 
 /** @throws ConfigurationError for a pattern with exponential backtracking, or an invalid `uncheckedPatterns`. */
@@ -42,7 +42,7 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
           continue;
         }
         skipped.add(String(pattern));
-        // Most services never need the libraries, and a client must not pay for loading them.
+        // Import lazily, because most services and all clients never need the analysis libraries.
         const { isExponential } = await import('./exponential-patterns.ts');
         if (isExponential(pattern)) {
           const details = withFields`kind=${kind} name=${name} version=${each.version} pattern=${String(pattern)}`;
@@ -73,7 +73,7 @@ function* schemasOf(rules: Rules): Generator<[kind: string, name: string, schema
   }
 }
 
-/** Resolves lazy schemas breadth first, so that an endless one does not hide the others. */
+/** Yields the patterns of a schema. Lazy parts are resolved breadth first, so that an infinite one hides no others. */
 function* patternsOf(schema: unknown, visited: Set<unknown>): Generator<RegExp> {
   const deferred = [() => schema];
   for (let index = 0; index < deferred.length && index <= MAX_LAZY_COUNT; index++) {
@@ -81,11 +81,7 @@ function* patternsOf(schema: unknown, visited: Set<unknown>): Generator<RegExp> 
   }
 }
 
-/**
- * Standard Schema has no introspection, so this searches the objects that a schema consists of.
- *
- * @param deferred receives the lazy parts.
- */
+/** Searches a schema's object graph, since Standard Schema has no introspection. Adds lazy parts to `deferred`. */
 function* patternsIn(value: unknown, visited: Set<unknown>, deferred: (() => unknown)[]): Generator<RegExp> {
   if (Object(value) !== value || visited.has(value) || ArrayBuffer.isView(value)) {
     return;
@@ -128,7 +124,7 @@ interface ArkTypeNode {
   readonly references?: readonly { readonly kind: string; readonly resolution: ArkTypeNode }[];
 }
 
-/** A schema of ArkType is a function, which describes itself in JSON. That only names the types of a cyclic scope. */
+/** Yields the patterns of an ArkType schema. Its JSON only names cyclic types, so aliases are followed separately. */
 function* arkTypeNodePatterns({ json, references }: ArkTypeNode, visited: Set<unknown>): Generator<RegExp> {
   yield* arkTypePatterns(json);
   for (const reference of Array.isArray(references) ? references : []) {
@@ -139,7 +135,7 @@ function* arkTypeNodePatterns({ json, references }: ArkTypeNode, visited: Set<un
   }
 }
 
-/** In ArkType's JSON, a pattern is a string, or has flags. */
+/** Yields the patterns in ArkType's JSON, where each is a string or `{ rule, flags }`. */
 function* arkTypePatterns(json: unknown): Generator<RegExp> {
   for (const [key, member] of typeof json === 'object' && json !== null ? Object.entries(json) : []) {
     if (key === 'pattern' && Array.isArray(member)) {

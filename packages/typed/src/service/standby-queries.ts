@@ -16,7 +16,7 @@ import { INVALID_MESSAGE } from './validation.ts';
 const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries and reads without a named consumer');
 const STARTING = failure('TOO_STALE', 'the standby has not caught up since it started');
 
-/** @returns undefined while a read waits for messages. */
+/** Responds to a query on a standby. @returns undefined while a long poll is pending. */
 export function respondAtStandby(
   queries: Queries,
   session: ClientSession,

@@ -17,14 +17,11 @@ import type { RequestDependencies } from './executor.ts';
 /** The id of the internal timer that runs the next postponed timers. */
 const RESUME_TIMER_ID = -1;
 /**
- * How many postponed timers run in one log entry. The number is small, so that the leader can report low disk space,
- * which postpones the remaining timers again, before they use up the disk reserve.
+ * How many postponed timers run per log entry. It is small, so that the leader can report low disk space again before
+ * the timers use up the disk reserve.
  */
 const RESUMED_PER_ENTRY = 8;
-/**
- * A timer whose topic is full is retried after this delay, plus 1 ms for each existing timer. So the retries can't
- * flood the log.
- */
+/** The retry delay for a timer whose topic is full. 1 ms is added per existing timer, to avoid flooding the log. */
 const CAPACITY_WAIT_MS = 1000;
 
 type TimerRunner = (name: string, input: unknown) => Execution;
@@ -85,8 +82,7 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
     state.timers.set(timerId, timer, heapBytes);
     state.postponedTimers.add(timerId);
   } else if (execution.waitsForCapacity) {
-    // The timer is scheduled again instead of postponed. In the queue of postponed timers, one full topic would hold up
-    // all timers.
+    // Reschedule the timer instead of postponing it, so that one full topic does not block all postponed timers.
     const deadline = deadlineOf(cluster, executor.nowMs + CAPACITY_WAIT_MS + state.timers.size);
     state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));

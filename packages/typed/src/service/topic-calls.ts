@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Connects the requests of a typed service to the engine of topics, and keeps the reads that wait for messages. */
+/** Passes a typed service's requests to the topic engine, and holds the pending long-poll reads. */
 
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
 import {
@@ -47,8 +47,7 @@ export class TopicCalls {
 
   applyCommand(session: ClientSession, client: RegisteredClient, name: BuiltInCommand, command: Command): Execution {
     const { id } = command;
-    // Reject a publish that a later publish has overtaken. That can happen if one leader rejects the earlier publish
-    // before logging it, and a copy of it then reaches the next leader.
+    // Reject a publish that a later one has overtaken, as when a leader rejects it and a duplicate reaches the next.
     if (name === PUBLISH && id < client.lastPublishId) {
       return OUT_OF_ORDER;
     }
@@ -67,8 +66,7 @@ export class TopicCalls {
   }
 
   /**
-   * @param atStandby undefined on the leader.
-   * @returns undefined while the query waits for messages.
+   * Responds to a built-in query. `atStandby` is undefined on the leader. @returns undefined for a pending long poll.
    */
   respondToQuery(
     session: ClientSession,

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Turns the definition of a service into a `ClusteredService`. It joins the replicated part with the parts that are
- * local to this member.
- */
+/** Turns a service definition into a `ClusteredService`, by wiring the replicated part to the member-local parts. */
 
 import { skipPackedValues } from '@aeron/base/internal';
 import type { Cluster, ClusteredService } from '@aeron/cluster';
@@ -36,15 +33,9 @@ const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
-/**
- * The default disk reserve of a node. It is used if the node has no reserve, or if this container has not been given
- * that setting.
- */
+/** The disk reserve to assume if the node has none, or if this container was not given the setting. */
 const DEFAULT_RESERVE_BYTES = 640 * 1024 ** 2;
-/**
- * A list may exceed `MAX_LIST_LENGTH` by this much. That covers the header of the list, and the longer
- * `oldestPendingId` that a client may put into the list's first command.
- */
+/** How far a list may exceed `MAX_LIST_LENGTH`: enough for its header and a longer `oldestPendingId`. */
 const LIST_SLACK_LENGTH = 192;
 
 const reserveSetting = settingsTable({ storageReserveBytes: directorySettings.rows.storageReserveBytes });
@@ -52,13 +43,10 @@ const reserveSetting = settingsTable({ storageReserveBytes: directorySettings.ro
 export interface TypedServiceOptions extends MemberCredentials {
   /** Returns the newest version of the service. A simulation can give each member a different one. */
   readonly rules: (cluster: Cluster) => Rules;
-  /**
-   * Only our own tests set these two options. `supportedLevels` imitates the feature levels of another build, and
-   * `onEntry` inspects the state after each entry.
-   */
+  /** For tests: `supportedLevels` simulates another build, and `onEntry` inspects the state after each entry. */
   readonly supportedLevels?: (cluster: Cluster) => SupportedLevels;
   readonly onEntry?: (state: ServiceState, cluster: Cluster) => void;
-  /** Only simulations set it. It sees the tables after each command, timer and migration. */
+  /** For simulations: called with the tables after each command, timer and migration. */
   readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
 }
 
@@ -77,10 +65,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   let requests: Requests;
   /** The parts to close when the service stops. Empty if the start failed. */
   let closeables: readonly { close(): void }[] = [];
-  /**
-   * True after an accepted loss of messages, and after an upgrade. The snapshot after an upgrade lets the next release
-   * drop the code of the old version.
-   */
+  /** Set after an accepted message loss, and after an upgrade so that the next release can drop the old code. */
   let isSnapshotDue = false;
   let cluster: Cluster;
   let rules: Rules;
@@ -88,8 +73,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   function run(): void {
     const announcer = new Announcer(cluster, state, options);
     /**
-     * Sets `doBackgroundWork`, which requests snapshots and announces versions. A service with that callback never
-     * sleeps, so the callback is set only while there is such work.
+     * Installs `doBackgroundWork` only while a snapshot or announcement is due, since it keeps the service from idling.
      */
     const scheduleWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state);
@@ -139,8 +123,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
 
   const service: ClusteredService = {
     hasTypedCalls: true,
-    // The state records the oldest definition and feature level that can read it, and loading checks both. They rise
-    // only through the log, so the application version does not matter.
+    // The application version is unused: the state records its own version and feature level, and loading checks both.
     minReaderVersion: '0.0.1',
     async onStart(given, snapshot) {
       cluster = given;
@@ -204,17 +187,15 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
 }
 
 /**
- * Decodes a message from a client. An overlong list counts as invalid, because one valid command in it could carry many
- * invalid requests into the log.
- *
- * @returns undefined for an invalid message.
+ * Decodes a client's message; undefined if it is invalid. An oversized list is invalid, because one valid command in it
+ * could carry many invalid requests into the log.
  */
 export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
   const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;
   return isLongList ? undefined : decodeBounded(bytes.subarray(offset, offset + length));
 }
 
-/** The last field of a call is its input. If that has too many values, only the other fields are decoded. */
+/** Decodes a call. If its input (the last field) has too many values, only the other fields are decoded. */
 function decodeBounded(bytes: Uint8Array): unknown {
   if (bytes.length > MAX_MESSAGE_LENGTH) {
     return undefined;

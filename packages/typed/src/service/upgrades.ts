@@ -75,13 +75,12 @@ export class Upgrades {
     if (session.keyRole === 'replica') {
       return; // a standby announces too, but an upgrade does not wait for it
     }
-    // Only members may announce. A forged version would stop all members, now and at each replay of the log.
+    // Only members may announce. A forged version would stop all members, now and on every replay of the log.
     if (secret !== scalars.memberSecret || checkPermission(this.#dependencies, session, 'announce').code !== null) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
-      // `asQuery` keeps this report from counting as a failure of the log entry. After such a failure, all responses
-      // wait until the members have checked that the entry failed on each of them. Without `asQuery`, any client could
-      // cause that delay.
+      // Use `asQuery`, so that this report does not count as a failure of the log entry. That would delay all responses
+      // until the members agree on the failure, and any client could trigger it.
       cluster.asQuery(() => cluster.reportFailure(`version announcement ignored: ${problem}: ${details}`));
     } else if (hasVersion || featureLevel > scalars.featureLevel) {
       const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
@@ -95,7 +94,7 @@ export class Upgrades {
     }
   }
 
-  /** An operator activates a version that waits for activation. */
+  /** Handles an operator's request to activate an announced version. */
   onActivate(session: ClientSession, { id, version }: Activate): void {
     const { replies, state } = this.#dependencies;
     const { scalars } = state;

@@ -18,9 +18,8 @@ import { reject } from '../machine/budgets.ts';
 const inputCopier = new FrozenCopier('handler');
 
 /**
- * @param maxInputValues undefined for a timer, whose input comes from the service itself.
- * @param host given only outside the log. The schema then has a timeout.
- * @throws Rejection INVALID_INPUT.
+ * Validates an input. `maxInputValues` is undefined for a timer. `host` is given only outside the log, and enables a
+ * timeout for the schema. @throws Rejection INVALID_INPUT.
  */
 export function validInputOf(
   { schema }: Handler,
@@ -37,9 +36,9 @@ export function validInputOf(
   }
 }
 
-/** Tries the schema of a version that is not active yet. It may reject the input. @throws Rejection INVALID_INPUT. */
+/** Checks that the schema of a version that is not active yet finishes in time. @throws Rejection INVALID_INPUT. */
 export function requireWithinTimeout(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
-  // That version's permission can't be checked before its migration, so its schema must never run without a timeout.
+  // That version's permissions can't be checked yet, so never run its schema without a timeout.
   if (!hasValidationTimeout(input)) {
     return;
   }

@@ -4,8 +4,7 @@
  * that a full disk has no space for. This code runs on the leader alone, and changes no replicated state. See
  * docs/internals/typed-services.md#validation.
  *
- * The checks of this class are the only definition of an invalid request. A separate list of invalid requests is
- * avoided, because a developer could forget to add a new check to it.
+ * The checks in this class are the only definition of an invalid request, so there is no second list to keep in sync.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -41,16 +40,10 @@ import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.
 import { rejectionOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
-/**
- * The rate at which a session may add tolerated requests to the log. A tolerated request enters the log even if its
- * caller has no permission, because a caller must be able to connect before it has any permission.
- */
+/** The per-session rate limit for tolerated requests, which enter the log without any permission, such as a hello. */
 const TOLERATED_INTERVAL_NS = 1e9;
 const TOLERATED_BURST_COUNT = 8;
-/**
- * The fraction of the storage reserve that one caller's consumers may use. The caller's other calls may use the same
- * amount again.
- */
+/** The fraction of the disk reserve for one caller's consumer calls. Its other calls get an equal, separate share. */
 const RESERVE_FRACTION = 1 / 32;
 
 export const INVALID_MESSAGE = failure(
@@ -63,14 +56,10 @@ const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
 const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
 const RATE_LIMITED = failure('LIMIT_REACHED', 'this session registers clients too often');
 
-/** The result of validating one request. */
 type ValidationDecision =
   /** The caller may make the call. `row` is undefined for a command of the service itself. */
   | { readonly kind: 'entitled'; readonly row: CallRow | undefined; readonly isRetry: boolean }
-  /**
-   * The request must go into the log, although its caller may have no permission. If such requests come too often, they
-   * get `outcome` instead.
-   */
+  /** The request needs no permission to enter the log. If it exceeds the rate limit, it gets `outcome` instead. */
   | { readonly kind: 'tolerated'; readonly outcome: Outcome }
   /**
    * The request gets the response `outcome`, and needs no log entry. `outcome` is undefined for a late copy of a
@@ -79,7 +68,7 @@ type ValidationDecision =
   | { readonly kind: 'responded'; readonly outcome: Outcome | undefined }
   | { readonly kind: 'query'; readonly request: Request };
 
-/** @returns undefined for a query that waits. */
+/** Responds to a query. @returns undefined for a pending long poll. */
 type QueryResponder = (session: ClientSession, request: Request) => Outcome | undefined;
 
 export function clientExpired(clientId: number): Failure {
@@ -90,14 +79,11 @@ export class Validation {
   readonly #dependencies: RequestDependencies;
   readonly #newest: Rules;
   readonly #respondToQuery: QueryResponder;
-  /**
-   * Limits the rate of tolerated requests. Each such request adds `TOLERATED_INTERVAL_NS` to its session's penalty,
-   * which shrinks as time passes. The map holds the time at which each session's penalty reaches zero.
-   */
+  /** The token bucket for each session's tolerated requests, stored as the time at which it is full again. */
   readonly #rateLimitNs = new WeakMap<ClientSession, number>();
   /**
-   * The bytes that each caller has added to the log while the disk is full. Calls of consumers are counted separately,
-   * so that they can't use up the quota that the caller needs to delete data.
+   * The bytes that each caller added to the log while the disk was full. Consumer calls have a separate quota, so that
+   * they can't use up the one needed to delete data.
    */
   #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
@@ -117,18 +103,15 @@ export class Validation {
     this.#reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
   }
 
-  /**
-   * Whether a message in the log should have been rejected before it got there. If so, the leader validates the next
-   * messages of that caller.
-   */
+  /** Whether a logged message should have been rejected. If so, the leader validates that caller's next messages. */
   isInvalid(session: ClientSession, message: unknown): boolean {
     for (const { request, decision } of this.#decideAll(session, message)) {
       if (decision.kind === 'entitled') {
         return false;
       }
       if (request?.type === HELLO) {
-        // If the service's permission `*` rejects a caller, that caller will probably send invalid requests. So its
-        // hello counts as invalid, and the leader validates its messages from the first command on.
+        // Count the hello as invalid if the permission `*` rejects the caller, so that the leader validates its
+        // messages from the first command on.
         return !(
           this.#tryAcquireToken(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null
         );
@@ -137,7 +120,7 @@ export class Validation {
     return true;
   }
 
-  /** Whether each request of a message is one that its caller may make. It sends no responses. */
+  /** Whether the caller may make every request in the message. Sends no responses. */
   validateEarly(session: ClientSession, message: unknown): boolean {
     const entitled = [...this.#decideAll(session, message)].filter(({ decision }) => decision.kind === 'entitled');
     return entitled.length === requestsOf(message).length;
@@ -152,8 +135,7 @@ export class Validation {
   validate(session: ClientSession, message: unknown, length: number, isDiskFull: boolean): boolean {
     const { replies } = this.#dependencies;
     const count = requestsOf(message).length;
-    // A list is not charged to the disk reserve here. While the disk is full, a list that passes is validated again
-    // call by call, and each call is charged then.
+    // Don't charge a list to the disk reserve here. On a full disk, its calls are revalidated and charged one by one.
     const reserveBytes = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
     const responses: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
     for (const { id, request, decision } of this.#decideAll(session, message)) {
@@ -173,8 +155,7 @@ export class Validation {
       }
     }
     if (responses.length < count) {
-      // The checks have used up their work budget, so some requests have no response. The message is let into the log,
-      // because only a log entry can respond to those requests with NOT_STARTED.
+      // The checks ran out of work budget. Admit the message, because only a log entry can respond with NOT_STARTED.
       return true;
     }
     for (const { id, outcome } of responses) {
@@ -184,10 +165,7 @@ export class Validation {
     return false;
   }
 
-  /**
-   * Yields a decision for each request of a message. It stops early once the checks have done more than `maxWork`, the
-   * limit for one handler.
-   */
+  /** Yields a decision for each request of a message, until the checks exceed `maxWork`. */
   *#decideAll(session: ClientSession, message: unknown) {
     const { executor, state } = this.#dependencies;
     const workEnd = state.work.total + executor.rules.limits.maxWork;
@@ -228,7 +206,7 @@ export class Validation {
       : { kind: 'entitled', row, isRetry: false };
   }
 
-  /** A copy of a command that has run gets its first response, even if the caller has since lost permission. */
+  /** Validates a command. A duplicate gets its original response, even if the caller has since lost permission. */
   #decideCommand(session: ClientSession, command: Command): ValidationDecision {
     const identity = identityOf(session);
     const { id, clientId, secret, idempotencyKey, name, input } = command;
@@ -250,18 +228,14 @@ export class Validation {
         isRetry: stored !== undefined || hasKey,
       };
     }
-    // Only a small stored response is resent, so that a list of small duplicate commands can't make the leader send
-    // many large responses. If the stored response is large, the caller gets the outcome "unknown" instead.
+    // Resend only small stored responses, to prevent amplification. Otherwise the caller gets the outcome "unknown".
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'responded', outcome: unpacked(stored) };
     }
     return { kind: hasKey ? 'tolerated' : 'responded', outcome: notLogged(outcome) };
   }
 
-  /**
-   * Decides whether a request is rejected while the disk is full. Even a call that needs no free space adds to the log,
-   * so each client has a quota of the disk reserve for such calls.
-   */
+  /** Returns the rejection for a request on a full disk, if any. Calls that need no space still use a log quota. */
   #rejectionAtFullDisk(
     session: ClientSession,
     request: Request | undefined,

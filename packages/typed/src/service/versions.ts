@@ -36,7 +36,7 @@ export const NO_VERSION: NextVersion = {
   featureLevel: 0,
 };
 
-/** @returns undefined if this code has nothing newer that can be activated. */
+/** Returns what this member should announce; undefined if its code has nothing newer that can be activated. */
 export function nextVersion(newest: Rules, { supportedLevels, scalars }: ServiceState): NextVersion | undefined {
   const { version: fromVersion, failedVersion, isFeatureLevelHeld } = scalars;
   const featureLevel =
@@ -55,20 +55,14 @@ export function announcedVersions({ announcements }: ServiceState): Announcement
   return all.filter(({ version }) => version !== NO_VERSION.version);
 }
 
-/**
- * The highest feature level that all voters have announced. It is 0 if a voter has announced none, or if the
- * announcements disagree on who the voters are.
- */
+/** The highest feature level that all voters announced; 0 if one announced none or has a different voter list. */
 export function agreedLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
   const matching = all.filter((other) => other.voterIds.join() === voterIds.join());
   const levels = voterIds.map((id) => matching.find(({ memberId }) => memberId === id)?.featureLevel ?? 0);
   return levels.length === 0 ? 0 : Math.min(...levels);
 }
 
-/**
- * Whether all voters that `latest` names have made the same announcement, which an upgrade requires. An upgrade does
- * not wait for a standby.
- */
+/** Whether all voters listed in `latest` made the same announcement, as an upgrade requires. Standbys don't count. */
 export function isAgreed(latest: Announcement, all: readonly Announcement[]): boolean {
   const contentOf = ({ voterIds, fromVersion, version, schemaHash, needsActivation }: Announcement): string =>
     JSON.stringify([voterIds, fromVersion, version, schemaHash, needsActivation]);
@@ -81,7 +75,7 @@ export function isAgreed(latest: Announcement, all: readonly Announcement[]): bo
  * Loads a snapshot, and checks that the code declares all that is stored in it. The schema hash covers the names of
  * commands, timers, unique indexes and topics. Tables are compared by name, so that an empty one can be dropped.
  *
- * @throws AgentTerminationError that says what to do.
+ * @throws AgentTerminationError with advice for the operator.
  */
 export async function loadState(state: ServiceState, snapshot: Chunks, newest: Rules, cluster: Cluster): Promise<void> {
   let rules = NO_RULES;
@@ -111,7 +105,7 @@ function rejectChange({ context }: Cluster, change: MessageText, advice: string)
   );
 }
 
-/** Finds the rules that the log or a snapshot requires. @throws AgentTerminationError that says what to do. */
+/** Finds the rules for the version that the log or a snapshot requires. @throws AgentTerminationError. */
 export function requireRules(newest: Rules, version: number, schemaHash: string, cluster: Cluster): Rules {
   const { logPosition } = cluster;
   const known = versionsOf(newest);

@@ -21,15 +21,9 @@ interface Tree<Key, Value> {
 
 type TreeClass = new <K, V>(entries: undefined, compare: (a: K, b: K) => number, nodeSize: number) => Tree<K, V>;
 
-/**
- * The library is a CommonJS module. Depending on the module loader, its default import is either the class itself, or
- * an object with the class in `default`.
- */
+/** The library is CommonJS, so its default import is the class or `{ default: class }`, depending on the loader. */
 const BTree = ((library as { default?: unknown }).default ?? library) as TreeClass;
-/**
- * The size of a B-tree node. Smaller nodes would waste memory. After a split, more than half of each array in a node is
- * unused, and V8 releases the unused part only if the array is large enough.
- */
+/** The B-tree node size. Smaller nodes waste memory, because V8 shrinks only large arrays after a node split. */
 const NODE_SIZE = 128;
 
 /**
@@ -44,7 +38,7 @@ export class Entry<Key = TableKey, Value = unknown> {
   declare readonly value: Value;
   /** The insertion order. Each new key gets a higher number. */
   declare readonly order: number;
-  /** What the entry takes in the heap, if its map counts that. */
+  /** The entry's heap size in bytes, if its map tracks that. */
   declare readonly heapBytes: number;
 
   constructor(key: Key, value: Value, order: number, heapBytes: number) {
@@ -55,15 +49,12 @@ export class Entry<Key = TableKey, Value = unknown> {
   }
 }
 
-/**
- * An entry, or a search position between entries. For a search position, only the first `fieldCount` fields are
- * compared.
- */
+/** An entry, or a search position between entries, of which only the first `fieldCount` fields are compared. */
 type IndexPosition = Pick<Entry, 'value' | 'order'> & { readonly fieldCount?: number };
 type Row = Readonly<Record<string, TableKey>>;
 type Field = { readonly name: string; readonly sign: 1 | -1 };
 
-/** The entries in one order. Entries whose fields are equal are in the order in which their keys were added. */
+/** A sorted index of the entries. Ties are broken by insertion order. */
 export class Index {
   readonly spec: IndexSpec;
   readonly #fields: readonly Field[];
@@ -132,11 +123,7 @@ export class Index {
     }
   }
 
-  /**
-   * Returns the search position at one end of a range.
-   *
-   * @param side -1 for the position before the entries of the range, and 1 for the position after them.
-   */
+  /** Returns the search position before (`side` -1) or after (`side` 1) the entries of a range. */
   #edge(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): IndexPosition {
     const values = bound == null ? prefix : [...prefix, bound];
     const value: Record<string, unknown> = {};
@@ -185,7 +172,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     this.replace(...this.changeOf(key, value, heapBytes));
   }
 
-  /** @returns the value that was there. */
+  /** Deletes a key. @returns its previous value. */
   delete(key: Key): Value | undefined {
     const before = this.find(key);
     this.replace(before, undefined);
@@ -202,10 +189,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return [before, new Entry(before?.key ?? key, value, before?.order ?? this.#nextOrder++, heapBytes)];
   }
 
-  /**
-   * Replaces one entry with another that has the same key. Either may be undefined. A second call with swapped
-   * arguments undoes the change, even if the first call has updated only some of the trees.
-   */
+  /** Replaces an entry; either argument may be undefined. Swapping them undoes the change, even a partial one. */
   replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
     this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);
     if (after !== undefined) {
@@ -269,10 +253,7 @@ function comparatorOf(fields: readonly Field[]): (a: IndexPosition, b: IndexPosi
   };
 }
 
-/**
- * Compares two values in a total order. Keys are equal if a `Map` treats them as the same key, and dates are equal if
- * they have the same time.
- */
+/** Compares two values in a total order. Equality is as in a `Map`, except that dates are compared by time. */
 function compareValues(a: TableKey, b: TableKey): number {
   if (typeof a !== typeof b) {
     return typeof a < typeof b ? -1 : 1;

@@ -51,10 +51,7 @@ import { TableStore } from './tables.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
 
-/**
- * The heap that one timer takes, in bytes. This covers its entry in the service's trees, and its timer in the consensus
- * module, which runs in the same process.
- */
+/** The heap size of one timer in bytes, including its entry in the consensus module of the same process. */
 export const TIMER_LENGTH = 512;
 const copier = new FrozenCopier('state', updateCrc32);
 
@@ -88,7 +85,7 @@ export class ServiceState {
   /** The feature levels that this member can run. This field is not replicated. */
   readonly supportedLevels: SupportedLevels;
   readonly scalars = {
-    /** 0 until the first version is active. It comes first in a snapshot, because it says how to read the rest. */
+    /** 0 until the first version is active. It is first in a snapshot, because it determines how to read the rest. */
     featureLevel: 0,
     isFeatureLevelHeld: false,
     /** 0 until the first version is active. */
@@ -107,7 +104,7 @@ export class ServiceState {
     diskBytes: 0,
     reserveBytes: 0,
     operatorLimits: {} as LimitInfo['operatorLimits'],
-    /** How full the disks are, as the leader of the current leadership term logged it. */
+    /** How full the disks are, as logged by the current leader. */
     diskLevel: DISK_OK as DiskLevel,
     lastClientId: 0,
     lastTimerId: 0,
@@ -127,11 +124,11 @@ export class ServiceState {
   readonly clients = new RegisteredClients(this.work);
   readonly keys = new IdempotencyKeys(this.scalars);
   readonly topics: Topics;
-  /** Keyed by id. An id is never reused, so a late event of a cancelled timer finds nothing. */
+  /** The timers by id. Ids are never reused, so a late event for a cancelled timer is ignored. */
   readonly timers = new OrderedMap<number, StoredTimer>();
   /** The ids of the timers that are due and wait for disk space, oldest first. */
   readonly postponedTimers = new Set<number>();
-  /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
+  /** The announcements by member id. One is removed when its session closes or its member withdraws it. */
   readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
   /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
@@ -165,10 +162,8 @@ export class ServiceState {
   }
 
   /**
-   * Loads a snapshot. It adds each row as its chunk arrives, so no single step gets longer as the state grows.
-   *
-   * @param rulesOf returns the code for the snapshot's version. It is called once the scalars have been read, unless no
-   * version is active.
+   * Loads a snapshot incrementally, chunk by chunk.
+   * @param rulesOf returns the code for the snapshot's version. Called after the scalars, if a version is active.
    */
   load(chunks: Chunks, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
     let rules: Rules | undefined;
@@ -181,7 +176,7 @@ export class ServiceState {
     });
   }
 
-  /** What rows and timers take in the heap. */
+  /** The heap size of all rows and timers, in bytes. */
   get tableMemoryUsedBytes(): number {
     return this.tables.heapBytes + this.timers.heapBytes;
   }
@@ -255,19 +250,13 @@ function rejectSection(kind: string): never {
 
 export interface RegisteredClient {
   readonly identity: string;
-  /**
-   * A random number that the client has chosen. Without this secret, one client could read the responses of another
-   * client, or suppress that client's commands.
-   */
+  /** A random number chosen by the client, so that other clients can't read its responses or suppress its commands. */
   readonly secret: number;
-  /** The client waits for no command below this id. */
+  /** The id of the client's oldest command without a response. */
   oldestPendingId: number;
   /** The time of the client's last activity. */
   timeMs: number;
-  /**
-   * The command id of the client's latest publish. A publish with a lower id is rejected, because it would break the
-   * order of the client's messages.
-   */
+  /** The command id of the client's latest publish. Lower ids are rejected, to keep its messages in order. */
   lastPublishId: number;
   /** The stored outcomes of the client's commands. A command's id is both the key and the rank of its record. */
   readonly responses: RecordQueue;
@@ -287,11 +276,10 @@ class RegisteredClients {
   /** Ordered by last activity, the least recently active client first. */
   readonly #clients = new Map<number, RegisteredClient>();
   /**
-   * The client ids of each identity, in the same order as `#clients`. With this map, a search for an identity's idle
-   * clients need not visit the clients of other identities.
+   * The client ids of each identity, in the same order as `#clients`, for finding an identity's idle clients quickly.
    */
   readonly #idsByIdentity = new Map<string, Set<number>>();
-  /** The client that was appended last. It is already at the end of the order, so its next command need not move it. */
+  /** The most recently active client, which need not be moved to the end of the order again. */
   #last: RegisteredClient | undefined;
 
   constructor(work: Work) {
@@ -326,27 +314,18 @@ class RegisteredClients {
   add(clientId: number, identity: string, secret: number, timeMs: number): RegisteredClient {
     const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, responses: new RecordQueue() };
     this.#append(clientId, client);
-    // Each client counts against the quota even without responses. That limits the number of clients, and with it the
-    // number of sections in a snapshot.
+    // Charge each client to the quota even without responses, which bounds the number of clients.
     this.quotas.add(identity, QUEUE_LENGTH);
     return client;
   }
 
-  /**
-   * Looks up a client, without changing anything.
-   *
-   * @returns undefined unless the identity and the secret match the client's.
-   */
+  /** Looks up a client without side effects. @returns undefined unless identity and secret match. */
   find(clientId: number, identity: string, secret: number) {
     const client = this.#clients.get(clientId);
     return client?.secret === secret && client.identity === identity ? client : undefined;
   }
 
-  /**
-   * Records that a client has sent a command, and drops the stored responses that the client has received.
-   *
-   * @returns undefined if the client is unknown.
-   */
+  /** Records a client's activity, and drops the responses that it acknowledged. @returns undefined if it is unknown. */
   onCommand(clientId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
     const client = this.find(clientId, identity, secret);
     if (client === undefined) {
@@ -358,8 +337,7 @@ class RegisteredClients {
     }
     client.timeMs = nowMs;
     client.oldestPendingId = Math.max(client.oldestPendingId, oldestPendingId);
-    // Responses are dropped in the order in which they were stored. If a client's command ids do not rise, some
-    // responses stay longer, and count against its quota for that long.
+    // Drop responses in FIFO order. If a client's command ids are out of order, some just stay in its quota longer.
     const { responses } = client;
     const { memoryLength } = responses;
     for (let left = MAX_DROPS_PER_STEP; left > 0 && responses.dropOldest(oldestPendingId); left--) {
@@ -371,7 +349,7 @@ class RegisteredClients {
     return client;
   }
 
-  /** @returns the outcome that was passed to `store` for this command, if it is still kept. */
+  /** Returns the stored outcome of a command, if it is still retained. */
   responseOf({ responses }: RegisteredClient, id: number): Uint8Array | undefined {
     const record = id > responses.highestRank ? undefined : responses.get(id);
     return record && keyRecordOf(record).outcome;
@@ -384,9 +362,8 @@ class RegisteredClients {
   }
 
   /**
-   * Frees memory if this identity's quota is full. First, while memory is low, it evicts the clients of any identity
-   * that have been idle for longer than `keyTtlMs`. Then it evicts clients of this identity until the quota has
-   * capacity. Both steps start with the least recently active client.
+   * If this identity's quota is full, evicts clients in LRU order: first any client idle for more than `keyTtlMs`,
+   * while memory is low overall, and then this identity's clients, until its quota has capacity.
    */
   trim(identity: string, nowMs: number, { responseMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;

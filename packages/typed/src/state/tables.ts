@@ -16,18 +16,12 @@ import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
-/**
- * The heap overhead of a row: its entry, and its slots in the trees. The estimate must be the same on all members,
- * which can differ in their non-unique indexes. So it always assumes two indexes.
- */
+/** The heap overhead of a row. It must be the same on all members, so it always assumes two indexes. */
 const ROW_LENGTH = 144;
 const MAX_KEY_LENGTH = 64 * 1024;
 const ROWS_PER_INDEX_STEP = 2000;
 const BOUND_NAMES = ['gt', 'gte', 'lt', 'lte', 'reverse'];
-/**
- * An argument list that fills 64 KiB of the stack. `change` uses it to test that this much stack is left, because V8
- * needs 40 KiB to compile a function.
- */
+/** An argument list of 64 KiB, with which `change` probes for free stack. V8 needs 40 KiB to compile a function. */
 const STACK_PROBE = Array<number>(8192).fill(0);
 const CHANGES_PER_PROBE = 16;
 const copier = new FrozenCopier('state', updateCrc32);
@@ -46,7 +40,7 @@ export class TableStore {
   readonly work: Work;
   /** The hash of all changes since `begin`. */
   hash = 0;
-  /** What all rows take in the heap. */
+  /** The heap size of all rows, in bytes. */
   heapBytes = 0;
   readonly #tables = new Map<string, ManagedTable>();
   /** The end of the undo log. */
@@ -95,7 +89,7 @@ export class TableStore {
     }
   }
 
-  /** @throws Rejection NOT_UNIQUE. */
+  /** Builds the missing indexes in steps. @throws Rejection NOT_UNIQUE. */
   *buildIndexes(specs: TableSpecs): Generator<void> {
     for (const [tableName, indexSpecs] of specs) {
       for (const [name, spec] of indexSpecs) {
@@ -104,10 +98,7 @@ export class TableStore {
     }
   }
 
-  /**
-   * Returns the tables for a snapshot. They are sorted by name, because the order in which tables were created depends
-   * on the snapshot that the member has loaded.
-   */
+  /** Returns the tables for a snapshot, sorted by name because their creation order can differ between members. */
   sections(): Section[] {
     return [...this.#tables.keys()].sort().map((name) => [['table', name], this.#table(name).rows.frozen()]);
   }
@@ -132,9 +123,8 @@ export class TableStore {
   }
 
   /**
-   * Applies one change, and adds it to the undo log. At regular intervals, it first tests that the call stack has
-   * enough space. So if a handler recurses endlessly, the stack overflows in that test. An overflow in the middle of a
-   * change would corrupt the trees.
+   * Applies one change, and adds it to the undo log. It periodically probes the stack first, so that runaway recursion
+   * overflows in the probe and not in the middle of a change, which would corrupt the trees.
    */
   change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
     if (++this.#changeCount % CHANGES_PER_PROBE === 0) {
@@ -298,7 +288,7 @@ class ManagedTable {
     }
   }
 
-  /** Leaves the hash of the key in the copier. @returns the key as it is stored. */
+  /** Validates a key, and leaves its hash in `copier`. @returns the key as it is stored. */
   #beginChange(key: TableKey): TableKey {
     this.#store.requireOpen('changing a table');
     if (typeof key !== 'string' && typeof key !== 'number' && typeof key !== 'bigint') {

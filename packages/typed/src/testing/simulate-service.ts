@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Simulates a typed service: clients call it, faults come and go, and an upgrade rolls through the members. */
+/** Simulates a typed service with client calls, random faults and a rolling upgrade. */
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import { formatIngressEndpoints, memberFromAddress } from '@aeron/cluster/internal';
 import {
@@ -45,7 +45,7 @@ export interface ServiceSimulationOptions<S extends Shape>
   readonly verify?: (client: ServiceClient<S>) => Promise<unknown>;
 }
 
-/** The argument of a script of {@link simulateService}. */
+/** The context that a script of {@link simulateService} receives. */
 export interface ServiceSimulation<S extends Shape> {
   /** Nodes, network and time. */
   readonly cluster: SimulatedCluster;

@@ -61,11 +61,7 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
   });
 }
 
-/**
- * Describes the first difference between the deployed and the new code for one log entry.
- *
- * @returns undefined if both have done the same.
- */
+/** Describes the first difference between the deployed and the new code for one log entry; undefined if none. */
 function differenceOf(
   before: readonly PastCall[],
   after: readonly PastCall[],
@@ -92,11 +88,7 @@ function differenceOf(
   return `the first difference is at logPosition=${service.cluster.logPosition}${calls}${rest}`;
 }
 
-/**
- * Describes the first row that differs between the two services.
- *
- * @returns lines to append to the report, or an empty string if no row differs.
- */
+/** Describes the first row that differs between the two services; an empty string if none. */
 function firstDifferentRow(deployed: ReplayedService, service: ReplayedService): string {
   const [before, after] = [deployed, service].map(({ state }) => state.tables.view(service.rules.tables.keys()));
   for (const [name, table] of Object.entries(after ?? {})) {

@@ -33,8 +33,7 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
       }
       return service.cluster.logPosition;
     };
-    // The replay continues past the requested position, up to the next stored hash. That hash shows whether this is the
-    // code that the cluster ran.
+    // Replay past the requested position to the next stored hash, which proves that the cluster ran this code.
     for (const entry of storedLog.entries(start.logPosition)) {
       shownPosition ??= entry.position > toPosition ? finish() : undefined;
       if (shownPosition !== undefined && recordedHashes.ackedPosition >= shownPosition) {
@@ -57,15 +56,12 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
   });
 }
 
-/**
- * Whether a call is shown. Consumers of topics make built-in calls all the time, so those calls, except for publishes,
- * are shown only if `names` lists them.
- */
+/** Whether a call is shown. Built-in calls other than publishes are noisy, so they are shown only if named. */
 function matchesFilter(name: string, names: readonly string[]): boolean {
   return names.length > 0 ? names.includes(name) : !name.startsWith('aeron.') || name === 'aeron.publish';
 }
 
-/** Without names, it prints the number of rows of each table. */
+/** Prints the rows of the named tables. Without names, prints the row count of each table. */
 function printTables({ print }: ClusterToolContext, service: ReplayedService, names: readonly string[]): void {
   const { rules, state, cluster } = service;
   const tables = state.tables.view(rules.tables.keys());
@@ -88,9 +84,7 @@ function printTables({ print }: ClusterToolContext, service: ReplayedService, na
   }
 }
 
-/**
- * Wraps application data for JSON output, so that `formatJson` formats it. In that format, a bigint is always a string.
- */
+/** Wraps application data so that JSON output uses `formatJson`, where a bigint is always a string. */
 function plainData(info: object): object {
   return { toJSON: () => JSON.parse(formatJson(info)) };
 }
@@ -128,7 +122,7 @@ export function formatCall(past: PastCall): string {
   return [logPosition, new Date(timeMs).toISOString(), title, ...details.filter(Boolean)].join(' ');
 }
 
-/** JSON has neither big integers nor bytes. They become decimal and base64 strings. */
+/** Formats a value as JSON, with bigints as decimal strings and bytes as base64. */
 export function formatJson(value: unknown): string {
   return JSON.stringify(value ?? null, function (this: Record<string, unknown>, key, converted) {
     const each = this[key];
@@ -139,8 +133,7 @@ export function formatJson(value: unknown): string {
   });
 }
 
-// The code below checks that a replay gives the results that the cluster had. The log has no results. But each snapshot
-// has the hash of the results, and a member records the latest hash in a file.
+// A result hash of the replay that differs from the hash in a snapshot or in the member's results file.
 
 export interface HashMismatch {
   readonly text: string;
@@ -149,7 +142,7 @@ export interface HashMismatch {
 }
 
 export class RecordedHashes {
-  /** Up to here, the replay is known to have given the results that the cluster had. */
+  /** The position up to which the replay's results are verified. */
   ackedPosition: number;
   /** The hash of the results that the member stored last. A backup has none. */
   readonly #recorded: ReturnType<typeof newestRecord>;
@@ -165,7 +158,7 @@ export class RecordedHashes {
     this.#snapshots = new Map(starts.map((each) => [each.logPosition, each]));
   }
 
-  /** Call it after each entry. */
+  /** Compares the replay's hash with the one recorded for this position, if any. Call it after each entry. */
   async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<HashMismatch | undefined> {
     const snapshot = this.#snapshots.get(logPosition);
     const recorded =

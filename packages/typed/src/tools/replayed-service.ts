@@ -64,10 +64,7 @@ export async function importRules(call: ClusterToolContext, path: string): Promi
   return newest;
 }
 
-/**
- * Whether `other` is `rules` itself, or an earlier step in the chain of definitions that has led to `rules`. A module
- * may export such earlier steps too.
- */
+/** Whether `other` is `rules` itself or one of its predecessors, which a module may export too. */
 function follows(rules: Rules, other: Rules): boolean {
   if (rules.version > other.version) {
     return true;
@@ -95,8 +92,7 @@ export async function withServices<Result>(
     return service.start(rules, at);
   };
   const run = () => action(start);
-  // The service's module may have set up tracing. The replay runs in a span that is not recorded, so that past calls do
-  // not reach the collector again.
+  // Replay in an unsampled span, so that past calls are not exported again if the module has set up tracing.
   const tracer = hasContext() ? currentTracer() : undefined;
   try {
     return await (tracer?.startActiveSpan('replay', {}, parentOf(undefined, false), run) ?? run());
@@ -111,7 +107,7 @@ export async function withServices<Result>(
 export class ReplayedService {
   readonly state: ServiceState;
   readonly files: ReplayedFiles;
-  /** Stands in for the container. Timers and messages that the service requests are in the log already. */
+  /** A stub of the container. The timers and messages that the service requests are already in the log. */
   readonly cluster = {
     logPosition: 0,
     time: 0,
@@ -210,7 +206,7 @@ export class ReplayedService {
     return this;
   }
 
-  /** @returns the commands and timers of the entry. @throws AgentTerminationError if the code is missing a version. */
+  /** Applies an entry. @returns its commands and timers. @throws AgentTerminationError if a version is missing. */
   async apply(entry: StoredMessage): Promise<PastCall[]> {
     const { platform, signal } = this.#call;
     this.#calls = [];

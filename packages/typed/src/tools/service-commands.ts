@@ -41,11 +41,7 @@ export function holdFeatureLevel(call: ClusterToolContext, isHeld: boolean): Pro
   });
 }
 
-/**
- * Connects to the service, and runs `use`.
- *
- * @param method the client method that does the same as the command. The error names it if the tool can't authenticate.
- */
+/** Connects to the service, and runs `use`. `method` is the equivalent client method, for the error message. */
 function withService(call: ClusterToolContext, method: string, use: (calls: Calls) => Promise<void>): Promise<number> {
   const { platform, signal } = call;
   return withNode(call, async (node) => {

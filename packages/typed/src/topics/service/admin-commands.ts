@@ -41,8 +41,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     'aeron.revoke'({ topics }, grant) {
       const earlier = topics.grants.permissionsOf(grant.caller, grant.topics);
       const permissions = earlier.filter((permission) => !grant.permissions.includes(permission));
-      // Revoking nothing is an error, so that an operator who has mistyped a name does not believe that a permission is
-      // gone.
+      // Revoking nothing is an error, so that a mistyped name does not look like a successful revocation.
       if (permissions.length === earlier.length) {
         const details = `caller=${grant.caller} permissions=${grant.permissions} topics=${grant.topics}`;
         reject('INVALID_INPUT', `grant not found: ${details}. Specify it as aeron-topics grants shows it`);
@@ -106,7 +105,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     },
   };
 
-/** @throws Rejection INVALID_INPUT. */
+/** Checks that no other caller uses this caller's topics or consumers. @throws Rejection INVALID_INPUT. */
 function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
   const others = new Grants();
   for (const grant of grants.all().filter((each) => each.caller !== caller && each.permissions.includes('read'))) {
@@ -131,10 +130,7 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
   }
 }
 
-/**
- * Whether callers other than the owner use the topic. Reading leaves no trace, so read permission counts as use. A
- * topic that a member has created counts as used by all callers.
- */
+/** Whether other callers use the topic. Read permission counts as use, and a member's topic always counts as used. */
 function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   const isOther = (caller: string): boolean => caller !== topic.owner;
   const consumers = Array.from(topic.consumers.values(), ({ owner }) => owner);
@@ -146,11 +142,7 @@ function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   return isGrantedToOthers || topic.isOwnerMember || topic.hasOtherPublishers || users.some(isOther);
 }
 
-/**
- * Removes the caller from all grants and ACLs, so that a later key with the same name inherits no permissions.
- *
- * @returns the number of deleted grants.
- */
+/** Removes the caller from all grants and ACLs, so that a reused name inherits nothing. @returns the grant count. */
 function revokeAllPermissions(topics: Topics, caller: string): number {
   const grants = topics.grants.of(caller);
   for (const grant of grants) {
@@ -183,10 +175,7 @@ function deleteOwned(topics: Topics, caller: string, owned: readonly Topic[], no
   }
 }
 
-/**
- * Removes the caller from the topics that remain. Its messages stay in them, but no longer count against its quota. Its
- * workers lose their in-flight messages.
- */
+/** Detaches the caller from the remaining topics: evicts its workers, and moves its messages off its quota. */
 function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: string, newOwner: string | null): void {
   const { state, topics } = call;
   state.keys.transferIds(caller, newOwner ?? '');

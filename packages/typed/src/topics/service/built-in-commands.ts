@@ -50,7 +50,7 @@ export function applyBuiltIn(
   return execution.outcome.code === null ? execution : { hasRun, ...execution };
 }
 
-/** Runs only the checks of a command, on the leader alone. */
+/** Runs only the checks of a command, on the leader, before the command enters the log. */
 export function checkBuiltIn(
   dependencies: TopicDependencies,
   session: ClientSession,
@@ -76,11 +76,7 @@ export function checkRequest(
   });
 }
 
-/**
- * Runs the checks of a built-in command, and returns the function that makes its change.
- *
- * @param isInLog false for validation before the log, where only the checks run.
- */
+/** Runs the checks of a built-in command, and returns the function that applies its change. */
 export function prepare<Name extends BuiltInCommand>(
   dependencies: TopicDependencies,
   session: ClientSession,

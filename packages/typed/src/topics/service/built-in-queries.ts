@@ -33,10 +33,7 @@ const MAX_PAGE_COUNT = 100;
 /** The result of a handler whose response is deferred. */
 const WAITS = Symbol('waits');
 
-/**
- * The session that sent a query, and where the query can wait. On the leader, it waits in `readers`. At a standby, the
- * container keeps the query, and runs it again after the next entry.
- */
+/** A query's session, and where it waits: in `readers` on the leader, or in the container on a standby. */
 export type QueryOrigin = { readonly session: ClientSession } & (
   | { readonly at: 'leader'; readonly readers: WaitingReaders; readonly requestId: number }
   | { readonly at: 'standby'; readonly query: StandbyQuery }
@@ -118,7 +115,7 @@ const HANDLERS: QueryHandlers = {
       call: 'aeron.read',
       from: topics.readerOf(topic).locate(from === 'last' ? 'now' : from, consumer),
       maxBytes,
-      // The filter keeps only the event names that the service declares, so that a waiting reader takes little memory.
+      // Keep only the event names that the service declares, which bounds the memory of a waiting reader.
       only: only && [...dependencies.executor.rules.events.keys()].filter((each) => only.includes(each)),
       consumer,
       epoch,
@@ -176,7 +173,7 @@ const HANDLERS: QueryHandlers = {
   },
 };
 
-/** @returns undefined if the query waits, and its response is deferred. */
+/** Responds to a built-in query. @returns undefined if the response is deferred. */
 export function respondToBuiltIn<Name extends BuiltInQuery>(
   dependencies: TopicDependencies,
   origin: QueryOrigin,
@@ -193,9 +190,8 @@ export function respondToBuiltIn<Name extends BuiltInQuery>(
 }
 
 /**
- * Whether a query at a standby should wait instead of being rejected. The client may have learned of a topic, an offset
- * or a grant from the leader, while the standby does not have it yet. So the standby rejects the query only once its
- * state is newer than the query.
+ * Whether a query on a standby should wait instead of failing, because the standby may not have a topic, offset or
+ * grant yet that the client knows from the leader. It fails only once the standby's state is newer than the query.
  */
 function mayCatchUp(origin: QueryOrigin): boolean {
   return origin.at === 'standby' && origin.query.ageMs > 0 && origin.query.mayWait;
@@ -223,11 +219,7 @@ function rejectConsumer(): never {
   return reject('READ_ONLY', 'a standby does not serve named consumers');
 }
 
-/**
- * Returns one page of rows: those whose names come after `after`, sorted by name.
- *
- * @param describe builds the row for an item, or returns undefined to leave the item out.
- */
+/** Returns one page of rows after the name `after`, sorted by name. `describe` returns undefined to omit an item. */
 function pageOf<Item, Row>(
   items: ReadonlyMap<string, Item>,
   { after, maxBytes }: CallInput<'aeron.topics'>,

@@ -22,18 +22,13 @@ export interface CommandCall<Name extends BuiltInCommand> {
   readonly topics: Topics;
   readonly rules: EffectiveRules;
   readonly entryContext: EntryTime;
-  /**
-   * Checks that a resource has capacity. It accepts only the resources that the command's row lists in `grows`.
-   *
-   * @throws Rejection LIMIT_REACHED.
-   */
+  /** Checks the quota of a resource listed in the command's `grows`. @throws Rejection LIMIT_REACHED. */
   readonly requireCapacity: (resource: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
 }
 
 /**
- * The handlers of built-in commands. A handler runs its checks without changing anything, and returns a function that
- * makes the change. Validation runs only the checks. So it can reject a command before the log, exactly as the checks
- * would in the log.
+ * The handlers of built-in commands. Each runs its checks without side effects, and returns a function that applies the
+ * change. So validation before the log can run exactly the same checks.
  */
 export type CommandHandlers<Names extends BuiltInCommand> = {
   readonly [Name in Names]: (call: CommandCall<Name>, input: CallInput<Name>) => () => CallResult<Name>;

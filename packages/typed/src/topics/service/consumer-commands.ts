@@ -95,8 +95,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       const earlierError = offset === consumer.offset ? consumer.lastError : null;
       consumer.lastError = error === null ? earlierError : wellFormed(error);
       consumer.offset = offset;
-      // An instance that has reconnected with a new session keeps the consumer's name, unless another instance has
-      // taken it meanwhile.
+      // Bind the consumer to the current session, so that an instance that has reconnected stays the active one.
       topics.sessions.assign(consumer, isLast ? null : sessionId);
       consumer.origin = isLast ? null : consumer.origin;
       topics.onProgress(topic, entryContext.nowMs);
@@ -112,8 +111,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     }
     requireWithin(topic, offset);
     return () => {
-      // The offset goes into `lateOffset` instead of moving the consumer. Retention ignores `lateOffset`, so it keeps
-      // the earlier messages, which the active instance may still need.
+      // Store the offset in `lateOffset`, which retention ignores, since the active instance may need earlier messages.
       if (epoch >= consumer.firstEpoch && epoch <= consumer.epoch) {
         consumer.lateOffset = Math.max(consumer.lateOffset, offset);
       }
@@ -174,8 +172,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.finish'(call, { topic, consumer: name, lease, id, outputs }) {
     const { topics, guard, entryContext } = call;
     const consumer = sharedConsumerOf(topics.get(topic), name);
-    // All outputs are checked before any is stored. So two outputs must not share a topic, or the second check would
-    // miss the first output.
+    // Outputs must have distinct topics: all are checked before any is stored, so one check can't see another output.
     if (new Set(outputs.map((output) => output.topic)).size < outputs.length) {
       reject('INVALID_INPUT', `two outputs name the same topic: topic=${topic} consumer=${name} id=${id}`);
     }
@@ -263,7 +260,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
 
 type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'hasOtherUsers' | 'evicted' | 'offset'>;
 
-/** @throws Rejection LIMIT_REACHED or UNKNOWN_CONSUMER, and what `offsetOf` throws. */
+/** Checks the quotas and the start position for a new consumer. @throws Rejection. */
 function checkNewConsumer(
   { guard, topics, requireCapacity }: Omit<CommandCall<'aeron.acquire'>, 'state'>,
   topic: Topic,
@@ -325,11 +322,7 @@ function newSingleConsumer(info: NewConsumer, firstEpoch: number): SingleConsume
   };
 }
 
-/**
- * Limits the total number of ids in the lists of a report, because each id costs a binary search.
- *
- * @throws Rejection INVALID_INPUT.
- */
+/** Limits the number of ids in a report, because each costs a binary search. @throws Rejection INVALID_INPUT. */
 function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']): void {
   const count = lists.reduce((sum, { ids }) => sum + ids.length, 0);
   if (count > MAX_TAKE_COUNT) {
@@ -340,12 +333,7 @@ function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']
   }
 }
 
-/**
- * Rejects output records that have a message id. Storing an id can fail for lack of memory. If that happened after an
- * earlier output had been stored, the command would not be atomic.
- *
- * @throws Rejection INVALID_INPUT.
- */
+/** Rejects outputs with a message id. Storing an id can fail midway, which would break the command's atomicity. */
 function requireNoIds(records: Uint8Array): void {
   for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
     if (rawIdOf(records, start) !== undefined) {
@@ -357,10 +345,7 @@ function requireNoIds(records: Uint8Array): void {
   }
 }
 
-/**
- * Call it when a consumer is reset or dropped. The redriven dead letters that are not done then count as dead letters
- * again.
- */
+/** Turns unfinished redriven messages back into dead letters. Call it when a consumer is reset or dropped. */
 function keepRedriven(consumer: SharedConsumer): void {
   const { dead } = consumer;
   consumer.deadOffset = dead.doneOffset;

@@ -44,10 +44,7 @@ interface Subject {
 type RolePermission = 'none' | 'member' | 'admin';
 type PermissionOnTopic = Exclude<RequiredPermission, RolePermission>;
 
-/**
- * If a service declares the permission function `topics`, that function alone can give these permissions, without a
- * grant. This does not apply to a permission for which the topic has an ACL.
- */
+/** The permissions that a service's `topics` function can give without a grant, unless the topic has an ACL. */
 const SERVICE_GRANTED_PERMISSIONS: readonly TopicPermission[] = ['create', 'publish', 'read', 'consume'];
 const DEFAULT_PERMISSIONS =
   'For PERMISSIONS, use publish, read or read,consume, and add create if the caller creates the topic';
@@ -61,10 +58,7 @@ export class Guard {
   readonly #topics: Topics;
   readonly #isInLog: boolean;
 
-  /**
-   * @param isInLog false if the check runs on the leader alone. A permission function then can't use the values of a
-   * log entry, such as its time.
-   */
+  /** @param isInLog false for a leader-only check, in which permission functions can't use a log entry's time. */
   constructor({ executor, state }: TopicDependencies, session: ClientSession, isInLog: boolean) {
     this.caller = identityOf(session);
     this.isMember = isMember(session);
@@ -74,12 +68,7 @@ export class Guard {
     this.#isInLog = isInLog;
   }
 
-  /**
-   * Checks the input and the caller's permission, as the call's row in `BUILT_IN_CALLS` demands.
-   *
-   * @returns the input.
-   * @throws Rejection FORBIDDEN, INVALID_INPUT or UNKNOWN_TOPIC.
-   */
+  /** Validates the input and the permission of a call. @throws Rejection FORBIDDEN, INVALID_INPUT or UNKNOWN_TOPIC. */
   admit<Name extends BuiltInCommand | BuiltInQuery>(name: Name, input: unknown): CallInput<Name> {
     const problem = fieldProblemOf(BUILT_IN_CALLS[name].fields, input);
     if (problem !== undefined) {
@@ -90,10 +79,7 @@ export class Guard {
     return valid;
   }
 
-  /**
-   * Requires the permission that `BUILT_IN_CALLS` lists for the call. The call's input fields must already have been
-   * checked.
-   */
+  /** Requires the permission that `BUILT_IN_CALLS` lists for the call. The input must already be validated. */
   requirePermission(name: BuiltInName, { topic, consumer = null }: Subject = {}): void {
     const { permission } = BUILT_IN_CALLS[name];
     if (permission === 'none' || permission === 'member' || permission === 'admin') {
@@ -117,10 +103,7 @@ export class Guard {
     return this.#may('manage', nameOf(topic), null);
   }
 
-  /**
-   * Whether the caller may describe a consumer of a topic that it can read. Reading the events needs no grant, so a
-   * consumer of the events is shown only to the callers that may use it.
-   */
+  /** Whether the caller may describe a consumer of a readable topic. An event consumer is visible only to its users. */
   mayDescribeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
   }
@@ -176,9 +159,7 @@ export class Guard {
     return permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
   }
 
-  /**
-   * Whether the caller has the key of a backup or a standby. Such a caller may change nothing, whatever it was granted.
-   */
+  /** Whether the caller has a backup or standby key, which is read-only regardless of grants. */
   #isReplica(): boolean {
     return this.#session.keyRole === 'replica';
   }
@@ -208,7 +189,7 @@ export class Guard {
     );
   }
 
-  /** @returns alternative sets of permissions. The caller needs all of one set. The first set is the usual one. */
+  /** Returns the alternative permission sets for an action, the usual one first. The caller needs one complete set. */
   #permissionSetsOf(
     permission: PermissionOnTopic,
     name: TopicName,
@@ -257,8 +238,7 @@ export class Guard {
   }
 
   /**
-   * Whether the caller might be allowed to see at least one event. A permission for a specific event needs that event's
-   * data. So this method assumes that such a permission passes, and the filter checks it later for each event.
+   * Whether the caller might see any event. Per-event permissions are assumed to pass; the filter checks them later.
    */
   #maySeeAnyEvent(): boolean {
     const { events, permissions } = this.#host.rules;
@@ -270,9 +250,8 @@ export class Guard {
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
-    // A caller needs no permission for its own consumer, with two exceptions. With `whenEventsFull: 'reject'`, a
-    // consumer that is behind can make the commands of other callers fail. And a service without events has nothing to
-    // consume.
+    // A caller needs no permission for its own event consumer, unless the service has no events, or a lagging consumer
+    // could fail other callers' commands (`whenEventsFull: 'reject'`).
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
     return (
       (!this.#isReplica() && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')
@@ -299,8 +278,7 @@ export class Guard {
       return isOpened;
     }
     const list = topic.settings.access[permission];
-    // A topic that a member has created belongs to the members. A client is not its owner, even if it has the same name
-    // as that member, or if both have no name.
+    // A topic that a member created belongs to the members, even if a client has the same name or no name.
     const isOwner = topic.owner === this.caller && !rootOf(topic).isOwnerMember;
     return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isOpened);
   }
@@ -325,10 +303,7 @@ export class Guard {
     return reject('FORBIDDEN', `permission denied: ${details}. ${this.#adviceFor(permission, name, consumer)}`);
   }
 
-  /**
-   * Returns the advice for a rejection. The advice must not reveal whether a topic or a consumer exists that the caller
-   * may not see.
-   */
+  /** Returns the advice for a rejection, without revealing topics or consumers that the caller may not see. */
   #adviceFor(permission: PermissionOnTopic, name: TopicName, consumer: string | null): string {
     const { rootName } = name;
     const [way] = this.#permissionSetsOf(permission, name, consumer);
@@ -369,8 +344,7 @@ function nameOf(topic: Topic): TopicName {
 }
 
 /**
- * The consumers that a call affects. A call about dead letters also affects the consumer that they came from, because
- * they count against the quota of that consumer's owner.
+ * The consumers that a call affects. A call on dead letters also affects their source consumer, which pays for them.
  */
 function consumersAffectedBy({ rootName, deadLettersOf }: TopicName, consumer: string | null) {
   const topic = deadLettersOf === undefined ? rootName : deadLetterTopicOf(rootName, deadLettersOf);

@@ -86,8 +86,8 @@ function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
 }
 
 /**
- * Lists the oldest messages of a shared consumer. It prefers messages that are first in their key and not delayed.
- * Otherwise one key's long queue, or many delayed messages, would hide what the other keys wait for.
+ * Lists the oldest messages of a shared consumer. It prefers the first undelayed message of each key, so that one key's
+ * backlog does not hide the others.
  */
 function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number): Listed[] {
   const { dead, deadOffset, messageIndex } = consumer;

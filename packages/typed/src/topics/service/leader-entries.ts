@@ -30,17 +30,11 @@ import type { TopicDependencies } from './topic-host.ts';
 
 const LEADER_ENTRY = 'leader';
 const MAX_LEADER_ENTRY_LENGTH = 128 * 1024;
-/**
- * Upper bounds for the encoded fields of a leader entry, and of one part of a dead letter, without the bytes that they
- * carry.
- */
+/** Upper bounds for the encoded overhead of a leader entry, and of one dead-letter part. */
 const LEADER_ENTRY_FIELDS_LENGTH = 1500;
 const DEAD_LETTER_FIELDS_LENGTH = 128;
 const MAX_DEAD_LETTER_COUNT = 128;
-/**
- * With the default settings, one leader entry describes about this many messages. If a consumer has a larger backlog,
- * the leader offers several leader entries together.
- */
+/** The approximate number of messages that one leader entry describes. A larger backlog takes several entries. */
 const LEADER_ENTRY_ROW_COUNT = 700;
 const MAX_LEADING_COUNT = 7;
 
@@ -49,9 +43,8 @@ interface LeaderReads extends Partial<WorkReads> {
 }
 
 /**
- * The message of a leader entry. `leaderReads` is what the leader has read. It is null in the copy that a follower
- * offers, which reaches the log if that follower becomes the leader. If `isLeading` is true, the entry has only a part
- * of a message index, and another leader entry follows it.
+ * A leader entry. The third element holds the leader's reads, and is null in the copy that a follower offers, which is
+ * logged only if that follower becomes leader. `isLeading` means that another part of the same entry follows.
  */
 type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, findings: object | null, isLeading: boolean];
 
@@ -86,16 +79,12 @@ const LEADER_READS = storedCodec<LeaderReads>({
   ],
 });
 
-/**
- * Whether a message is a leader entry.
- *
- * @param message must come from a service, so that no client can forge a leader entry.
- */
+/** Whether a message is a leader entry. Pass only messages from a service, so that clients can't forge one. */
 export function isLeaderEntry(message: unknown): message is LeaderEntry {
   return Array.isArray(message) && message[0] === LEADER_ENTRY;
 }
 
-/** Offers the leader entries that are due. Call it at the end of each log entry during which any have become due. */
+/** Offers the leader entries that are due. Call it at the end of each log entry that made any due. */
 export function offerLeaderEntries({ cluster, executor, state: { topics }, time }: TopicDependencies): void {
   for (const subject of topics.leaderEntries.due.splice(0)) {
     // All members must offer the same number of leader entries, so that number depends only on the replicated state.
@@ -137,8 +126,8 @@ export function onLeaderEntry(
     const work = new SharedWork({ state, entryContext, rules }, consumer);
     const mayReadOn = work.onLeaderEntry({ messageIndex, deadLetters });
     if (!isLeading) {
-      // A large dead letter arrives in parts, over several leader entries. Until it is complete, its consumer keeps its
-      // position in the queue for leader entries. So only a few consumers hold partial dead letters in memory.
+      // A large dead letter arrives over several leader entries. Its consumer keeps its queue position until the last
+      // part, so that only a few consumers hold partial dead letters in memory.
       topics.leaderEntries.onLeaderEntry(subject, consumer.deadLetter !== null && consumer.owner === subject.owner);
       work.serve(mayReadOn);
     }

@@ -25,8 +25,7 @@ import type { TopicReader } from '../store/topic-reader.ts';
 import type { RecordFilter } from './guard.ts';
 
 /**
- * The maximum message length of a stream with the minimum term length. This limit is assumed while a new leader is
- * still opening its stream to a client.
+ * The maximum message length at the minimum term length, assumed while a new leader is still connecting to a client.
  */
 const MIN_MESSAGE_LIMIT = 8 * 1024;
 /** The maximum number of records, and of bytes, that one read skips because of its filter. */
@@ -99,10 +98,7 @@ export function readFrom(
   return { batches, start, next };
 }
 
-/**
- * Returns the offset after the records from `first` on that fit into `capacity` bytes. It always includes at least one
- * record.
- */
+/** Returns the end offset of the records from `first` on that fit into `capacity` bytes, but at least one record. */
 function endWithin(batch: Batch, first: number, capacity: number): number {
   const limit = batch.startOf(first) + capacity;
   let end = batch.records.length <= limit ? batch.nextOffset : first + 1;
@@ -112,11 +108,7 @@ function endWithin(batch: Batch, first: number, capacity: number): number {
   return end;
 }
 
-/**
- * Returns the newest message that passes the filter.
- *
- * @throws Rejection LIMIT_REACHED if the filter rejects too many messages.
- */
+/** Returns the newest message that passes the filter. @throws Rejection LIMIT_REACHED after too many skips. */
 function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
   const { log, name } = reader.topic;
   const next = log.end;
@@ -145,10 +137,7 @@ function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined):
   return { batches: [], start: next, next };
 }
 
-/**
- * Returns the offset, the time and the record of a message. For a redriven dead letter, the offset and the time are
- * those of the original message.
- */
+/** Returns a message's offset, time and record. A redriven dead letter reports its original offset and time. */
 export function originOf(batch: Batch, { offset, isRedriven }: Pick<MessageLocation, 'offset' | 'isRedriven'>) {
   const record = batch.recordAt(offset);
   if (!isRedriven) {
@@ -178,8 +167,8 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
     );
     nextOffset = span.nextOffset;
   }
-  // Corruption beyond the limit is normally left to the next step, which starts at its offset. A corrupt index covers
-  // no offsets, so the next step would miss it. It is therefore reported now, even beyond the limit.
+  // Corruption beyond the limit is normally left to the next step. A corrupt index covers no offsets, so the next step
+  // would miss it: report it now.
   const count = corruption[MAX_CORRUPTION_COUNT]?.firstOffset === nextOffset ? corruption.length : MAX_CORRUPTION_COUNT;
   return {
     corruption: corruption.slice(0, count),

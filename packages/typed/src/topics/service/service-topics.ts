@@ -12,8 +12,8 @@ import type { TopicHost } from './topic-host.ts';
 import { declaredEncodingOf, setEncoding } from './topic-settings.ts';
 
 /**
- * Creates those topics that the service declares and that are missing. So a handler always finds its topic, and no
- * client can take the topic's name. Call it whenever such a topic may have been deleted.
+ * Creates the missing topics that the service declares, so that handlers always find them and clients can't take their
+ * names. Call it whenever such a topic may have been deleted.
  */
 export function createServiceTopics(topics: Topics, { rules, entryContext }: TopicHost): void {
   for (const name of rules.publishes.keys()) {
@@ -51,10 +51,7 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
   }
 }
 
-/**
- * Builds the record for a `publish` in a handler. It accepts no message id, because the handler runs only once and so
- * makes no duplicates.
- */
+/** Builds the record for a handler's `publish`. It needs no message id, because a handler runs only once. */
 export function serviceRecordOf(rules: Rules, topic: string, value: unknown, options: object = {}): Uint8Array {
   const schema = rules.publishes.get(topic);
   if (schema === undefined) {

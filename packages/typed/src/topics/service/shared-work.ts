@@ -22,19 +22,16 @@ import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-/**
- * The units of work for checking one message, and for reading one span, which is the part of a topic's file that is
- * read as a whole. One log entry does at most about `WORK_LIMIT` units.
- */
+/** The work units for checking one message, for reading one span (a topic file's read unit), and per log entry. */
 const MESSAGE_WORK = 16;
 const SPAN_WORK = 4096;
 const WORK_LIMIT = 128 * SPAN_WORK;
 /**
- * Redriven dead letters that fail again may exceed a full quota by this factor. The old copies are freed only when all
- * redriven dead letters are done. So a single one without space for its new copy would keep them all from being freed.
+ * The factor by which redriven dead letters that fail again may exceed a full quota. Their old copies are freed only
+ * when all are done, so one that does not fit would otherwise block that forever.
  */
 const REDRIVE_ALLOWANCE = 1.2;
-/** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
+/** The leader's read-ahead in bytes, small enough that its cache still has the messages when workers take them. */
 export const AHEAD_LENGTH = 4 * 1024 ** 2;
 
 /** Where the next messages of a consumer come from. Redriven dead letters come first. */
@@ -97,21 +94,20 @@ export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySub
 }
 
 /**
- * Call it at the end of each entry that left something in `dueWork`. This is the only place where messages are
- * dispatched, so the entry that publishes a message also assigns it.
+ * Dispatches messages for all consumers in `dueWork`. Call it at the end of each entry, so that the entry that
+ * publishes a message also assigns it to a worker.
  */
 export function serveWorkers({ executor: { entryContext, rules }, state }: TopicDependencies): void {
   const { dueWork } = state.topics;
   const fraction = 1 / dueWork.size;
-  // The set can grow during this loop. A consumer's progress can let retention delete messages, which makes consumers
-  // due again.
+  // The set can grow during this loop, because progress can trigger retention, which makes consumers due again.
   for (const consumer of dueWork) {
     dueWork.delete(consumer);
     new SharedWork({ state, entryContext, rules }, consumer, fraction).serve();
   }
 }
 
-/** What one entry of the log does with one shared consumer. */
+/** Applies one log entry's work to one shared consumer. */
 export class SharedWork implements MessageSource {
   readonly nowMs: number;
   unseenCount = 0;
@@ -124,7 +120,7 @@ export class SharedWork implements MessageSource {
   readonly #workEnd: number;
   readonly #deadLetterDiskBytes: number;
   #source: Source;
-  /** The average number of spans for each message of the topic. */
+  /** The topic's average message size, as a fraction of a span. */
   readonly #spanRatio: number;
 
   /** @param workFraction the fraction of one entry's work that this consumer gets. */
@@ -152,10 +148,7 @@ export class SharedWork implements MessageSource {
     return { policy: consumer.policy, nowMs: this.nowMs, isMemoryLow: this.#topics.ownerUsage.isMemoryLow(consumer) };
   }
 
-  /**
-   * Applies the report of a worker. The worker need not be a known instance, because the report may come from a worker
-   * that was considered lost.
-   */
+  /** Applies a worker's report, even if that worker was already declared lost. */
   take(input: CallInput<'aeron.take'>, caller: string, sessionId: number): TakeResult {
     const { deliveries } = this.#consumer;
     const { workers, scalars } = deliveries;
@@ -166,8 +159,7 @@ export class SharedWork implements MessageSource {
     if (instance !== undefined) {
       workers.onTake(instance, input, sessionId, this.nowMs);
       if (instance.isStopping && instance.unreceived !== undefined) {
-        // `idsOf` is used, because it gives the same list on all members. `lease.ids` does not: it may still list
-        // messages that the lease has lost, except on a member that has since loaded a snapshot.
+        // Use `idsOf`, which is deterministic. `lease.ids` may hold stale ids, depending on when a snapshot was loaded.
         deliveries.giveBack(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
       }
       workers.refresh(instance);
@@ -177,8 +169,7 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Call it after a command has moved the consumer. It skips missing messages immediately, because the command's result
-   * depends on the new offset.
+   * Call it after a command has moved the consumer. It skips missing messages now, since the result needs the offset.
    */
   onMove(): void {
     this.#skipMissing();
@@ -186,11 +177,8 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Applies what the leader has read for this consumer. The consumer may have changed since then, so leader reads that
-   * no longer match are ignored.
-   *
-   * @returns false if the next message is corrupt, because asking the leader again immediately would loop forever. The
-   * next take asks again.
+   * Applies the leader's reads for this consumer, and ignores those that are outdated.
+   * @returns false if the next message is corrupt, so that the read is retried only at the next take.
    */
   onLeaderEntry({ messageIndex: described, deadLetters }: WorkReads): boolean {
     const consumer = this.#consumer;
@@ -254,8 +242,7 @@ export class SharedWork implements MessageSource {
       dispatch(deliveries, this);
       this.#skipMissing();
     }
-    // The timer is set only if a worker has capacity, because the end of a wait changes nothing otherwise. The next
-    // take checks the waits again.
+    // Set the timer only if a worker has capacity. Otherwise the next take checks the delays again.
     for (const { dueMs } of workers.open.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
       this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
     }
@@ -307,8 +294,7 @@ export class SharedWork implements MessageSource {
     if (isStored(storingTopic, offset[row])) {
       return true;
     }
-    // A message that retention has deleted counts as expired. In the other cases, the dead letters were deleted, or an
-    // operator accepted the message's loss.
+    // A message that retention deleted counts as expired. One that an operator deleted or declared lost does not.
     if (
       (storingTopic === this.#topic || inheritedAgeOf(storingTopic) !== null) &&
       offset[row] < storingTopic.log.firstOffset
@@ -335,17 +321,13 @@ export class SharedWork implements MessageSource {
 
   onLease({ number, instance, ids, untilMs }: Lease, spanCount: number): void {
     const { scalars } = this.#topics;
-    // The lease goes into the hash of the results, so that the members can compare it. They can't compare the response
-    // that carries the lease to the worker, because only the leader builds that response.
+    // Add the lease to the result hash, because only the leader builds the response, so members can't compare that.
     scalars.resultHash = ids.reduce(mixHashWord, mixHashWord(mixHashWord(scalars.resultHash, number), instance.id));
     this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);
   }
 
-  /**
-   * Counts the next messages that are in the message index, have not been deleted, and fit into the consumer's memory
-   * quota.
-   */
+  /** Counts the next indexed messages that are not deleted and fit into the consumer's memory quota. */
   #findUnseen(): void {
     const consumer = this.#consumer;
     this.#source = sourceOf(consumer);
@@ -368,10 +350,7 @@ export class SharedWork implements MessageSource {
     consumer.deadLetterIndex.moveTo(consumer.deadOffset);
   }
 
-  /**
-   * Called when the redriven dead letters are done. They stay readable, unless they would take space that new dead
-   * letters need.
-   */
+  /** Called when all redriven dead letters are done. Deletes them only if the dead-letter quota is over half full. */
   #onDeadLettersDone(): void {
     const dead = this.#dead;
     const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskBytes);
@@ -380,12 +359,7 @@ export class SharedWork implements MessageSource {
     this.#topics.deleteBefore(dead, endOffset, this.nowMs);
   }
 
-  /**
-   * Finds the next message to store as a dead letter. Along the way, a pending dead letter that can't be stored now is
-   * removed, or is scheduled for redelivery.
-   *
-   * @returns the oldest pending dead letter that remains.
-   */
+  /** Returns the oldest pending dead letter that can be stored now. Earlier ones are dropped or rescheduled. */
   #nextDeadLetter(): PendingDeadLetter | undefined {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
@@ -433,8 +407,7 @@ export class SharedWork implements MessageSource {
 
   #canStoreDeadLetter({ isRedriven }: PendingDeadLetter): boolean {
     const dead = this.#dead;
-    // A redriven dead letter that fails again gets extra quota. It replaces its first copy, which can be deleted once
-    // all redriven dead letters are done.
+    // A redriven dead letter that fails again gets extra quota, because its old copy will be deleted later.
     const hasAllowance = isRedriven && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
     const limit = this.#deadLetterDiskBytes * (isRedriven ? REDRIVE_ALLOWANCE : 1);
     const isQuotaFull = this.#topics.ownerUsage.deadLetterBytes.isFull(dead.owner, limit);

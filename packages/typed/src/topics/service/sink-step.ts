@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a command that a sink sent. Such a command carries a step, which moves the sink's consumer past one message. The
- * step is an `aeron.commit`, with the permissions and the fencing of that call, and takes effect together with the
- * command. See docs/internals/typed-services.md#consumers.
+ * Runs a command from a sink, together with its step: an `aeron.commit` that moves the sink's consumer past one
+ * message. Both take effect atomically, with the commit's permissions and fencing. See
+ * docs/internals/typed-services.md#consumers.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -20,10 +20,7 @@ import type { TopicDependencies } from './topic-host.ts';
 
 const COMMIT = 'aeron.commit';
 
-/**
- * Runs the command if its message is the next one of its consumer. The consumer moves past the message if the command
- * succeeds, or if the service itself rejects it.
- */
+/** Runs the command if its message is next. The consumer advances on success, or on a rejection by the service. */
 export function applyStep(
   dependencies: TopicDependencies,
   session: ClientSession,
@@ -51,10 +48,7 @@ export function applyStep(
   return execution;
 }
 
-/**
- * Checks a command's step during validation. It does not check the order, because earlier steps may still be in flight
- * to the log.
- */
+/** Validates a command's step, but not its order, because earlier steps may not be in the log yet. */
 export function rejectionOfStep(
   dependencies: TopicDependencies,
   session: ClientSession,

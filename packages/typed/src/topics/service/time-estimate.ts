@@ -15,10 +15,7 @@ export class TimeEstimate {
     this.#cluster = cluster;
   }
 
-  /**
-   * The time of the last entry, plus the time that has elapsed since. This member's wall clock can only lower the
-   * result: an estimate that is too late would make a reader skip messages.
-   */
+  /** The last entry's time plus the time since, capped by the wall clock: a late estimate would skip messages. */
   get nowMs(): number {
     const { clock } = this.#cluster.aeron.platform;
     const advancedMs = this.#entryTimeMs + (elapsedNs(clock) - this.#appliedAtNs) / NS_PER_MS;

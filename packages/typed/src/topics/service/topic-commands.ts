@@ -72,7 +72,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
       } else {
         topics.delete(topic, nowMs);
       }
-      // This entry ends at `logPosition`, and a restore takes only whole entries.
+      // Report a restore point just before this entry, which ends at `logPosition`.
       return { existedAtMs: nowMs - 1, logPosition: logPosition - 1 };
     };
   },
@@ -114,9 +114,8 @@ export function requireTopicCapacity(topics: Topics, topic: Topic, publisher: Pu
       `the topic is full of messages that a consumer has not yet processed: ${details}. ${advice}`,
     );
   }
-  // The quota is not checked while the topic exceeds `maxBytes`, because a publish may be needed to free space. After
-  // `maxBytes` was lowered, the newest segment alone can exceed it. That segment can be deleted only after a publish
-  // starts the next one.
+  // Skip the quota check while the topic exceeds `maxBytes`, because a publish may be needed to free space: after
+  // `maxBytes` is lowered, the newest segment can be deleted only once a publish starts the next one.
   if (!isBeyondSize(topic)) {
     requireCapacity('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
@@ -145,10 +144,7 @@ function changeSettings(
   };
 }
 
-/**
- * Creates or configures the topic of events when a version of the service is activated. The topic's settings come from
- * that version's limits.
- */
+/** Creates or configures the events topic from the limits of a newly activated service version. */
 export function configureEvents({ executor: { entryContext, rules }, state: { topics } }: TopicDependencies): void {
   const { eventDiskBytes, eventMaxAgeMs, whenEventsFull } = rules.limits;
   const settings = {
@@ -165,15 +161,12 @@ export function configureEvents({ executor: { entryContext, rules }, state: { to
 }
 
 /**
- * Removes the records whose ids are known already, and stores the new ids as idempotency keys.
- *
- * @throws Rejection LIMIT_REACHED, before it has stored any id.
+ * Removes records with known message ids, and stores the new ids. @throws Rejection LIMIT_REACHED, before any change.
  */
 function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, given: Buffer) {
   const { guard, state, rules, entryContext } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
-  // The store of idempotency keys keeps each entry for `keyTtlMs` after the entry's time. So the time is shifted, to
-  // keep a message id for the topic's `duplicateWindowMs` instead.
+  // Keys expire `keyTtlMs` after their time, so shift the time to make ids expire after `duplicateWindowMs`.
   const timeMs = entryContext.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
   const duplicates: { index: number; offset: number }[] = [];
   const parts: Buffer[] = [];

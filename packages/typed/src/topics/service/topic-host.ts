@@ -14,23 +14,17 @@ import type { TimeEstimate } from './time-estimate.ts';
 export interface PermissionCheck {
   readonly name: string;
   readonly value: unknown;
-  /** The result if the name has no permission of its own. */
+  /** The result if the service declares no permission with this name. */
   readonly fallback: boolean;
 }
 
-/**
- * One version of the service. In its methods, `isInLog` is false for a call that runs on the leader alone. Such a call
- * must not change the replicated state.
- */
+/** One version of the service. `isInLog` is false for leader-only calls, which must not change the replicated state. */
 export interface TopicHost {
   readonly rules: EffectiveRules;
   readonly entryContext: EntryTime;
   /** Runs a built-in call, and turns what it throws into its outcome. */
   runBuiltIn(isInLog: boolean, run: () => Execution): Execution;
-  /**
-   * Runs one of the service's permission functions, and returns whether it allows the call. That function gets a frozen
-   * copy of the check's value. Call this method only within `runBuiltIn`.
-   */
+  /** Evaluates a permission function of the service on a frozen copy of the value. Call it only within `runBuiltIn`. */
   allows(caller: string, check: PermissionCheck, isInLog: boolean): boolean;
   /** Whether a permission function denies the caller this command or query for any input. It runs on one member. */
   forbidsAnyInput(caller: string, name: string): boolean;
@@ -48,7 +42,7 @@ export interface TopicDependencies {
   readonly cluster: Cluster;
   readonly replies: Replies;
   readonly state: TopicState;
-  /** Only for queries and for the leader reads of a leader entry, because it differs between the members. */
+  /** Differs between members, so use it only for queries and for the leader's reads. */
   readonly time: TimeEstimate;
   /** The executor of the service's current version. */
   readonly executor: TopicHost;

@@ -22,8 +22,7 @@ type Changes = Partial<TopicSettings>;
 
 const MAX_ACCESS_LENGTH = 4096;
 /**
- * The settings for which a higher value keeps more data. If applications request different values, the highest wins, so
- * the order in which they start does not matter.
+ * The settings for which a higher value keeps more data. The highest declared value wins, regardless of start order.
  */
 const RETENTION_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
 
@@ -33,7 +32,7 @@ export function openedOf(guard: Guard, topic: Topic): OpenedTopic {
   return guard.mayManage(topic) ? { ...opened, setBy: topic.setBy } : opened;
 }
 
-/** @throws Rejection INVALID_INPUT. */
+/** Applies changes to a topic's settings. @throws Rejection INVALID_INPUT if the ACLs become too large. */
 export function merged(settings: TopicSettings, changes: Changes): TopicSettings {
   const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
   const { length } = encode(lists);
@@ -51,10 +50,7 @@ export function withOrigin(
   return { ...setBy, ...Object.fromEntries(settingEntriesOf(changes).map(([name]) => [name, origin])) };
 }
 
-/**
- * Returns the settings that an application declared and that the topic accepts. The topic accepts no limit that would
- * delete a message immediately, so merely starting an application never deletes messages.
- */
+/** Filters an application's declared settings. A limit that would delete messages immediately is ignored. */
 export function declaredChangesOf({ settings, setBy, log }: Topic, given: Changes, nowMs: number): Changes {
   const { access, ...others } = given;
   const amountOf = (value: unknown): number => (value === null ? Number.POSITIVE_INFINITY : Number(value));
@@ -76,9 +72,7 @@ export function declaredChangesOf({ settings, setBy, log }: Topic, given: Change
 }
 
 /**
- * @param records at least one, and valid.
- * @returns the encoding that the topic has after these records.
- * @throws Rejection INVALID_INPUT.
+ * Checks valid records against the topic's encoding. @returns the resulting encoding. @throws Rejection INVALID_INPUT.
  */
 export function requireEncoding({ name, settings }: Topic, records: Uint8Array): TopicEncoding {
   const encoding = settings.encoding ?? (isPackedAt(records, 0) ? 'values' : 'bytes');
@@ -100,7 +94,7 @@ export function setEncoding(topic: Topic, encoding: TopicEncoding): void {
   }
 }
 
-/** @returns undefined unless the handlers of the service publish to the topic. */
+/** The encoding that the service declares for a topic; undefined unless its handlers publish there. */
 export function declaredEncodingOf({ publishes }: Rules, topic: string): TopicEncoding | undefined {
   const schema = publishes.get(topic);
   return schema && (schema === 'bytes' ? 'bytes' : 'values');

@@ -15,10 +15,7 @@ const TIMER_INTERVAL_MS = 10;
 /** The maximum number of jobs per log entry. It is small, because each job may cost the leader a disk read. */
 const JOBS_PER_ENTRY = 32;
 
-/**
- * Runs the jobs that are due, the earliest first. If more jobs are due than one log entry may run, it picks them
- * round-robin by owner. Each job gets an equal share of the entry's work budget.
- */
+/** Runs the due jobs, earliest first and round-robin by owner. Each gets an equal share of the entry's work budget. */
 export function onTopicsTimer({ executor: { entryContext, rules }, state }: TopicDependencies): void {
   const { topics } = state;
   if ((topics.scalars.timeAheadUntilMs ?? Number.POSITIVE_INFINITY) <= entryContext.nowMs) {
@@ -42,10 +39,7 @@ export function onTopicsTimer({ executor: { entryContext, rules }, state }: Topi
   }
 }
 
-/**
- * Sets the one timer that all topics share, for the earliest time that any of them needs. Call this function at the end
- * of each log entry.
- */
+/** Schedules the timer that all topics share for the earliest deadline. Call it at the end of each log entry. */
 export function setTopicsTimer({ cluster, executor, replies, state: { topics } }: TopicDependencies): void {
   if (topics.wakeAtMs === Number.POSITIVE_INFINITY) {
     return;
@@ -59,7 +53,7 @@ export function setTopicsTimer({ cluster, executor, replies, state: { topics } }
   }
 }
 
-/** The topics and the shared consumers that wait for a time. */
+/** The topics and shared consumers that have a deadline. */
 function jobsOf({ all }: Topics): (Topic | SharedConsumer)[] {
   const jobs: (Topic | SharedConsumer)[] = [];
   for (const topic of all.values()) {

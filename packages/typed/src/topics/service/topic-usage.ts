@@ -7,15 +7,9 @@ import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/to
 import type { Topics } from '../store/topics.ts';
 import type { TopicState } from './topic-host.ts';
 
-/**
- * The maximum number of topics, and of consumers, that get metrics. It is limited because each sample takes a counter
- * of the media driver.
- */
+/** The maximum number of topics, and of consumers, with metrics. Each sample takes a media driver counter. */
 const MAX_REPORTED_COUNT = RESOURCES.consumerMetrics.limit;
-/**
- * Only consumers with at least this lag count against the limit for metrics. A consumer with a smaller lag is keeping
- * up, so its metrics are not needed.
- */
+/** The minimum lag at which a consumer counts against the metrics limit. Others are keeping up anyway. */
 const NOTABLE_LAG_COUNT = 1000;
 
 /** For each resource, the usage of the owner or the topic with the least free capacity. */
@@ -42,8 +36,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
       details: withFields`topic=${fullest.name}`,
     },
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
-    // This names the owner with the most lagging consumers. `pickRoundRobin` alternates between the owners, so the last
-    // item belongs to the owner that has the most.
+    // The owner with the most lagging consumers is the owner of the last item in round-robin order.
     consumerMetrics: {
       identity: pickRoundRobin(notable, notable.length).at(-1)?.owner,
       used: notable.length,
@@ -61,10 +54,7 @@ export function reportedTopics({ all }: Topics): Topic[] {
   );
 }
 
-/**
- * The consumers that get metrics. For each owner, the consumers with dead letters come first, and then those that are
- * furthest behind.
- */
+/** The consumers that get metrics. Per owner, those with dead letters come first, then those with the most lag. */
 export function reportedConsumers(topics: Topics): { readonly topic: Topic; readonly consumer: Consumer }[] {
   return pickRoundRobin(
     rankedConsumers(topics).sort((a, b) => b.rank - a.rank),
@@ -83,10 +73,7 @@ function rankedConsumers({ all }: Topics) {
     );
 }
 
-/**
- * Estimates the bytes of events that the slowest consumer has not read. It assumes that all events have the same
- * length.
- */
+/** Estimates the bytes of events that the slowest consumer has not read, from the average event size. */
 function eventUsage({ log, consumers }: Topic, limit: number): Usage {
   const [slowest] = [...consumers.values()].sort((a, b) => a.offset - b.offset);
   if (slowest === undefined || log.isEmpty) {

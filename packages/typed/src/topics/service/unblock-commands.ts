@@ -12,16 +12,12 @@ import { CONSUMER_COMMANDS } from './consumer-commands.ts';
 import { SharedWork } from './shared-work.ts';
 
 /**
- * Limits and costs of `aeron.retryNow`: the maximum number of waits that one log entry ends, the work for ending one
- * wait, and how many rows can be scanned for one unit of work.
+ * For `aeron.retryNow`: the maximum messages per log entry, the work per message, and the rows scanned per work unit.
  */
 const MAX_RETRY_COUNT = 10_000;
 const RETRY_WORK = 16;
 const ROWS_PER_WORK = 4;
-/**
- * How many evicted instances a consumer remembers. A few suffice, because an instance learns of its eviction with its
- * next call.
- */
+/** How many evicted instances a consumer remembers. A few suffice, since each finds out with its next call. */
 const MAX_EVICTED_COUNT = 16;
 /** How many ranges of skipped offsets a consumer remembers. A range matters until a checkpoint is stored after it. */
 const MAX_SKIPPED_COUNT = 16;
@@ -74,7 +70,8 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
       return () => {
         const { initialOffset, skipped } = consumer;
         reset();
-        // An application that stores its own checkpoint may start before the message, and must miss no other one.
+        // Keep the initial offset and record the skip, because an application's own checkpoint may lie before the
+        // message.
         if (consumer.hasOwnCheckpoint) {
           Object.assign(consumer, { initialOffset, skipped: withOffset(skipped, offset) });
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The queries that wait on the leader: reads at the end of a topic, and instances that wait for a name or for work.
- * None of this is replicated. After a failover, the clients send their queries to the next leader.
+ * The long polls on the leader: reads at the end of a topic, and consumer instances that wait to become active or to
+ * get work. None of this is replicated, so after a failover the clients resend their queries.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -37,17 +37,14 @@ import { mayHaveResponse, type WorkerWait, workerResponseOf } from './worker-res
 
 const MAX_REQUESTS_PER_READER = 8;
 /**
- * The maximum number of bytes that one log entry sends to the waiting reads of one caller. The caller's other reads get
- * an empty response, so the client sends them again, and they pass through admission.
+ * The maximum bytes sent to one caller's waiting reads per log entry. Its other reads get an empty response, so they
+ * are resent and pass through admission control.
  */
 const SERVED_LENGTH = 4 * 1024 ** 2;
 const SERVED_READ_LENGTH = 16 * 1024;
-/**
- * The cost of decoding one event for a filter, expressed as bytes sent. It is charged even if the filter leaves the
- * event out.
- */
+/** The cost, in byte equivalents, of decoding one event for a filter, whether or not the event is sent. */
 const FILTERED_EVENT_LENGTH = 1024;
-/** Gateways get a reference in place of a further copy of more than this many bytes. */
+/** Above this many bytes, a gateway gets a reference instead of a second copy of the same messages. */
 const MAX_COPIED_LENGTH = 4096;
 const MAX_REFERENCE_COUNT = 32;
 const NO_RECORDS = new Uint8Array();
@@ -81,27 +78,29 @@ export interface WaitRequest {
   readonly topic: Topic;
 }
 
-/** One loop of a client that reads messages, or waits for a consumer's name or for work. */
+/**
+ * One long-poll loop of a client: it reads messages, waits to become a consumer's active instance, or waits for work.
+ */
 interface Reader {
   readonly id: number;
   readonly session: ClientSession;
   readonly topic: Topic;
   readonly wait: ReadWait | ConsumerWait | LeaseWait;
-  /** The ids of the requests that wait, oldest first. */
+  /** The ids of the pending requests, oldest first. */
   readonly requestIds: number[];
   /** The approximate cost of the reader's responses so far, in bytes. */
   servedLength: number;
   isWoken: boolean;
 }
 
-/** The readers of a topic that wait for the same thing, the longest waiting first. */
+/** The readers of a topic that wait for the same condition, oldest first. */
 interface Group {
   /** The wait of the group's first reader. */
   readonly wait: Reader['wait'];
   /** The state when the group was last checked. */
   seen: WaitInfo;
   readonly readers: Set<Reader>;
-  /** The consumer for whose name or work the group waits. */
+  /** The consumer that the group waits on. */
   consumer: Consumer | undefined;
 }
 
@@ -110,7 +109,7 @@ interface WaitInfo {
   readonly nextOffset: number;
   readonly settings: TopicSettings;
   readonly permissionChangeCount: number;
-  /** The epoch of the instance that holds the consumer's name. */
+  /** The epoch of the consumer's active instance. */
   readonly epoch: number | undefined;
 }
 
@@ -121,15 +120,11 @@ interface Audience
     Pick<Topic, 'owner'> {
   readonly id: number;
   readonly hasSameVisibility: boolean;
-  /** The first record batch, without its records, of each of the latest large responses to gateways. */
+  /** The references for recent large responses to gateways: the first batch of each, without its records. */
   references?: readonly RecordBatch[];
 }
 
-/**
- * Runs a query with the permissions of its session.
- *
- * @returns undefined if `batch` returns undefined, which means that the query waits.
- */
+/** Runs a query with the permissions of its session. @returns undefined if the query must wait. */
 export function attemptQuery(
   dependencies: TopicDependencies,
   session: ClientSession,
@@ -149,7 +144,7 @@ export class WaitingReaders {
   readonly #dependencies: TopicDependencies;
   readonly #bySession = new Map<number, Map<number, Reader>>();
   readonly #waiting = new Map<Topic, Map<string, Group>>();
-  /** The groups that wait for a consumer: by the id of their worker, or under null if they wait for its name. */
+  /** The groups that wait on a consumer, by worker id. The key is null for instances that wait to become active. */
   readonly #byConsumer = new WeakMap<Consumer, Multimap<number | null, Group>>();
   readonly #audiences = new WeakMap<Topic, Audience>();
   #lastAudienceId = 0;
@@ -158,12 +153,7 @@ export class WaitingReaders {
     this.#dependencies = dependencies;
   }
 
-  /**
-   * Responds to the request now or later.
-   *
-   * @param begin is called for the first request of a reader. Later ones continue that wait.
-   * @throws Rejection LIMIT_REACHED.
-   */
+  /** Adds a long-poll request. `begin` creates the wait for a new reader. @throws Rejection LIMIT_REACHED. */
   add({ session, requestId, readerId: id, topic }: WaitRequest, begin: () => Reader['wait']): void {
     const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
     let reader = readers.get(id);
@@ -187,8 +177,8 @@ export class WaitingReaders {
   }
 
   /**
-   * @returns the id of the topic's audience. The id changes whenever a caller may have lost its read permission, except
-   * where the service's code decides that permission.
+   * Returns the id of the topic's audience, which changes whenever a caller may have lost read permission. Permissions
+   * that the service's code decides are not covered.
    */
   audienceOf(guard: Guard, topic: Topic): number {
     const hasSameVisibility = guard.hasSameVisibility(topic);
@@ -212,7 +202,7 @@ export class WaitingReaders {
     this.#end(this.#bySession.get(session.id)?.get(readerId), undefined);
   }
 
-  /** Call it at the end of each entry. */
+  /** Serves the readers of the topics that changed. Call it at the end of each entry. */
   serveWaiting(): void {
     const { cluster, replies, state } = this.#dependencies;
     const { changed, ownerUsage } = state.topics;
@@ -235,15 +225,14 @@ export class WaitingReaders {
   }
 
   /**
-   * Ends the session's readers, and serves those that wait for what it held. Admission can't throttle a session close,
-   * so this checks no other reader. The memory that it frees is offered to workers after the next entry.
+   * Ends the session's readers, and serves only those that wait on its consumers, because admission control can't
+   * throttle session closes. Freed memory is offered to workers after the next entry.
    */
   onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
-    // Closing a session ends the credits of its workers. A worker may already be waiting in a new session, and must now
-    // be told to send a new credit.
+    // A session close resets its workers' credits. A worker that already waits in a new session must be told to renew.
     const { cluster, replies } = this.#dependencies;
     const groups = disconnected.flatMap(({ consumer, instance }) => [
       ...(this.#byConsumer.get(consumer)?.get(instance) ?? []),
@@ -300,10 +289,7 @@ export class WaitingReaders {
     }
   }
 
-  /**
-   * Serves the readers of a topic that has changed. It checks each group of readers only once, so many waits cost
-   * nothing while none of them can be served.
-   */
+  /** Serves the readers of a changed topic. It checks once per group, so idle readers cost almost nothing. */
   #serveTopic(topic: Topic, sent: CallerQuotas): void {
     const { topics } = this.#dependencies.state;
     const { nowMs } = this.#dependencies.executor.entryContext;
@@ -333,9 +319,8 @@ export class WaitingReaders {
       const { session, wait, servedLength } = reader;
       const identity = identityOf(session);
       if (sent.isFull(identity, SERVED_LENGTH)) {
-        // The caller has used up its share of the bytes that are sent after one log entry, so the wait ends with an
-        // empty response. A consumer's instance then requests the consumer's name or work again, and so learns what has
-        // changed.
+        // The caller has used its byte budget for this entry, so end the wait with an empty response. The client
+        // retries.
         const woken = wait.call === 'aeron.await' ? DONE : RETRY_TAKE;
         this.#end(reader, wait.call === 'aeron.read' ? emptyReadAt(wait.from) : woken);
       } else {
@@ -363,7 +348,7 @@ export class WaitingReaders {
     this.#stopWaiting(reader);
   }
 
-  /** @returns undefined if there is nothing to report. */
+  /** Builds the response for a waiting reader. @returns undefined if there is nothing to report yet. */
   #responseFor(guard: Guard, reader: Reader): Outcome | undefined {
     const { topics } = this.#dependencies.state;
     const { topic, wait } = reader;
@@ -397,8 +382,8 @@ export class WaitingReaders {
   }
 
   /**
-   * Where the service's code decides who reads, a gateway reads once for each caller. All but the first get a reference
-   * to large messages: a batch without records, which indicates that the caller may see all up to `next`. See
+   * Reads for a waiting reader. With per-caller permissions, a gateway reads once per caller, and all but the first get
+   * only a reference to large messages: a batch without records, which permits access up to `next`. See
    * docs/internals/typed-services.md#the-gateway.
    */
   #read(guard: Guard, reader: Reader, wait: ReadWait): Outcome {
@@ -411,8 +396,7 @@ export class WaitingReaders {
       return { code: null, result: READ_RESULT.pack({ batches: [reference], start, next: topic.log.end }) };
     }
     if (audience !== undefined && session.isCongested) {
-      // The gateway's session is congested, and a full queue would close it with all its clients. So send an empty
-      // response. The gateway retries once it has read that response.
+      // Send an empty response, because overflowing the gateway's congested session would disconnect all its clients.
       return emptyReadAt(start);
     }
     const { topics } = this.#dependencies.state;

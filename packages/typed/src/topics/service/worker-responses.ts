@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Builds the leader's response to a worker that waits. This code runs only on the responding member, so it may read
- * from that member's disk.
- */
+/** Builds the response to a waiting worker. This code runs only on the leader, so it may read from disk. */
 
 import type { ClientSession } from '@aeron/cluster';
 import {
@@ -31,7 +28,7 @@ export interface WorkerWait {
   readonly knowsLimit: boolean;
 }
 
-/** A quick test that reads no file. It is true whenever `workerResponseOf` would return a response. */
+/** A cheap precheck without file reads. It is true whenever `workerResponseOf` would return a response. */
 export function mayHaveResponse(topics: Topics, consumer: SharedConsumer, wait: WorkerWait, nowMs: number): boolean {
   const { deliveries } = consumer;
   const instance = deliveries.workers.find(wait.instance, wait.caller);
@@ -44,8 +41,7 @@ export function mayHaveResponse(topics: Topics, consumer: SharedConsumer, wait: 
 }
 
 /**
- * @returns undefined if there is nothing to report.
- * @throws Rejection MESSAGES_DELETED, and what `requireBatchAt` and the filter throw.
+ * Builds the response to a worker, or undefined if it must keep waiting. @throws Rejection, such as MESSAGES_DELETED.
  */
 export function workerResponseOf(
   topics: Topics,
@@ -72,9 +68,8 @@ export function workerResponseOf(
   if (!isStored(topic, messageIndex.offset)) {
     return received;
   }
-  // The consumer needs a leader entry about its next message. If that message is readable, wake the worker, whose next
-  // take requests the leader entry again. If it is corrupt, the worker gets an error, but only once all earlier
-  // messages are done.
+  // The next message is not indexed yet. If it is readable, wake the worker, whose next take requests a leader entry.
+  // If it is corrupt, fail, but only once all earlier messages are done.
   const reader = topics.readerOf(topic);
   return (
     (workers.inFlightCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) &&
@@ -83,8 +78,7 @@ export function workerResponseOf(
 }
 
 /**
- * Whether the worker should send a take now. That is so if a take would renew its credit, tell it something new, or
- * dispatch messages for which the last entry had no work budget left.
+ * Whether the worker should send a take now: to renew its credit, get a status update, or trigger a pending dispatch.
  */
 function needsTake(
   { ownerUsage }: Topics,
@@ -105,10 +99,7 @@ function needsTake(
   return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.freeLengthOf(consumer) >= ROW_LENGTH);
 }
 
-/**
- * Whether the worker has capacity for messages but can't get the next one. There are two causes. Either that message
- * has been deleted, or it is missing from the message index and no leader entry has been requested to add it.
- */
+/** Whether the worker has capacity, but its next message is deleted, or unindexed with no leader entry requested. */
 function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
   const { topic, messageIndex, endOffset } = sourceOf(consumer);
@@ -121,10 +112,7 @@ function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: 
   );
 }
 
-/**
- * Adds the records to a lease that the members have agreed on. The records end before the first message that can't be
- * read or sent.
- */
+/** Adds the records to a committed lease, up to the first message that can't be read or sent. */
 function withRecords(
   topics: Topics,
   { dead, deliveries, policy }: SharedConsumer,
@@ -144,8 +132,7 @@ function withRecords(
   let capacity = responseLengthOf(session);
   let batch: Batch | undefined;
   let reader = ofMessages;
-  // After a reset, the order within each key is unknown. So no record is sent: the worker gets all messages as unread,
-  // and releases them.
+  // After a reset the per-key order is unknown, so send no records. The worker releases all messages as unread.
   const count = deliveries.scalars.isReset ? 0 : ids.length;
   for (let index = 0; index < count; index++) {
     const row = table.find(ids[index] as number);
@@ -201,12 +188,7 @@ function withRecords(
   };
 }
 
-/**
- * Applies the filter to one record of a lease.
- *
- * @returns undefined if the filter throws for a record that is not the first. For the first record, the error is
- * rethrown.
- */
+/** Applies the filter to a record. If the filter throws, rethrows for the first record, and else returns undefined. */
 function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean | undefined {
   try {
     return filter(record);

@@ -30,7 +30,7 @@ export class ConsumerSessions {
     this.#index('delete', consumer);
   }
 
-  /** Assigns the name of a consumer to a session. Null frees the name. */
+  /** Makes a session the consumer's active session, or releases the consumer if `sessionId` is null. */
   assign(consumer: SingleConsumer, sessionId: number | null): void {
     if (consumer.sessionId !== sessionId) {
       this.#index('delete', consumer);
