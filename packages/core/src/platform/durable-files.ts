@@ -26,7 +26,7 @@ export function writeReplacement(files: Files, path: string, content: Uint8Array
   return `${path}.new`;
 }
 
-/** As `replaceFile`, without blocking. The caller continues only when the yielded sync is done. */
+/** Non-blocking `replaceFile`. The caller must wait for each yielded sync before it resumes the generator. */
 export function* replaceFileInBackground(files: Files, path: string, content: Uint8Array): Generator<FileSync, void> {
   files.write(`${path}.new`, content);
   yield startFileSync(files, `${path}.new`);
@@ -34,7 +34,7 @@ export function* replaceFileInBackground(files: Files, path: string, content: Ui
   yield files.startDirectorySync(parentDirectory(path));
 }
 
-/** Opens a file for one use, and closes it even if that fails. */
+/** Opens a file, passes it to `use`, and closes it even if `use` throws. */
 export function withOpenFile<Result>(
   files: Files,
   path: string,

@@ -12,7 +12,7 @@ export interface MapRange {
   readonly length: number;
 }
 
-/** @throws AeronError MAPPING if the range is empty, unaligned or not inside of the file. */
+/** Validates a range to map. @throws AeronError MAPPING if it is empty, unaligned or outside the file. */
 export function checkedMapRange(path: string, options: MapOptions, fileLength: number, pageSize: number): MapRange {
   const offset = options.offset ?? 0;
   const length = options.length ?? fileLength - offset;

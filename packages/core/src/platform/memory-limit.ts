@@ -2,8 +2,8 @@
 /** Divides the memory limit of a container. Files in `/dev/shm` count against it, however large that file system is. */
 
 /**
- * The fraction of the memory limit that shared memory may use. The rest is left for the heap, which may take up to half
- * of the limit. The state of a service fills less than half of that heap.
+ * The fraction of the memory limit that shared memory may use. The rest is left for the JavaScript heap, whose maximum
+ * size is half of the limit.
  */
 const SHARED_MEMORY_FRACTION = 2 / 5;
 
@@ -16,7 +16,7 @@ export interface MemoryLimit {
   readonly freeBytes: number;
 }
 
-/** The kernel's data about a cgroup. */
+/** A cgroup's memory limit and usage, as the kernel reports them. */
 export interface CgroupMemory {
   readonly limitBytes: number;
   /** The bytes that in-memory files use now. */
@@ -25,7 +25,7 @@ export interface CgroupMemory {
   readonly processBytes: number;
 }
 
-/** See `Files.memoryLimit`. */
+/** Computes how much of a cgroup's memory in-memory files may use. See `Files.memoryLimit`. */
 export function memoryLimitOf(cgroup: CgroupMemory | undefined): MemoryLimit | undefined {
   if (cgroup === undefined) {
     return undefined;
@@ -36,7 +36,7 @@ export function memoryLimitOf(cgroup: CgroupMemory | undefined): MemoryLimit | u
   return { limitBytes, allowedBytes, freeBytes };
 }
 
-/** See `Files.usableSpace`. @param freeBytes the free space of the file system. */
+/** Caps a file system's `freeBytes` at the memory that the cgroup still allows for in-memory files. */
 export function usableBytesOf(cgroup: CgroupMemory | undefined, freeBytes: number): number {
   return Math.min(freeBytes, memoryLimitOf(cgroup)?.freeBytes ?? freeBytes);
 }

@@ -59,7 +59,7 @@ export function hostConformance(name: string, make: MakeSubject): void {
   });
 }
 
-/** `localhost` must resolve to a loopback address, and names under `.invalid` must fail. */
+/** Tests DNS lookups. `localhost` must resolve to a loopback address, and names under `.invalid` must fail. */
 export function namesConformance(name: string, make: MakeSubject): void {
   describe(`names: ${name}`, () => {
     const test = withSubject(make);
@@ -92,11 +92,11 @@ export function namesConformance(name: string, make: MakeSubject): void {
   });
 }
 
-/** The modules of the threads of this suite. */
+/** The modules that this suite runs in its threads. */
 export interface ThreadModules {
-  /** Replies to each message with `[data, message]`. */
+  /** Path of a module that replies to each message with `[data, message]`. */
   readonly echo: string;
-  /** Throws `new Error('thread failed')` immediately. */
+  /** Path of a module that throws `new Error('thread failed')` on start. */
   readonly failing: string;
 }
 

@@ -10,9 +10,9 @@ export interface Subject {
   readonly platform: Platform;
   /** An existing, empty directory. */
   readonly directory: string;
-  /** Waits for a few ms at most, in real or virtual time. */
+  /** Lets a few ms pass at most, in real or virtual time. */
   pass(): Promise<void>;
-  /** Releases everything that `make` created. */
+  /** Releases the resources of this subject. */
   dispose(): void;
 }
 
@@ -25,7 +25,7 @@ export type MakeSubject = () => Subject;
  */
 const PASSES_MAX = 120_000;
 
-/** Waits until the condition is true. @throws Error when it is still false after a limited number of passes. */
+/** Waits until the condition is true. @throws Error when it is still false after `PASSES_MAX` attempts. */
 export async function eventually(subject: Subject, what: string, condition: () => boolean): Promise<void> {
   for (let i = 0; !condition(); i++) {
     if (i === PASSES_MAX) {
@@ -66,7 +66,7 @@ export function thrownCode(call: () => unknown): unknown {
   }
 }
 
-/** Bytes 0, 1, 2, … modulo a prime, so that all pages differ. */
+/** Returns test data: the bytes 0, 1, 2, … modulo a prime, so that each page has different content. */
 export function pattern(length: number, start = 0): Uint8Array {
   return Uint8Array.from({ length }, (_, index) => (start + index) % 251);
 }

@@ -50,7 +50,7 @@ export function wakePipesConformance(name: string, make: MakeSubject): void {
       const push = wakePipes.open(path);
       wakePipes.claim(path)?.close();
       for (let i = 0; i < 70_000; i++) {
-        push?.wake(); // more than a FIFO holds
+        push?.wake(); // more bytes than a FIFO can buffer
       }
       push?.close();
       push?.wake();

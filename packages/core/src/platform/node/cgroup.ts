@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import type { CgroupMemory } from '../memory-limit.ts';
 
-/** If a machine has both versions, the memory controller belongs to the first. */
+/** The file layouts of cgroup v1 and v2. If a machine has both, v1 has the memory controller, so it comes first. */
 const VERSIONS = [
   {
     ownPath: /^\d+:(?:\w+,){0,32}memory(?:,\w+){0,32}:(.*)$/m,
@@ -26,7 +26,7 @@ type CgroupReader = () => CgroupMemory | undefined;
 
 let readOwnCgroup: CgroupReader | undefined;
 
-/** @returns undefined if this process had no memory limit at the first call. */
+/** Reads the cgroup's memory limit and usage. @returns undefined if there was no limit at the first call. */
 export function cgroupMemory(): CgroupMemory | undefined {
   readOwnCgroup ??= cgroupReader(readText, os.totalmem());
   return readOwnCgroup();

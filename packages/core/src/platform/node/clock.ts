@@ -19,7 +19,7 @@ import { isBunOrDeno } from './native/runtime.ts';
 
 const ZERO_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
-/** The indexes of the words that all threads share. The times in them are in ticks, and overflow after six years. */
+/** Indexes into the Int32Array that all threads share. Its times are in ticks, and overflow after six years. */
 const REQUEST_COUNT = 0;
 const LAST_READING = 1;
 const EXCLUDED_TICKS = 2;
@@ -36,17 +36,17 @@ const reading = new BigInt64Array(1);
 const readingWords = new Uint32Array(reading.buffer);
 const readClock = originalGlobal('hrtime', hrtime).bigint;
 
-/** In Bun and Deno, `hrtime` counts from the start of each thread. Adding this makes the readings comparable. */
+/** Returns the offset that makes `hrtime` comparable across threads. Bun and Deno count from each thread's start. */
 function threadOriginNs(): bigint {
   return isBunOrDeno() ? BigInt(Math.round(realTime.originMs * NS_PER_MS)) : 0n;
 }
 
-/** Returns this thread's clock reading at time zero of the process, as a low word and a signed high word. */
+/** Returns this thread's `hrtime` value at which `nanoTime` is 0, as its low and signed high 32 bits. */
 function zeroWords(): Float64Array {
   const inherited = getEnvironmentData(ZERO_KEY);
   const originNs = threadOriginNs();
   const nowNs = originNs + readClock();
-  // The zero is never in the future, even if the system time was set back, because timers rely on a positive time.
+  // Ignore an inherited origin that is in the future (the system time was set back): timers need a positive time.
   const zero = typeof inherited === 'bigint' && inherited < nowNs ? inherited : nowNs;
   // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
   setEnvironmentData(ZERO_KEY, zero as unknown as number);
@@ -81,7 +81,7 @@ export class NodeClock implements Clock {
 
   nanoTime(): number {
     const times = this.#times;
-    // This repeats the code of `elapsedNs`, to save the call.
+    // `elapsedNs` is inlined here to save a call.
     reading[0] = readClock();
     const high = (readingWords[1] as number) - (this.#zero[1] as number);
     const realNs = high * TWO_POW_32 + ((readingWords[0] as number) - (this.#zero[0] as number));

@@ -10,7 +10,7 @@ type Importer = (specifier: string) => Promise<Readonly<Record<string, unknown>>
 
 let hasImported = false;
 
-/** Whether this thread has loaded a module that a setting names. Node can't unload it again. */
+/** Whether this thread has imported a module that is named in a setting. Node can't unload such modules. */
 export function hasImportedConfigured(): boolean {
   return hasImported;
 }

@@ -192,7 +192,7 @@ function fileSystemOf(name: string) {
   return { isInMemory: type === TMPFS_TYPE, totalBytes, freeBytes: bavail * bsize };
 }
 
-/** @returns a descriptor that can be synced. */
+/** Opens a directory, and returns a descriptor that can be synced. */
 function openDirectory(name: string): number {
   if (process.platform !== 'win32') {
     return fs.openSync(name, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY);
@@ -202,15 +202,15 @@ function openDirectory(name: string): number {
 }
 
 /**
- * Node 20 keeps the result of the last `stat` without `bigint`. While that describes a pipe or a socket, imports do not
- * follow symbolic links, which breaks pnpm projects. So all calls here use `bigint`. Call this after Node functions
- * that call `stat` themselves. It replaces their result with that of a directory.
+ * Overwrites Node 20's cached result of the last non-`bigint` `stat` with that of a directory. While the cached result
+ * describes a pipe or a socket, imports do not follow symbolic links, which breaks pnpm projects. So this file always
+ * passes `bigint`, and calls this after Node functions that call `stat` internally.
  */
 function clearLastStat(): void {
   try {
     fs.statSync(path.sep, { bigint: false });
   } catch {
-    // The caller's own work has succeeded, or has its own error.
+    // Ignore the error: this workaround must not affect the caller's result.
   }
 }
 

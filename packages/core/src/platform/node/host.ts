@@ -69,10 +69,10 @@ export class NodeHost implements Host {
 
   isProcessAlive(id: number): boolean {
     if (!Number.isInteger(id) || id <= 0) {
-      return false; // `kill` takes 0 and negative ids for process groups
+      return false; // `kill` interprets 0 and negative ids as process groups
     }
     if (isWorkerId(id)) {
-      return true; // only the worker's own process could tell
+      return true; // assume so: only the process that owns a worker thread can check it
     }
     try {
       process.kill(id, 0);
@@ -94,7 +94,7 @@ export class NodeHost implements Host {
     if (exitCallbacks.size === 0) {
       process.on('exit', runExitCallbacks);
     }
-    const once = (): void => callback(); // so that the same function can be registered twice
+    const once = (): void => callback(); // a wrapper, so that the same callback can be registered twice
     exitCallbacks.add(once);
     return () => {
       if (exitCallbacks.delete(once) && exitCallbacks.size === 0) {
@@ -162,13 +162,13 @@ function runExitCallbacks(): void {
     try {
       callback();
     } catch (error) {
-      // No other code can handle it now, and the other callbacks must still run.
+      // Log the error and continue: no caller can catch it during exit, and the other callbacks must still run.
       dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'process', realTime.epochMs()));
     }
   }
 }
 
-/** On Linux each thread has an id that can be used like a process id. */
+/** Returns the id of this thread. On Linux, it is the kernel's thread id, which can be used like a process id. */
 function threadId(): number {
   return linkedNumber('/proc/thread-self', /\/(\d+)$/) || portableThreadId();
 }
@@ -187,7 +187,7 @@ function linkedNumber(path: string, pattern: RegExp): number {
  * directory as a prefix, as in `billing/index.js`.
  */
 export function entryScriptName([, path = '']: readonly string[]): string | undefined {
-  // Node makes the path of a script absolute. With `--eval`, this argument is the user's own, and may be a secret.
+  // Node makes a script's path absolute. Anything else is a user argument (as with `--eval`), and may be a secret.
   if (!isAbsolute(path)) {
     return undefined;
   }

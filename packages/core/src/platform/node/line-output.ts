@@ -10,19 +10,19 @@ import { type WriteResult, WriterThread } from './writer-thread.ts';
 
 const MAX_QUEUED_BYTES = 1024 * 1024;
 const RETRY_MS = 100;
-/** How long a thread that exits waits for a slow reader. */
+/** Maximum time that an exiting thread waits for a slow reader to accept the remaining output. */
 const EXIT_WAIT_MS = 500;
 const NEWLINE = 0x0a;
 
 interface QueuedText {
   bytes: Uint8Array;
-  /** The number of lines that are lost with this entry. A loss report represents all lines that it counts. */
+  /** The number of lines lost if this entry is dropped, including the earlier dropped lines that it reports. */
   readonly lineCount: number;
 }
 
 class NonBlockingOutput {
   readonly #descriptor: number;
-  /** Undefined if writes can't block, or if this process can't have the thread. */
+  /** The thread that performs blocking writes. Undefined if writes can't block, or if the thread can't run. */
   #writer: WriterThread | undefined;
   readonly #queue: QueuedText[] = [];
   #queuedBytes = 0;
@@ -37,7 +37,7 @@ class NonBlockingOutput {
     this.#writer = mayBlock ? this.#startWriter() : undefined;
   }
 
-  /** @param describeLoss returns the line to write first if earlier lines were dropped. */
+  /** Queues a line. @param describeLoss formats the notice to write first if earlier lines were dropped. */
   write(line: string, describeLoss: (count: number) => string): void {
     if (this.#queuedBytes >= MAX_QUEUED_BYTES) {
       this.#droppedCount++;
@@ -101,7 +101,7 @@ class NonBlockingOutput {
     realTime.setTimeout(() => this.#drain(), RETRY_MS).unref();
   }
 
-  /** @returns false if the reader is behind. */
+  /** Updates the queue after a write. @returns false if the write would have blocked. */
   #writeNow(): boolean {
     for (let first = this.#queue[0]; first !== undefined; first = this.#queue[0]) {
       const { bytes } = first;
@@ -117,7 +117,7 @@ class NonBlockingOutput {
     return true;
   }
 
-  /** @returns false if the reader is behind. */
+  /** Updates the queue after a write. @returns false if the write would have blocked. */
   #onResult(first: QueuedText, result: WriteResult): boolean {
     if (typeof result === 'number' ? result === 0 : result.code === 'EAGAIN') {
       return false;
@@ -152,7 +152,7 @@ export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
 }
 
 function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingOutput {
-  // Linux reopens a pipe or a terminal, so that no process that shares it can make it blocking again.
+  // On Linux, reopen a pipe or terminal, so that other processes that share it can't switch it back to blocking mode.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   const own = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
   // Otherwise this relies on Node, which makes a pipe or a socket non-blocking when it creates the stream for it.

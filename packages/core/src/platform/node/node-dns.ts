@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { Dns, NameLookup } from '../platform.ts';
 
-/** Node gives lookups half of its thread pool, which has four threads by default. Further ones wait in a queue. */
+/** The number of concurrent DNS lookups in Node: half of its default thread pool. Further lookups are queued. */
 const PARALLEL_LOOKUPS = 2;
 const HOSTS_FILE = '/etc/hosts';
 

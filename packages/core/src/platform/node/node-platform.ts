@@ -26,7 +26,7 @@ export interface NodePlatformOptions {
   readonly fileAccess?: FileAccess;
 }
 
-/** @throws AeronError MAPPING if there is no provider of mapped files, or if the selected one can't be used. */
+/** Creates the platform for Node. @throws AeronError MAPPING if the mapping provider is unavailable. */
 export function nodePlatform(options: NodePlatformOptions = {}): Platform {
   const datagrams = chooseTransport({ transport: 'dgram', ...options.datagrams });
   return {
@@ -59,13 +59,13 @@ export class NodeDiagnostics implements Diagnostics {
   }
 }
 
-// Callbacks on the event loop of this thread. Not for hot code, because each call allocates.
+// A scheduled callback that can be cancelled. Scheduling allocates, so avoid it in hot code.
 
 interface Handle {
   cancel(): void;
 }
 
-/** Uses the real timers even if a test has replaced the global ones. */
+/** Schedules callbacks with the real timers, even if a test has replaced the global ones. */
 export class NodeScheduler implements Scheduler {
   /**
    * A timer that wakes the event loop. Without it, the loop could sleep although an unreferenced immediate is pending.
@@ -82,7 +82,7 @@ export class NodeScheduler implements Scheduler {
   }
 
   after(delayMs: number, callback: () => void, keepAlive: boolean): unknown {
-    // Node runs a timer with a longer delay immediately. The maximum is almost 25 days.
+    // Cap the delay at INT32_MAX ms (almost 25 days), because Node fires a timer with a longer delay immediately.
     const timeout = realTime.setTimeout(callback, Math.min(Math.max(1, Math.ceil(delayMs)), INT32_MAX));
     if (!keepAlive) {
       timeout.unref();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Wake pipes as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper exits. */
+/** Implements wake pipes as FIFOs. The sleeping thread locks its FIFO, and the kernel unlocks it on any exit. */
 import { chmodSync, closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { WaitResult, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
@@ -11,10 +11,7 @@ import { POLLIN } from './native/native-sockets.ts';
 import { isBunOrDeno } from './native/runtime.ts';
 
 const WRITE_BITS = 0o222;
-/**
- * The word indexes at which three `struct pollfd` records begin. In each record, the upper half of the second word
- * holds the result (`revents`).
- */
+/** The Int32Array indexes of three `struct pollfd` records. `revents` is the upper half of a record's second int. */
 const PIPE = 0;
 const SOCKETS = 2;
 const EVENT_LOOP = 4;
@@ -54,7 +51,7 @@ class NodeWakePipes implements WakePipes {
     if (this.#native.mkfifo(path, file & WRITE_BITS) !== 0) {
       return false;
     }
-    // Read permission goes only to users who may also write, because a reader can take a wake-up away from the sleeper.
+    // Grant read permission only to users who may also write, because any reader can consume a wake-up signal.
     const writers = (ignoresUmask ? file : Number(statSync(path, { bigint: true }).mode)) & WRITE_BITS;
     chmodSync(path, writers | (writers << 1));
     return true;
@@ -98,8 +95,6 @@ class NodeWakePipes implements WakePipes {
   };
 }
 
-// An open FIFO, as either end of a wake pipe.
-
 /** A FIFO is always opened for both reading and writing, so opening never blocks, and writing never raises SIGPIPE. */
 const OPEN_FLAGS = constants.O_RDWR | constants.O_NONBLOCK | constants.O_NOFOLLOW | constants.O_NOCTTY;
 const F_DUPFD_CLOEXEC = 1030;
@@ -135,10 +130,7 @@ class Fifo implements WakePipe, WakePipeWriter {
     return undefined;
   }
 
-  /**
-   * Wakes the sleeper. The result of the write is ignored: it fails only if the FIFO is full, and then the sleeper
-   * wakes anyway.
-   */
+  /** Wakes the sleeping thread. A failed write is ignored: it means that the FIFO is full, which also wakes it. */
   wake(): void {
     this.#native.write(this.descriptor, BYTES, 1);
   }
@@ -179,7 +171,7 @@ class Fifo implements WakePipe, WakePipeWriter {
 
 // The system calls of wake pipes, through koffi. They are loaded on first use, in each thread.
 
-/** Results are those of the C library: -1 means a failure. */
+/** Bindings of the C functions for wake pipes. A result of -1 means a failure. */
 export interface NativeCalls {
   mkfifo(path: string, mode: number): number;
   fcntl(descriptor: number, command: number, argument: number): number;
@@ -198,7 +190,7 @@ interface Koffi {
 
 let loaded: NativeCalls | Error | undefined;
 
-/** @returns undefined except in Node on 64-bit Linux. Deno and Bun have other event loops. */
+/** Loads the bindings. @returns undefined except in Node on 64-bit Linux: Deno and Bun have other event loops. */
 function nativeCalls(): NativeCalls | undefined {
   const { platform, arch } = process;
   if (platform !== 'linux' || !['x64', 'arm64'].includes(arch) || isBunOrDeno()) {

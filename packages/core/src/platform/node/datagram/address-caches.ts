@@ -15,7 +15,7 @@ import { ADDRESS_TEXT_LENGTH, type SockaddrCodec } from './sockaddr-codec.ts';
 
 /** The maximum number of cached address strings. A cache that would exceed it is cleared. */
 const MAX_CACHED_SOURCES = 4096;
-const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // address and scope
+const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // 32-bit words of a sockaddr_in6 that hold the address and the scope id
 const [WORD_2, WORD_3, WORD_4, WORD_5, WORD_6] = IPV6_WORDS;
 
 export class SourceAddressCache {
@@ -94,10 +94,10 @@ export class SourceAddressCache {
 // Caches the sockaddr records of target addresses. Callers pass the same address objects repeatedly, so each one is
 // encoded once and found by its identity.
 
-/** Maximum number of targets. A further one replaces the oldest. */
+/** Maximum number of cached target addresses. When the cache is full, the oldest entry is evicted. */
 const MAX_CACHED_TARGETS = 4096;
 
-/** Shared by all sockets of a thread. */
+/** Caches encoded target addresses for all sockets of a thread. */
 export class SockaddrCache {
   readonly #names: SockaddrCodec;
   readonly #block: NativeBlock;

@@ -76,7 +76,7 @@ export class BatchSocket implements DatagramSocket {
   #descriptor: number;
   #isConnected: boolean;
   #watch: SocketWatch | undefined;
-  /** Whether the last poll reached its limit. */
+  /** Whether the last poll reached its limit, so that more datagrams may be waiting. */
   #hasBacklog = false;
   #segmentLengthMax: number;
 
@@ -207,7 +207,7 @@ export class BatchSocket implements DatagramSocket {
     return 0;
   }
 
-  /** Handles the error of one datagram. @returns 0 if the error is temporary. Other errors are thrown. */
+  /** Handles a failed send of one datagram: returns 0 for a transient error, and throws any other error. */
   #onSendError(errno: number, length: number): number {
     if (!isTransient(errno)) {
       throwSystemCallError('send', errno, length);
@@ -216,7 +216,7 @@ export class BatchSocket implements DatagramSocket {
   }
 
   /**
-   * Handles the error of the first of several datagrams.
+   * Handles a failed batch send. The error applies to the first unsent datagram.
    *
    * @param isPartial whether some datagrams were already sent. The error is then left for the next call to report.
    * @returns whether to retry with fewer datagrams at a time.

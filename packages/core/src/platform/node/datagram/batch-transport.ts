@@ -100,17 +100,14 @@ function unusable(kind: BatchTransportKind, reason: string, cause: unknown): Aer
 // may forbid a system call even though the call exists.
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
-/**
- * The maximum length of a datagram that the kernel splits from a message. It is half of 64 KiB, because a message must
- * hold at least two datagrams to be split.
- */
+/** The maximum segment length for UDP_SEGMENT: half of 64 KiB, because a message needs at least two segments. */
 const SEGMENT_LENGTH_MAX = 32768;
 /** Lengths of the test datagrams. */
 const LENGTHS = Int32Array.of(64, 64, 32);
 const TOTAL_LENGTH = 160;
 const POLLS_MAX = 16;
 
-/** @throws Error if the kernel does not support UDP_SEGMENT or UDP_GRO. */
+/** Detects support for UDP_SEGMENT and UDP_GRO. @throws Error if the kernel supports neither. */
 function probeOffload({
   native,
   opener,
@@ -128,7 +125,7 @@ function probeOffload({
   }
 }
 
-/** Sends and receives datagrams. @throws Error unless all arrive as they were sent. */
+/** Self-test: sends datagrams over loopback. @throws Error unless all arrive with their original lengths. */
 function exchange(dependencies: BatchDependencies): void {
   const receiver = new BatchSocket({ bind: LOOPBACK, isBulkReceiver: true }, dependencies);
   const sender = new BatchSocket({ bind: LOOPBACK }, dependencies);

@@ -24,7 +24,7 @@ export interface ChooseTransportOptions extends BatchTransportOptions {
    * transport, and fails if it can't be used.
    */
   readonly transport?: 'auto' | DatagramTransportName;
-  /** Limits for the sockets of dgram. */
+  /** Memory limits for each socket of the `dgram` transport. */
   readonly limits?: Partial<DgramLimits>;
 }
 

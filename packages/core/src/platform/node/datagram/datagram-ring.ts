@@ -14,7 +14,7 @@ import type { DatagramHandler } from '../../platform.ts';
  */
 export const RING_LENGTH_MIN = 2 * 65536;
 
-/** Filled and drained by the same thread. */
+/** A ring buffer of received datagrams. One thread both fills and drains it. */
 export class DatagramRing {
   readonly #bytes: Uint8Array;
   readonly #offsets: Int32Array;
@@ -81,7 +81,7 @@ export class DatagramRing {
         this.#ports[index] as number,
         context,
       );
-      this.#head = (this.#head + 1) | 0; // after the call, because the handler uses the bytes
+      this.#head = (this.#head + 1) | 0; // advance only after the handler has finished reading the bytes
     }
     return bytesReceived;
   }

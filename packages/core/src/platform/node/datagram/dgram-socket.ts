@@ -25,7 +25,7 @@ export interface DgramLimits {
   readonly receiveRingLength: number;
   /** Maximum number of datagrams that wait for `poll`, a power of two. */
   readonly receiveCountMax: number;
-  /** Maximum number of datagrams that dgram is sending. */
+  /** Maximum number of in-flight sends. */
   readonly sendCountMax: number;
 }
 
@@ -34,9 +34,9 @@ const MAX_BIND_ATTEMPTS = 4;
 const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
 /**
- * Whether sockets are really connected, which is not done on Windows. There, Node stops reading a socket permanently
- * after most errors, and a connected socket gets an error whenever its peer is not listening yet. So on Windows the
- * socket names its target in each send, and drops datagrams from other senders itself.
+ * Whether to call `connect` on UDP sockets. On Windows, a connected socket gets an error whenever its peer is not
+ * listening yet, and Node stops reading a socket permanently after most errors. So there, the socket passes its target
+ * to each send, and filters out datagrams from other senders itself.
  */
 const CAN_CONNECT = process.platform !== 'win32';
 
@@ -57,7 +57,7 @@ export class DgramSocket implements DatagramSocket {
   sendBufferLength = 0;
   droppedCount = 0;
   readonly maxBatchSize = 1;
-  readonly burstLength = UNBOUNDED_BURST; // datagrams are sent between duty cycles
+  readonly burstLength = UNBOUNDED_BURST; // unbounded, because dgram defers the sends until after the duty cycle
   readonly #socket: Socket;
   readonly #options: DatagramOptions;
   readonly #ring: DatagramRing;
@@ -84,7 +84,7 @@ export class DgramSocket implements DatagramSocket {
     this.#socket = createSocket({
       type: isIPv6 ? 'udp6' : 'udp4',
       reuseAddr: options.reuseAddress ?? false,
-      // Addresses are numeric. Without this, each one would go through the resolver's thread pool.
+      // Skip DNS: addresses are already numeric, and the default lookup would use the thread pool for each one.
       lookup: (host: string, _options: unknown, callback: LookupCallback) => callback(null, host, isIPv6 ? 6 : 4),
     });
     this.#open();
@@ -373,9 +373,7 @@ function tooLongError(length: number, lengthMax: number): Error {
   return Object.assign(error, { code: 'EMSGSIZE' });
 }
 
-// Finds a free port.
-
-/** Calls back once, with the port, or with the error of binding to the address. */
+/** Finds a free port. Calls `callback` once, with the port or with the bind error. */
 function findFreePort(bind: SocketAddress, callback: (error: Error | undefined, port: number) => void): void {
   const socket = createSocket(bind.family === 'IPv6' ? 'udp6' : 'udp4');
   socket.once('error', (error) => {
@@ -388,9 +386,9 @@ function findFreePort(bind: SocketAddress, callback: (error: Error | undefined, 
   });
 }
 
-// The datagrams that dgram is sending. dgram reads the bytes one tick after the call, when the caller may have reused
-// or unmapped them. So each datagram is copied into a slot, which is in use until dgram has finished. The number of
-// slots is the limit for datagrams in progress.
+// The minimum size of a send slot. dgram reads a datagram one tick after `send`, when the caller may have reused or
+// unmapped its memory. So each datagram is copied into a slot, which stays in use until the send completes. The number
+// of slots limits the in-flight sends.
 
 const SLOT_LENGTH_MIN = 2048;
 
@@ -437,7 +435,7 @@ class SendPool {
   }
 }
 
-/** One datagram in progress. */
+/** A buffer for one in-flight datagram. */
 class Slot {
   readonly completion: Completion;
   content: Uint8Array = new Uint8Array(0);

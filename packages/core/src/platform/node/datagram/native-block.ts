@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Memory for the records of system calls, which are written by offset. It lives as long as this object. */
+/** Memory with a fixed address, for the C structs that system calls take. It is freed with the object. */
 import type { NativeSockets } from '../native/native-sockets.ts';
 
 const TWO_POW_32 = 4294967296;

@@ -63,7 +63,7 @@ export class ReceiveBatch {
     }
   }
 
-  /** Receives messages for `deliver`. @returns the message count; -1 if it failed, see `errno`. */
+  /** Receives a batch of messages for `deliver`. @returns the message count, or -1 on failure (see `errno`). */
   receive(descriptor: number, limit: number): number {
     const headers = this.#headers;
     const wanted = min(limit, RECEIVE_BATCH_MAX);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The logic of `DatagramSocket.rejoin`, which all transports share. */
 
-/** The system calls for one socket. Each throws an Error with `code`. */
+/** The multicast system calls for one socket. Each throws an Error with a `code` on failure. */
 export interface MulticastCalls {
   select(): void;
-  /** Undefined for a socket that only sends. */
+  /** Joins the multicast group. Undefined for a socket that only sends. */
   readonly join: (() => void) | undefined;
   leave(): void;
 }

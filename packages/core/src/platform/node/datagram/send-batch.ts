@@ -102,7 +102,7 @@ export class SendBatch {
     return this.#countSent(sentCount, messageCount);
   }
 
-  /** Adds one message, and advances the register. */
+  /** Adds one message to the batch, and advances `registers[CONTENT]` past its bytes. */
   #put(index: number, lengths: Int32Array, from: number, count: number): void {
     let bytes = 0;
     for (let i = from; i < from + count; i++) {
@@ -119,7 +119,6 @@ export class SendBatch {
     this.registers[CONTENT] = (this.registers[CONTENT] as number) + bytes;
   }
 
-  /** Writes the headers of a message. */
   #writeHeaders(index: number, length: number): void {
     const header = index * MessageHeader.LENGTH;
     const iovec = index * Iovec.LENGTH;

@@ -9,14 +9,14 @@ import type { SockaddrCodec } from './sockaddr-codec.ts';
 
 type Multicast = NonNullable<DatagramOptions['multicast']>;
 
-/** Scratch memory for options and names. */
+/** Length of the scratch buffer for socket options and addresses. */
 const SCRATCH_LENGTH = 128;
 const SECOND = 64;
 const INT_LENGTH = 4;
 const IPV4_LENGTH = 4;
 const IPV6_LENGTH = 16;
 
-/** Shared by all sockets of a thread. */
+/** Opens and configures UDP sockets. Each thread has one instance. */
 export class SocketOpener {
   readonly #native: NativeSockets;
   readonly #names: SockaddrCodec;
@@ -29,9 +29,11 @@ export class SocketOpener {
   }
 
   /**
-   * @param isCoalescing whether the kernel coalesces received datagrams, if it can.
-   * @returns the descriptor, bound and connected.
-   * @throws Error with `code`. The socket is closed then.
+   * Opens, configures and binds a socket, and connects it if requested.
+   *
+   * @param isCoalescing whether the kernel should coalesce received datagrams (UDP_GRO), if it can.
+   * @returns the descriptor.
+   * @throws Error with `code`, after closing the socket.
    */
   open(options: DatagramOptions, isCoalescing: boolean): number {
     const { bind, multicast } = options;
@@ -81,7 +83,7 @@ export class SocketOpener {
     return this.#names.decode(this.#scratch, 0, new NativeBlock(this.#native, SCRATCH_LENGTH));
   }
 
-  /** @param option SO_RCVBUF or SO_SNDBUF. */
+  /** Returns the length of a socket buffer. @param option SO_RCVBUF or SO_SNDBUF. */
   bufferLength(descriptor: number, option: number): number {
     const { address } = this.#scratch;
     this.#scratch.putInt32(SECOND, INT_LENGTH);

@@ -24,9 +24,9 @@ const TIMEOUT_LENGTH = 16;
 /** `struct epoll_event` is packed on x64 only. */
 const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
 const EVENT_LENGTH = EVENT_DATA + 8;
-/** The maximum number of sockets that one scan reports. If more are ready, the kernel reports them round-robin. */
+/** The maximum number of sockets that one `epoll_wait` reports. If more are ready, it reports them round-robin. */
 const EVENTS_PER_SCAN = 1024;
-/** Up to this number of sockets, reading each of them costs no more than a scan. */
+/** Up to this many sockets, reading each one directly costs no more than an `epoll_wait` call. */
 const DIRECT_POLL_MAX_SOCKETS = 3;
 const SLOW_YIELD_MS = 1.5;
 const YIELD_BACKOFF_MS = 200;
@@ -36,8 +36,8 @@ const SCAN_MASK = 0x3fffffff;
 const { floor } = Math;
 
 /**
- * The state of one watched socket. `usedScan` is the last scan whose result the socket has used. `readyScan` is the
- * last scan that found a datagram at the socket.
+ * The state of one watched socket. A scan is one numbered `epoll_wait` call. `usedScan` is the last scan that `isEmpty`
+ * consulted for this socket. `readyScan` is the last scan that reported the socket as readable.
  */
 export interface SocketWatch {
   usedScan: number;
@@ -46,7 +46,7 @@ export interface SocketWatch {
 }
 
 export class SocketSelector {
-  /** Set by a wait that found no datagram, so that the next scan can be skipped. */
+  /** Set when a wait found no readable socket, so that the next `scan` can skip its system call. */
   isIdle = false;
   readonly #native: NativeSockets;
   readonly #block: NativeBlock;
@@ -117,7 +117,7 @@ export class SocketSelector {
   };
 
   /**
-   * Call it before each sleep.
+   * Invalidates the last scan. Call it before each sleep.
    *
    * @returns a descriptor that is readable while any socket is readable; -1 if there are no sockets.
    */
@@ -127,7 +127,7 @@ export class SocketSelector {
     return this.#epoll;
   }
 
-  /** Returns on a datagram, a signal or the timeout. With 0, it only lets other threads run. */
+  /** Blocks until a datagram, a signal or the timeout. A timeout of 0 only yields the CPU. */
   wait(timeoutNs: number): void {
     this.prepareWait();
     if (timeoutNs === 0) {

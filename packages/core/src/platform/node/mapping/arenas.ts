@@ -14,14 +14,15 @@ import { unmapAtThreadExit } from '../native/thread-exit.ts';
 /** The length of an ordinary arena. It is below 2 GiB, so that offsets in an arena stay 32-bit integers. */
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
 /**
- * After this many arenas, or for a mapping that fits none, a thread uses wide arenas. Otherwise a peer that opens many
- * streams, or streams with large terms, could cause a burst of collections. Node 20 can't create such large buffers.
+ * The number of ordinary (2 GiB) arenas after which a thread uses wide (64 GiB) arenas. A mapping that is too large for
+ * an ordinary arena also uses a wide one. This keeps a peer that opens many streams, or uses large terms, from causing
+ * a burst of garbage collections. Node 20 can't create wide arenas.
  */
 const NARROW_COUNT = 4;
 const WIDE_ARENA_LENGTH = 2 ** 36;
-/** One log keeps all addresses of its arena in use, so a thread has at most this many wide arenas. */
+/** Maximum number of wide arenas per thread. A single open log keeps its whole arena's address range reserved. */
 const MAX_WIDE_COUNT = 64;
-/** Wide arenas need a large address space. Some Arm kernels have only 2^39 addresses. */
+/** A wide arena below this address is released: the address space is too small (2^39 on some Arm kernels). */
 const MIN_WIDE_ADDRESS = 2n ** 46n;
 const MIN_LENGTH = 8 * 1024 * 1024;
 /**
@@ -29,7 +30,7 @@ const MIN_LENGTH = 8 * 1024 * 1024;
  * therefore never reserve an arena.
  */
 const MAX_STANDALONE_MAPPINGS = 16;
-/** A mapping counts once for each multiple of this size, which is V8's threshold for a full collection. */
+/** A standalone mapping is counted once per this many bytes, which is V8's threshold for a full collection. */
 const COUNTED_LENGTH = 64 * 1024 * 1024;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
@@ -49,10 +50,10 @@ let standaloneCount = 0;
 let narrowCount = 0;
 let wideArenas: WeakRef<ArrayBuffer>[] = [];
 let canBeWide: boolean | undefined;
-/** The unused rest of the newest arena. A slot is never reused, because old views of it may still exist. */
+/** The unallocated part of the newest arena. A slot is never reused, because old views of it may still exist. */
 let free: Slot | undefined;
 
-/** Unmaps the addresses when `memory` was collected or the thread exits. @returns a function that does so now. */
+/** Unmaps the range once `memory` is garbage collected or the thread exits. @returns a function to unmap it now. */
 export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bigint, length: number): () => void {
   const unmap = unmapperOf(native, address, length);
   finalizers.register(memory, unmap, unmap);
@@ -107,7 +108,7 @@ export function countStandalone(length: number): void {
   standaloneCount += length >= MIN_LENGTH ? Math.max(Math.floor(length / COUNTED_LENGTH), 1) : 0;
 }
 
-/** @returns undefined if the mapping needs no arena, or if none can be reserved. */
+/** Allocates an arena slot for a mapping. @returns undefined if it needs no arena, or none can be reserved. */
 export function takeSlot(length: number): Slot | undefined {
   if (!needsArena(length)) {
     return undefined;

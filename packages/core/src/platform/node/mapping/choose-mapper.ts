@@ -23,7 +23,7 @@ export interface ChooseMapperOptions {
   readonly mmapIoModule?: string;
 }
 
-/** @throws AeronError MAPPING if there is no provider, or if the selected one can't be used. */
+/** Creates the file mapper. @throws AeronError MAPPING if no provider is usable, or the selected one is not. */
 export function chooseMapper(options: ChooseMapperOptions = {}, access?: FileAccess): FileMapper {
   const provider = options.provider ?? 'auto';
   if (provider === 'koffi') {

@@ -135,6 +135,6 @@ class KoffiMappedFile implements MappedFile {
       this.#unmapMemory();
     }
     this.#memoryOffset = 0;
-    this.#memory = new ArrayBuffer(0); // otherwise this object would keep the pages from being collected
+    this.#memory = new ArrayBuffer(0); // drop the reference, so that the old buffer can be garbage collected
   }
 }

@@ -95,8 +95,6 @@ function close(descriptor: number): void {
   }
 }
 
-// Detaches memory from its views, if this version of Node can.
-
 /** Node 20 does not have `ArrayBuffer.prototype.transfer`. */
 interface Transferable {
   readonly transfer?: (length: number) => ArrayBuffer;

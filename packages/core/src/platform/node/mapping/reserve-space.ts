@@ -31,7 +31,7 @@ export function reserveSpace(path: string, descriptor: number, length: number, s
 /** Whether the system can reserve space without writing to it. */
 export function hasFallocate(): boolean {
   const native = nativeMemory();
-  // Where the function exists, it rejects the invalid descriptor.
+  // Probe with an invalid descriptor: if posix_fallocate exists, the result is an error other than `unsupported`.
   return !(native instanceof Error) && native.reserve(-1, 0, 1) !== 'unsupported';
 }
 

@@ -38,9 +38,7 @@ function loadKoffi(): OptionalModule {
 
 const bindings: (() => unknown)[] = [];
 
-/**
- * @returns a function that calls `load` at its first use in a thread, or at `bindAllNow`, and then keeps the result.
- */
+/** Memoises `load`, which runs once per thread: at the first call of the result, or in `bindAllNow`. */
 export function boundOnce<Bound extends object>(load: () => Bound): () => Bound {
   let loaded: Bound | undefined;
   const get = (): Bound => {

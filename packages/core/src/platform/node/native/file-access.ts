@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who may use new files, and which symbolic links are followed. The platform creates and writes all files through this
- * module. See docs/internals/transport.md#files-and-processes.
+ * Sets the permissions of new files, and decides which symbolic links are safe to follow. The platform creates and
+ * writes all files through this module. See docs/internals/transport.md#files-and-processes.
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';

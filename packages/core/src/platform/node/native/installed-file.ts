@@ -10,8 +10,9 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const INSTALLED = '/node_modules/';
 
 /**
- * @param moduleUrl `import.meta.url` of a module. The CommonJS bundles of esbuild have none.
- * @returns the URL of the module's file, or that of the bundle if the bundler kept no trace of the file.
+ * Returns the URL of a module's installed file, or the bundle's URL if the bundler did not preserve the former.
+ *
+ * @param moduleUrl `import.meta.url` of the module. It is undefined in esbuild's CommonJS bundles.
  */
 export function installedUrl(moduleUrl: string | undefined): string {
   if (moduleUrl === undefined) {
@@ -46,11 +47,11 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory
   }
 }
 
-// In a pnpm project, Turbopack copies the listed packages, but not the symbolic links between them.
+// The path of pnpm's store. Turbopack copies packages from it, but not the symbolic links between them.
 
 const PNPM_STORE = '/node_modules/.pnpm/';
 
-/** @returns whether this module's package has the links that it needs to import the other Aeron packages. */
+/** Whether this module's package can import the other Aeron packages: false if its pnpm symlinks are missing. */
 export function hasLinks(moduleUrl: string): boolean {
   return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
 }

@@ -13,7 +13,7 @@ const PROTECTION_WRITE = 2;
 const MAP_SHARED = 1;
 const MAP_PRIVATE = 2;
 const MAP_FIXED = 0x10;
-/** Linux only. */
+/** The `madvise` advice that punches a hole in a file. Linux only. */
 const MADV_REMOVE = 9;
 const INVALID_ADVICE = -1;
 /** Linux only: reserves no swap space. Omitted on architectures where it has another value. */
@@ -40,7 +40,7 @@ interface Koffi {
   os: { errno: Readonly<Record<string, number>> };
 }
 
-/** @returns the functions, or the reason why they can't be used on this machine. */
+/** Returns the native memory functions, or an Error if they can't be used on this machine. */
 export const nativeMemory = boundOnce(load);
 
 /** The length of a memory page in bytes. If the C library can't be called, this is the platform's usual length. */
@@ -91,8 +91,8 @@ function bind(koffi: Koffi): NativeMemory {
   const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
   const replaceFlags = REPLACE_FLAGS_BY_PLATFORM[process.platform] ?? 0;
   const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
-  // QEMU's user mode ignores advice and reports success, which would leave old frames in a log. Linux itself rejects
-  // advice that it does not know.
+  // Probe with invalid advice, which real Linux rejects. QEMU's user mode ignores all `madvise` calls and reports
+  // success, so discarding pages there would leave old frames in a log.
   const canDiscard = process.platform === 'linux' && madvise(null, 0, INVALID_ADVICE) !== 0;
   const isFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;

@@ -8,7 +8,7 @@ import { getSystemErrorName } from 'node:util';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
 import { cancelCloseAtThreadExit, closeAtThreadExit } from './thread-exit.ts';
 
-/** Results are those of the C library: -1 means a failure. Call `errno` directly afterwards. */
+/** Bindings of the C socket functions. A result of -1 means a failure: call `errno` directly afterwards. */
 export interface NativeSockets {
   socket(family: number, type: number, protocol: number): number;
   close(descriptor: number): number;
@@ -43,10 +43,10 @@ interface Koffi {
 
 const ARCHITECTURES: ReadonlySet<string> = new Set(['x64', 'arm64']);
 
-/** @returns the functions, or the reason why they can't be used on this machine. */
+/** Returns the native socket functions, or an Error if they can't be used on this machine. */
 export const nativeSockets = boundOnce(load);
 
-/** Converts 22 to `EINVAL`. */
+/** Returns the symbolic name of an errno value, such as `EINVAL` for 22. */
 function errorName(errno: number): string {
   return errno === 0 ? 'no error' : getSystemErrorName(-errno);
 }

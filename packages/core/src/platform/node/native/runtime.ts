@@ -2,7 +2,7 @@
 /** Distinguishes Node from the runtimes that imitate it. */
 import { versions } from 'node:process';
 
-/** Bun and Deno offer Node's modules, but have their own event loops, clocks and engine options. */
+/** Whether the runtime is Bun or Deno, which have Node's modules but different event loops, clocks and options. */
 export function isBunOrDeno(): boolean {
   return 'bun' in versions || 'deno' in versions;
 }

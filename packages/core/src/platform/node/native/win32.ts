@@ -10,14 +10,14 @@ interface Koffi {
   view(address: bigint, length: number): ArrayBuffer;
 }
 
-/** Loaded once in each thread. */
+/** The Windows bindings, which are loaded once in each thread. */
 export interface Win32 {
   readonly memory: NativeMemory;
   tryLock(descriptor: number): 'locked' | 'busy' | 'unsupported';
 }
 
 const MEMORY_PAGE_LENGTH = 4096;
-/** A view starts at a multiple of this, in the file and in memory. */
+/** The allocation granularity of Windows: the file offset and the address of a view are multiples of it. */
 const VIEW_ALIGNMENT = 64 * 1024;
 const PAGE_READONLY = 2;
 const PAGE_READWRITE = 4;
@@ -35,7 +35,7 @@ const TWO_POW_32 = 2 ** 32;
 
 let loaded: Win32 | Error | undefined;
 
-/** @returns the calls, or the reason why koffi can't make them. */
+/** Returns the Windows bindings, or an Error if koffi can't create them. */
 export function win32(): Win32 | Error {
   loaded ??= bindKoffi(bind);
   return loaded;
@@ -55,7 +55,7 @@ function bind(koffi: Koffi): Win32 {
   const closeHandle = call('int', 'CloseHandle', 'intptr_t');
   const lockFile = call('int', 'LockFileEx', 'intptr_t, uint32, uint32, uint32, uint32, void *');
   const lastError = call('uint32', 'GetLastError', '');
-  // Without this, each timer and each sleep of this process takes a multiple of 15.6 ms.
+  // Set the timer resolution to 1 ms. By default, each timer and each sleep takes a multiple of 15.6 ms.
   koffi.load('winmm.dll').func('uint32 __stdcall timeBeginPeriod(uint32)')(1);
   let error = 0;
   const checked = (result: unknown): boolean => {
