@@ -65,10 +65,7 @@ export function feedbackDelay(
   return new StaticDelayGenerator(delayNs, Math.max(delayNs, NAK_DELAY_MIN_NS) * config.nakUnicastRetryDelayRatio);
 }
 
-/**
- * Whether the image sends NAKs for all its gaps together. Images in a group do not, because every receiver of the group
- * would send that many NAKs.
- */
+/** Whether the image NAKs all its gaps at once. Group images do not, because every receiver would send as many. */
 export function requestsAllGaps({ isReliable, isGroup }: LossPolicy, config: DriverConfig): boolean {
   return isReliable && !isGroup && config.nakUnicastAllGaps;
 }
@@ -82,6 +79,8 @@ interface CongestionDependencies extends Pick<BaseDependencies, 'config' | 'cloc
 }
 
 /**
+ * Creates an image's congestion control strategy.
+ *
  * @param newCounter allocates a counter that is freed with the image.
  * @throws AeronError INVALID_ARGUMENT if the strategy does not exist.
  * @source aeron-driver/DefaultCongestionControlSupplier

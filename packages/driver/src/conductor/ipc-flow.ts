@@ -10,7 +10,7 @@
  */
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** A reservation should last until the next timer tick, because the stream can move without waking the conductor. */
+/** Reserve a whole period's traffic ahead, because an IPC stream can advance without waking the conductor. */
 const LOOKAHEAD_FRACTION = 1;
 
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
@@ -36,8 +36,7 @@ export class IpcFlow extends PublisherFlow {
   }
 
   /**
-   * Samples the subscribers and returns the new `consumerPosition`. Call this method instead of `update` once the
-   * publication is no longer active.
+   * Samples the subscribers and returns the new `consumerPosition`. It replaces `update` for an inactive publication.
    */
   sampleConsumerPosition(published: number): number {
     this.slowest = published;
@@ -47,10 +46,7 @@ export class IpcFlow extends PublisherFlow {
     return this.consumedPosition;
   }
 
-  /**
-   * @param hasConsumers whether the stream has any subscriber, including resting untethered ones. If all subscribers
-   * are resting, the publisher continues without them.
-   */
+  /** Advances the publisher limit. `hasConsumers` includes resting subscribers, which do not hold the limit back. */
   override update(hasConsumers = false): number {
     this.hasMoved = this.samplePublisher();
     const published = this.producers.value;
@@ -69,7 +65,7 @@ export class IpcFlow extends PublisherFlow {
     const window = this.reserveWindow();
     const newLimit = this.slowest + window;
     if (window < this.windowLength) {
-      // The reservation limits the window, and advances in its own steps.
+      // The memory reservation limits the window, so pass on every increase without waiting for `tripGain`.
       this.tripLimit = this.limit.value + 1;
     }
     if (newLimit < this.tripLimit && !this.isCleaning) {
@@ -83,7 +79,7 @@ export class IpcFlow extends PublisherFlow {
     return 1;
   }
 
-  /** A new subscriber starts at the slowest one. */
+  /** A new subscriber starts at the position of the slowest subscriber. */
   override joinPosition(): number {
     return this.slowestBelow(this.consumedPosition);
   }

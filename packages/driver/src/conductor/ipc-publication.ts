@@ -9,7 +9,7 @@ import { Publication, type PublicationFields, publisherFlowFields } from './publ
 import type { StreamDependencies } from './stream-dependencies.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
 
-/** All IPC channels are the same channel. */
+/** The canonical form that all IPC channels share. */
 export const IPC_CANONICAL_CHANNEL = 'ipc';
 
 const LOOPBACK = Uint8Array.of(127, 0, 0, 1);
@@ -31,10 +31,7 @@ export class IpcPublication extends Publication<IpcFlow> {
     return this.state === 'ACTIVE' || (this.state === 'DRAINING' && !this.#isDrained());
   }
 
-  /**
-   * While all subscribers are untethered and resting, no subscriber reads the log. So the conductor has to poll it and
-   * skip the messages itself.
-   */
+  /** If all subscribers are untethered and resting, the conductor must poll the log and skip the messages itself. */
   override get needsPolling(): boolean {
     return this.flow.hasSubscribers ? this.flowNeedsPolling : this.hasConsumers;
   }
@@ -43,7 +40,7 @@ export class IpcPublication extends Publication<IpcFlow> {
     return link.kind === 'ipc' && link.streamId === this.streamId && link.matchesSession(this.sessionId);
   }
 
-  /** A client rejects the image. All subscriptions lose it, and get it again after the image liveness timeout. */
+  /** Handles a client's rejection: all subscriptions lose the image until the image liveness timeout has passed. */
   reject(reason: string, nowNs: number): void {
     const { dependencies } = this;
     this.#notifyPublisher(reason);

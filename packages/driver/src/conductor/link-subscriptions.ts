@@ -41,13 +41,12 @@ function linkIfMatching(stream: Subscribable, link: SubscriptionLink, dependenci
   try {
     linkAt(newPosition(stream, link, stream.joinPosition, dependencies), stream, link, dependencies);
   } catch (error) {
-    // All counters are in use. This subscription does not get the stream, but linking continues for other
-    // subscriptions.
+    // All counters are in use. Report the error, and continue with the other subscriptions.
     dependencies.onError(toError(error));
   }
 }
 
-/** @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use. */
+/** Allocates a subscriber position counter. @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use. */
 export function newPosition(
   { registrationId: referenceId, sessionId }: Pick<Subscribable, 'registrationId' | 'sessionId'>,
   { client, registrationId, streamId, channel }: SubscriptionLink,

@@ -23,33 +23,30 @@ const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_INTERVAL_NS = 50_000_000;
 /** The minimum interval over which a rate is measured. Timer ticks can come earlier than that. */
 const MIN_RATE_INTERVAL_NS = 500_000_000;
-/**
- * The maximum bytes of log memory that one duty cycle releases to the operating system. This takes about a millisecond.
- */
+/** The maximum bytes of log memory that one duty cycle releases, which takes about 1 ms. */
 const STEP_LENGTH = 4 * 1024 * 1024;
 /** The maximum number of logs that one duty cycle checks, because even a single page costs a system call. */
 const LOGS_PER_STEP = 256;
 /**
- * The pages within this distance ahead of the writer are never released. They are kept for messages that have passed
- * the check of the publisher limit, but have not claimed their space yet.
+ * The distance ahead of the writer within which pages are never released, because a publisher may have passed the limit
+ * check without claiming its space yet.
  */
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * Before pages within this distance ahead of the writer are released, the publishers are paused for
- * `PUBLISHER_PAUSE_NS`. A message may have passed the check of the publisher limit without having claimed its space
- * yet. During one step, such messages could be written this far ahead.
+ * Publishers are paused for `PUBLISHER_PAUSE_NS` before pages within this distance ahead of them are released. Messages
+ * that already passed the limit check could be written this far ahead during one step.
  */
 const GUARD_DISTANCE_BYTES = 8 * 1024 * 1024;
 const PUBLISHER_PAUSE_NS = 5_000_000;
 
 /** The usage of a log, as tracked by the stream's flow control. */
 export interface LogUsage {
-  /** No reader will ever read below this position again. */
+  /** The lowest position that any reader can still read. */
   neededPosition(): number;
   /** The end of what was written or claimed. */
   writtenPosition(): number;
-  /** Nothing is written at or beyond this position until the conductor allows it. */
+  /** The exclusive upper bound for writes, until the conductor raises the limit. */
   maxWritablePosition(): number;
   /** Called after the pages of a range were released. The range reads as zeros now, so it needs no cleaning. */
   onDiscarded(start: number, end: number): void;
@@ -60,14 +57,9 @@ export interface LogMemoryFields {
   readonly use: LogUsage;
   readonly isSparse: boolean;
   readonly reservation?: LogReservation | undefined;
-  /** Shows how many bytes the log uses. */
+  /** The counter for the log's memory usage, in bytes. */
   readonly counter: AtomicCounter;
-  /**
-   * Releases pages that the writer can reach. `start` and `end` are the positions that the writer would write to those
-   * pages on its next lap.
-   *
-   * @returns false if nothing was done, and the call should be retried later.
-   */
+  /** Releases pages that the writer can reach, at their positions in its next lap. Returns false to request a retry. */
   readonly discardAhead: (start: number, end: number) => boolean;
   /** Pauses or resumes the publishers. Absent if the driver itself is the writer. */
   readonly pausePublishers?: (isHeld: boolean) => void;
@@ -75,7 +67,7 @@ export interface LogMemoryFields {
   readonly onError: ErrorHandler;
 }
 
-/** The pages of one log. */
+/** Tracks the memory usage of one log, and releases its unneeded pages. */
 export class LogMemory {
   isBusy = false;
   readonly #fields: LogMemoryFields;
@@ -87,7 +79,7 @@ export class LogMemory {
   #hasFailed = false;
   /** The pages below this position were released, or were kept for the next time that the log wraps around to them. */
   #usedStart: number;
-  /** The end of the pages that were left for the next lap. */
+  /** The end position of the margin ahead of the writer, whose pages were not released. */
   #marginEnd = 0;
   #isFast = false;
   #ratePosition: number;
@@ -117,7 +109,7 @@ export class LogMemory {
     return this.#pauseEndNs !== undefined;
   }
 
-  /** Releases the next pages, if the stream is slow or memory-starved. @returns their length in bytes. */
+  /** Releases the next unneeded pages if the stream is slow or memory-starved, and returns their size in bytes. */
   step(nowNs: number): number {
     if (this.#hasFailed) {
       return 0;
@@ -219,8 +211,7 @@ export class LogMemory {
 }
 
 /**
- * Manages the pages of all logs of a driver. Every timer tick checks each log. One duty cycle releases only about
- * `STEP_LENGTH` bytes.
+ * Releases the unneeded pages of all logs. It checks each log per timer tick, and frees `STEP_LENGTH` per duty cycle.
  */
 export class LogMemoryManager {
   readonly #pageLength: number;
@@ -231,7 +222,6 @@ export class LogMemoryManager {
   readonly #onDue: () => void;
   #busyDeadlineNs = 0;
 
-  /** @param onDue called when a log needs a step before the next tick. */
   constructor(pageLength: number, onDue: () => void = () => undefined) {
     this.#onDue = onDue;
     this.#pageLength = pageLength;
@@ -270,7 +260,7 @@ export class LogMemoryManager {
     return this.#busy.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
   }
 
-  /** @returns 1 if it released pages, else 0. */
+  /** Releases pages of the logs that are due. Returns 1 if it released any, and otherwise 0. */
   doWork(now: CycleTime): number {
     if (this.#busy.size > 0 && now.ns > this.#busyDeadlineNs) {
       this.#busyDeadlineNs = now.ns + BUSY_INTERVAL_NS;

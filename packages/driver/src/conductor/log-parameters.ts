@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Pure functions that compute the log metadata of publications and images. Tools and clients read that metadata, both
- * in this implementation and in Java Aeron.
- */
+/** Computes the log metadata of publications and images, which tools and clients read, including Java Aeron's. */
 
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';
 import type { PublicationParams } from '../rules/publication-params.ts';
@@ -69,7 +66,7 @@ export interface ImageLogStream extends ImageSetup {
   readonly isSparse: boolean;
   /** Whether other receivers may lose the same data. */
   readonly isGroup: boolean;
-  /** From the channel of the endpoint. */
+  /** The parameters of the endpoint's channel. */
   readonly params: SubscriptionParams;
 }
 

@@ -13,14 +13,11 @@ import { PARTITION_COUNT } from '@aeron/codecs/internal';
 import { assert } from '@aeron/core/internal';
 import { assertPartsFit, type MemoryBudget, type MemoryLengths, type ReservationPurpose } from './memory-budget.ts';
 
-/**
- * A reservation is extended by more than is needed, so that it is extended less often. The extra is a quarter of the
- * used length, up to this maximum.
- */
+/** The maximum over-allocation when a reservation grows. Below that, it is a quarter of the used length. */
 const MAX_EXTRA_LENGTH = 1024 * 1024;
 /** A reservation that does not fit is retried with a smaller size, down to this length. */
 const MIN_STEP_LENGTH = 128 * 1024;
-/** The conductor, the sender or the receiver, and a client each map a log, with separate page tables. */
+/** The number of mappings per log, each with its own page tables: conductor, sender or receiver, and one client. */
 const MAPPING_COUNT = 3;
 const PAGE_TABLE_ENTRY_LENGTH = 8;
 const NO_MEMORY: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 };
@@ -28,11 +25,11 @@ const NO_MEMORY: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 
 export interface LogRequirements {
   readonly termLength: number;
   readonly isSparse: boolean;
-  /** The minimum that the stream needs to make progress. It stays reserved, so the stream never waits for others. */
+  /** The minimum window that the stream needs to make progress. It always stays reserved. */
   readonly minWindowLength: number;
 }
 
-/** Why a log needs more memory: for throughput, or for a large message with or without unread messages before it. */
+/** Why a log needs memory: a larger window, a large message behind unread ones (`backlog`), or one without them. */
 export type ReservationReason = 'growth' | 'backlog' | 'message';
 
 /** The owner that a log is charged to: a peer, or the clients of the driver. */
@@ -44,7 +41,7 @@ export interface LogOwner {
   isWellUnderQuota(length: number): boolean;
   /** Whether the owner's quota allows `length` more bytes. */
   mayReserve(length: number, reason: ReservationReason): boolean;
-  /** A negative length frees memory. */
+  /** Charges `length` bytes to the owner. A negative length releases them. */
   reserve(length: number): void;
   /** Reserves memory for page tables. A negative length releases it. */
   reservePageTables(length: number): void;
@@ -67,11 +64,10 @@ export interface LogReservationFields extends LogRequirements {
 
 export class LogReservation {
   /**
-   * The size of the page tables that the log's mappings need once the whole log has been written. They are not part of
-   * the file system, and the kernel keeps them until the log is unmapped, even if all pages were released.
+   * The page table memory for the fully written log. The kernel keeps it until unmapping, even if pages are released.
    */
   pageTablesLength: number;
-  /** The log may be written below this position. */
+  /** The end of the reservation: the log may be written only below this position. */
   end = Number.POSITIVE_INFINITY;
   /** Whether the stream has less memory than it needs. */
   isShort = false;
@@ -84,14 +80,16 @@ export class LogReservation {
   readonly #pageLength: number;
   readonly #pageTableLength: number;
   readonly #ringLength: number;
-  /** The metadata, and the page at the end of the reservation, which subscribers read. */
+  /**
+   * The reserved bytes besides the terms: the metadata, and the page at the reservation's end that subscribers read.
+   */
   readonly #otherLength: number;
   #minLength: number;
   /** The reserved bytes of the terms. */
   #length: number;
   /** The used bytes of the terms. */
   #usedLength: number;
-  /** The end of the last message for which more memory was reserved, until the next call of `shrink`. */
+  /** The end position of the last large message that got extra memory. `shrink` resets it. */
   #messageEnd = 0;
   #charged = NO_MEMORY;
   #firstPosition = 0;
@@ -123,18 +121,18 @@ export class LogReservation {
     return this.#usedLength;
   }
 
-  /** The bytes that the log may reserve without a demonstrated need. */
+  /** The bytes that the log may reserve in advance, regardless of its traffic. */
   get fairShareBytes(): number {
     const { fairShareBytes, spareFairShareBytes } = this.#budget;
     return this.owner.isTrusted ? Math.min(fairShareBytes, this.#charged.ahead + spareFairShareBytes) : 0;
   }
 
-  /** Whether the log must release pages even if its stream is fast, because it or another log needs the memory. */
+  /** Whether the log must release pages even if its stream is fast, because memory is low. */
   get mustReleasePages(): boolean {
     return this.isShort || (this.#budget.isShort && this.#length > this.#budget.fairShareBytes);
   }
 
-  /** Whether a message that is written beyond the end of the reservation would put the owner further over its quota. */
+  /** Whether the owner is over its quota, and the log could still grow by a write beyond the reservation. */
   get isOverQuota(): boolean {
     return this.#minLength < this.#ringLength && this.owner.isOverQuota();
   }
@@ -173,17 +171,17 @@ export class LogReservation {
     const maxEnd = isUnbounded ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
     const bestEnd = Math.min(Math.max(neededEnd, targetEnd) + extraLength, maxEnd);
     if (!this.#tryMoveEndBetween(Math.min(neededEnd, maxEnd), bestEnd)) {
-      // The reserved length would be too large: it covers a message that overshot the end, and would admit the next.
+      // Fall back to the minimum window. The reserved length may include a message that overshot the end, and reusing
+      // it would admit another.
       this.#tryMoveEnd(this.#start + this.#minLength, 'growth');
     }
     this.#setStarved(this.end < neededEnd);
   }
 
   /**
-   * Reserves memory for the whole message that ends at `position`, or nothing.
+   * Reserves memory for the whole message that ends at `position`, and returns whether that succeeded.
    *
-   * @param hasBacklog whether earlier messages are unread. They will free memory, so this one gets no precedence.
-   * @returns whether the message may be written.
+   * @param hasBacklog whether earlier messages are unread. They will free memory, so this one gets no priority.
    */
   tryReserveMessage(position: number, hasBacklog: boolean): boolean {
     const length = this.#length;
@@ -312,7 +310,7 @@ export class LogReservation {
 
   #mayGrow(length: number, more: number, reason: ReservationReason): boolean {
     if (!this.#canReleasePages) {
-      // A rejection stops the stream permanently, so only the budget is checked.
+      // Check only the budget, because a log that cannot release pages would stall permanently if denied.
       return this.#budget.fits(more, this.owner.isTrusted ? 'message' : 'peerStream');
     }
     if (reason !== 'growth' && !this.#budget.acceptsRequest(more)) {
@@ -336,7 +334,7 @@ export class LogReservation {
     return isTrusted ? 'growth' : 'peerGrowth';
   }
 
-  /** Charges the current lengths to the owner and the budget. */
+  /** Charges the change in the reserved lengths to the owner and the budget. */
   #charge(): void {
     const lengths = this.#isClosed
       ? NO_MEMORY

@@ -17,9 +17,9 @@ import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
 /**
- * The fraction of the budget that may be reserved in total after a reservation, by its purpose. So a shortage first
- * throttles the streams with the largest reservations, and rejects new streams last. No peer can reserve above
- * `errorReply`. The rest above `stream` is for messages that Java and C publishers write without a reservation.
+ * For each purpose, the fraction of the budget up to which it may reserve. So a shortage throttles the largest streams
+ * first, and rejects new streams last. Peers cannot exceed `errorReply`. The headroom above `stream` is for Java and C
+ * publishers, which write without reserving.
  */
 const LIMIT_BY_PURPOSE = {
   peerGrowth: 21 / 32,
@@ -27,33 +27,33 @@ const LIMIT_BY_PURPOSE = {
   fairShareGrowth: 24 / 32,
   peerMessage: 25 / 32,
   peerStream: 26 / 32,
-  /** A server can still tell a client why it is rejected, on a stream with the minimum term length. */
+  /** For a minimum-size stream on which a server sends a client the reason for its rejection. */
   errorReply: 27 / 32,
   message: 29 / 32,
   stream: 30 / 32,
 } as const;
-/** The fraction of the budget that is divided evenly among the logs, so that a burst finds its window open. */
+/** The fraction of the budget that is shared evenly among logs in advance, so that a burst is not throttled. */
 const FAIR_SHARE_FRACTION = 1 / 8;
 /**
- * Other drivers on the same file system see only used memory, so each must leave space for the others' reservations.
- * Logs may reserve these fractions of the unused memory as lookahead, and for messages that are not written yet.
+ * The fractions of unused memory that may be reserved as lookahead, and for unwritten large messages. They are limited
+ * because other drivers on the file system see only used memory, not reservations.
  */
 const AHEAD_FRACTION = 1 / 4;
 const REQUESTED_FRACTION = 1 / 8;
 /**
- * External usage shrinks the budget, but not the headroom above each level, or several drivers would together leave
- * none. This applies up to this length, so that a large disk that is nearly full remains usable.
+ * The maximum budget size from which headroom is computed. Headroom does not shrink with external usage, or several
+ * drivers would leave none. The cap keeps a large, nearly full disk usable.
  */
 const MAX_SHARED_LENGTH = 512 * 1024 * 1024;
-/** A measurement is repeated after this time, or after this fraction of the budget was reserved. */
+/** Free memory is measured again after this time, or after this fraction of the budget was reserved. */
 const MEASUREMENT_LIFETIME_NS = 100 * NS_PER_MS;
 const MEASUREMENT_FRACTION = 1 / 64;
 /** A publisher that waits for memory repeats its request within this time. */
 const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
 
 /**
- * Shared memory and the page tables of peers together may use half of a container's memory limit, because the heap may
- * use the other half. A smaller container gives them up to two thirds, so that 2 GiB fit 1,200 sessions.
+ * The share of a container's memory limit for logs and peers' page tables: 1/2, leaving the rest to the heap. A small
+ * container gives up to 2/3, so that 2 GiB fit 1,200 sessions.
  */
 const CONTAINER_SHARE = { fraction: 1 / 2, smallFraction: 2 / 3, smallLength: 1365 * 1024 * 1024 };
 
@@ -69,7 +69,7 @@ export interface MemoryLengths {
   readonly requested: number;
 }
 
-/** `used` is disjoint from `ahead` and from `requested`, but those two can overlap. */
+/** Asserts that the parts fit into `reserved`. `ahead` and `requested` may overlap each other, but not `used`. */
 export function assertPartsFit({ reserved, used, ahead, requested }: MemoryLengths): void {
   assert(Math.min(used, ahead, requested) >= 0, 'a part of the reserved memory is negative');
   assert(used + Math.max(ahead, requested) <= reserved, 'the parts of the reserved memory exceed it');
@@ -107,12 +107,12 @@ export class MemoryBudget {
     return Math.min(this.#spaceLength, this.#containerLength - this.pageTablesLength);
   }
 
-  /** The bytes that a log may reserve without a demonstrated need. */
+  /** The bytes that each log may reserve in advance, regardless of its traffic. */
   get fairShareBytes(): number {
     return Math.floor((this.#length * FAIR_SHARE_FRACTION) / this.logCount);
   }
 
-  /** The unclaimed part of the evenly divided memory. Older logs release their larger shares only at a timer tick. */
+  /** The unreserved part of the fair-share pool. Older logs shrink to their new share only at a timer tick. */
   get spareFairShareBytes(): number {
     return Math.max(Math.floor(this.#length * FAIR_SHARE_FRACTION) - this.#total.ahead, 0);
   }
@@ -130,7 +130,7 @@ export class MemoryBudget {
     return this.#total.reserved > this.#levelOf('stream');
   }
 
-  /** @param aheadLength the part of `length` that the log does not need yet. */
+  /** Whether `length` more bytes fit for this purpose. `aheadLength` is the part that is only lookahead. */
   fits(length: number, purpose: ReservationPurpose, aheadLength = 0): boolean {
     const nowNs = this.#clock.nanoTime();
     if (
@@ -156,7 +156,7 @@ export class MemoryBudget {
     return requested === 0 || requested + length <= (this.#length - used) * REQUESTED_FRACTION;
   }
 
-  /** @returns why a new log that needs `length` bytes and these page tables is rejected, or undefined if it fits. */
+  /** Returns an error message if a new log with `length` bytes and these page tables does not fit. */
   rejection(length: number, purpose: ReservationPurpose, pageTablesLength = 0): MessageText | undefined {
     this.measure();
     this.pageTablesLength += pageTablesLength;
@@ -169,7 +169,7 @@ export class MemoryBudget {
     }
   }
 
-  /** Replaces the lengths of one log. */
+  /** Updates the totals after one log's lengths changed. */
   change(before: MemoryLengths, after: MemoryLengths): void {
     const total = this.#total;
     total.reserved += after.reserved - before.reserved;

@@ -88,7 +88,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     return link.matchesPublication(this.endpoint, this.streamId, this.sessionId);
   }
 
-  /** The sender no longer uses the log, the counters and the shared state. */
+  /** Called once the sender no longer uses the log, the counters and the shared state. */
   onSenderReleased(): void {
     this.#isSenderReleased = true;
   }
@@ -121,10 +121,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     }
   }
 
-  /**
-   * Whether the publication may stop lingering. It lingers longer while a receipt request is pending, because the
-   * publisher needs the sender for the response, however short the linger time is.
-   */
+  /** Whether lingering is over. A pending delivery receipt request extends it, because the sender must answer it. */
   protected override isLingerOver(nowNs: number): boolean {
     if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.completedRequestCount) {
       return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;

@@ -23,11 +23,11 @@ import { MemoryBudget, type ReservationPurpose } from './memory-budget.ts';
 
 const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_BUDGET_FRACTION = 1 / 2;
-/** A stream has five to nine counters. */
+/** The counter buffer bytes per stream, for the default stream limit. A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
-/** A log with a larger term does not fit an ordinary arena, so mapping it can cause a full garbage collection. */
+/** The term length above which a log does not fit a normal arena, so mapping it can cause a full garbage collection. */
 const LARGE_TERM_LENGTH = 128 * 1024 * 1024;
-/** The fraction of its quota that a peer may hold after a reservation. The rest is kept for its new streams. */
+/** The fraction of its quota up to which a peer may reserve, by reason. The rest is kept for its new streams. */
 const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
   growth: 1 / 2,
   backlog: 1 / 2,
@@ -35,14 +35,14 @@ const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
 };
 /** While a peer uses less than this fraction of its quota, its images get their whole window in advance. */
 const LOW_USAGE_FRACTION = 1 / 16;
-/** Advance windows stop once all peers use this fraction of the budget: an attacker may have many addresses. */
+/** Windows are not reserved in advance once all peers use this fraction: an attacker may have many addresses. */
 const LOW_TOTAL_USAGE_FRACTION = 7 / 8;
 /** Other streams leave this much of a quota free, so that a server can send a rejection reason on a small stream. */
 const ERROR_REPLY_BYTES = 256 * 1024;
 /**
- * The page tables of all peers may use half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least an eighth of the
- * total. One peer may use most of that, so that 2 GiB fit 1,200 sessions from one address. Beyond `length` they get
- * only a quarter of the memory, because they shrink the memory budget.
+ * The page table budget for all peers: half of the memory beyond `PROCESS_MEMORY_LENGTH`, at least 1/8 of the total,
+ * and capped at the greater of `length` and 1/4 of the total. One peer may use 15/16 of it, so that 2 GiB fit 1,200
+ * sessions from one address.
  */
 const PAGE_TABLES = {
   remainderFraction: 1 / 2,
@@ -134,11 +134,7 @@ export class PeerBudgets {
     return reservation;
   }
 
-  /**
-   * As `admit`, for a publication that no peer requested.
-   *
-   * @throws AeronError STORAGE_SPACE.
-   */
+  /** Like `admit`, for a publication that no peer requested. @throws AeronError STORAGE_SPACE. */
   admitLocal(wish: LogRequirements): LogReservation {
     const reservation = this.#newReservation(wish, this.#localOwner());
     const rejection = this.memoryBudget.rejection(reservation.reservedBytes, 'stream');
@@ -231,10 +227,7 @@ export class PeerBudgets {
     return this.#warnings.consume(identity, this.#nowMs);
   }
 
-  /**
-   * As `mayWarn`, for a SETUP frame. A sender resends it ten times a second, which would soon exhaust the peer's
-   * warning quota. The peer's next stream would then get no reason for its rejection.
-   */
+  /** Like `mayWarn`, but once a second per session, because resent SETUP frames would exhaust the peer's quota. */
   mayWarnOfSetup(identity: string, sessionId: number): boolean {
     const last = this.#lastSetupWarning;
     const nowMs = this.#nowMs;
@@ -264,10 +257,7 @@ export class PeerBudgets {
     return this.#clock.nanoTime() / NS_PER_MS;
   }
 
-  /**
-   * Throws LIMIT_REACHED if there is a rejection. The error object is reused, because a peer retries a rejected
-   * request, and capturing a new stack each time would cost more than the rest of the handling.
-   */
+  /** Throws LIMIT_REACHED for a rejection. It reuses the error, because peers retry and capturing a stack is slow. */
   #throwIfRejected(rejection: MessageText | undefined): void {
     if (rejection !== undefined) {
       if (this.#lastRejection?.message !== rejection) {

@@ -17,7 +17,7 @@ import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 const LOOKAHEAD_FRACTION = 1 / 8;
 
 export interface PublicationFlowFields extends PublisherFlowFields {
-  /** Writer: sender. */
+  /** The `snd-pos` counter, which the sender writes. */
   readonly senderPosition: AtomicCounter;
   readonly state: SharedPublicationState;
 }
@@ -101,8 +101,7 @@ export class PublicationFlow extends PublisherFlow {
 
   /** Shares the position of the fastest spy with the sender, which follows it if spies simulate a connection. */
   private updateMaxSpyPosition(): void {
-    // Limit the value to the publisher's sampled position. Spies may have moved beyond it since the sample was taken,
-    // and the next duty cycle picks up that progress.
+    // Cap it at the publisher's sampled position. The next duty cycle picks up any progress beyond that.
     const fastest = Math.min(this.fastest, this.producers.value);
     if (fastest > this.maxSpyPosition) {
       this.maxSpyPosition = fastest;

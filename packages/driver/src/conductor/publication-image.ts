@@ -50,11 +50,11 @@ export interface NewImageSpec extends LossPolicy {
   readonly setup: ImageSetup;
   readonly correlationId: number;
   readonly endpoint: ReceiveEndpointRecord;
-  /** From the channel of the endpoint. */
+  /** The parameters of the endpoint's channel. */
   readonly params: SubscriptionParams;
   readonly isSparse: boolean;
   readonly log: MappedLog;
-  /** Closed with the image. */
+  /** The image's counters, which are closed with it. */
   readonly reservation: LogReservation;
   /** Releases the image's share of its peer's image quota. Called when the subscriptions no longer poll the image. */
   readonly releaseSlot: () => void;
@@ -72,10 +72,7 @@ const ALLOWED: Transitions<PublicationImageState> = {
   DONE: [],
 };
 
-/**
- * The end of an image is announced for this many status message intervals. The announcement is repeated because status
- * messages can get lost.
- */
+/** For how many status message intervals the end of stream is announced, because status messages can be lost. */
 const SM_EOS_MULTIPLE = 5;
 
 export interface PublicationImageFields extends NewImageSpec {
@@ -87,7 +84,7 @@ export interface PublicationImageFields extends NewImageSpec {
   readonly flow: ImageFlow;
   /** The counter that shows the memory used by the log. It is also in `counters`. */
   readonly logMemory: AtomicCounter;
-  /** Closed with the image. */
+  /** The image's counters, which are closed with it. */
   readonly counters: readonly AtomicCounter[];
 }
 
@@ -114,11 +111,11 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #reservation: LogReservation;
   readonly #releaseSlot: () => void;
   readonly #consumedStepLength: number;
-  /** Undefined if gaps are skipped. */
+  /** Detects stuck gaps. Undefined for an unreliable stream, which skips gaps. */
   readonly #gapWatch: GapWatch | undefined;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
-  /** Change number of the shared state when the next two fields were read. */
+  /** The shared state's change number at the time when the next two fields were read. */
   #receiverChange = NO_CHANGE;
   #isDeactivated = false;
   #isEndOfStream = false;
@@ -208,7 +205,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     }
   }
 
-  /** The receiver no longer uses the log, the counters and the shared state. */
+  /** Called once the receiver no longer uses the log, the counters and the shared state. */
   onReceiverReleased(): void {
     this.#isReceiverReleased = true;
     this.#job.wake();
@@ -225,7 +222,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#updateFlow();
     this.#job.wake();
     if (this.#shared.isRejected) {
-      // The image lingers for many seconds, and other streams may need its memory in the meantime.
+      // Release the reservation now, because a rejected image lingers for many seconds.
       this.#reservation.finish(this.#flow.writtenPosition());
     }
     const isKeyRevoked = this.#dependencies.revokedClients.has(this.#identity);
@@ -334,10 +331,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     receiveEndpoints.closeIfUnused(endpoint);
   }
 
-  /**
-   * Whether another live image exists for the same session. If so, that image ends the session's cool-down when it
-   * starts to linger, and this image must not.
-   */
+  /** Whether a newer live image has the same session. If so, that image is responsible for ending the cool-down. */
   #isReplaced(): boolean {
     const { endpoint, sessionId, streamId } = this;
     return this.#dependencies.images.items.some(
@@ -365,13 +359,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 }
 
-// Detects a gap that stays open although packets from the sender keep arriving. Conductor only, at each timer tick.
+// How long a gap must stay open, while packets keep arriving, before it counts as stuck.
 
 const STUCK_GAP_NS = 3_000_000_000;
-/**
- * After this time without packets, a gap does not count as stuck. A network path that drops everything is a different
- * fault, which closes the image.
- */
+/** The inactivity after which a gap does not count as stuck, because total packet loss is a different fault. */
 const SENDER_IDLE_NS = 1_500_000_000;
 
 class GapWatch {

@@ -43,11 +43,11 @@ const ALLOWED: Transitions<PublicationState> = {
 export interface PublicationFields extends PublicationLogStream {
   readonly channel: string;
   readonly log: MappedLog;
-  /** Absent for IPC. */
+  /** The slot of the state that is shared with the sender. Absent for IPC. */
   readonly stateIndex?: number;
-  /** Closed with the publication. */
+  /** The publication's counters, which are closed with it. */
   readonly reservation: LogReservation;
-  /** Closed with the publication. */
+  /** The publication's counters, which are closed with it. */
   readonly counters: PublisherCounters;
 }
 
@@ -158,7 +158,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   protected abstract isLingerOver(nowNs: number): boolean;
   /** Ends the stream immediately. An implementation must call `linger`. */
   protected abstract end(nowNs: number): void;
-  /** Releases what only this kind of publication holds. The log and the counters follow in `close`. */
+  /** Releases the subclass's own resources. `close` later releases the log and the counters. */
   protected abstract onDone(): void;
 
   get state(): PublicationState {
@@ -182,13 +182,13 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     return this.state === 'DONE';
   }
 
-  /** Counts one more client that uses this publication. */
+  /** Increments the count of clients that use this publication. */
   incRef(isSignalling: boolean): void {
     this.#countUnsignalled(isSignalling ? 0 : 1);
     this.#refCount++;
   }
 
-  /** Called when a client has closed its publication. The stream ends when the last client has done so. */
+  /** Decrements the count of clients, and ends the stream when it reaches zero. */
   decRef(isSignalling: boolean): void {
     this.#countUnsignalled(isSignalling ? 0 : -1);
     this.#refCount--;
@@ -295,7 +295,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.subscribers.checkSlow(nowNs);
     this.setConnected(this.hasConsumers);
     const published = this.flow.samplePublisherPosition();
-    // An exclusive publication has one publisher, which never abandons a claim that blocks others.
+    // An exclusive publication is never unblocked, because it has no other publisher to block.
     const mayUnblock = !this.isExclusive && !this.dependencies.isClientPaused(nowNs);
     if (mayUnblock && this.blockedCheck.unblockIfStuck(published, this.flow.consumerPosition, nowNs)) {
       this.onUnblocked();
@@ -382,20 +382,17 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 }
 
-// A publisher that dies while it writes a message blocks its stream. This check finds such a message and turns it into
-// padding. Conductor only, at each timer tick.
-
-/** @source aeron-driver/IpcPublication (checkForBlockedPublisher) */
+/**
+ * Turns a message that a dead publisher left incomplete into padding, to unblock its stream. It runs at each timer
+ * tick. @source aeron-driver/IpcPublication (checkForBlockedPublisher)
+ */
 class BlockedPublisherCheck {
   readonly #log: MappedLog;
   readonly #timeoutNs: number;
   #lastPosition: number;
   #timeOfLastMoveNs: number;
 
-  /**
-   * @param timeoutNs how long a message may stay unfinished (property aeron.publication.unblock.timeout). No live
-   * publisher takes this long to write a message.
-   */
+  /** @param timeoutNs the unblock timeout (aeron.publication.unblock.timeout), which no live publisher reaches. */
   constructor(log: MappedLog, timeoutNs: number, consumerPosition: number, nowNs: number) {
     this.#log = log;
     this.#lastPosition = consumerPosition;
@@ -403,10 +400,7 @@ class BlockedPublisherCheck {
     this.#timeOfLastMoveNs = nowNs;
   }
 
-  /**
-   * @param consumerPosition the position of the fastest subscriber, which stops at an unfinished message.
-   * @returns whether a message was unblocked.
-   */
+  /** Unblocks the message at `consumerPosition` if it is stuck beyond the timeout, and returns whether it did. */
   unblockIfStuck(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     const { terms, metadata, termLength } = this.#log;
     const isStuck = this.#isStuck(publisherPosition, consumerPosition, nowNs);

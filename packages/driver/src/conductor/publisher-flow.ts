@@ -22,7 +22,7 @@ import type { LogReservation } from './log-reservation.ts';
 import { ReservationLookahead } from './reservation-lookahead.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
-/** The maximum bytes that one update zeroes, which takes about 1 ms. A consumer can pass half a term in one step. */
+/** The maximum bytes that one update zeroes (about 1 ms), because a consumer can advance half a term at once. */
 const CLEAN_STEP_LENGTH = 4 * 1024 * 1024;
 
 export interface PublisherFlowFields {
@@ -32,14 +32,14 @@ export interface PublisherFlowFields {
   readonly windowLength: number;
   readonly publisherPosition: AtomicCounter;
   readonly publisherLimit: AtomicCounter;
-  /** If it is present, the publisher limit stays within it. */
+  /** The log's memory reservation, if any. The publisher limit stays within it. */
   readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
 export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   override readonly windowLength: number;
-  /** Whether a Java or C client may publish, which writes a large message without requesting memory for it. */
+  /** Whether a Java or C client is publishing. Those write large messages without requesting memory first. */
   hasJavaOrCPublishers = false;
   /** Set when a publisher's memory request completes. The caller must wake the publishers, and clear this flag. */
   hasCompletedRequest = false;
@@ -53,7 +53,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   private readonly publisherLimit: AtomicCounter;
   private readonly lookahead: ReservationLookahead | undefined;
   private isPaused = false;
-  /** Whether the last call of `cleanBehind` left at least a whole step to zero. */
+  /** Whether at least `CLEAN_STEP_LENGTH` bytes remained to be zeroed after the last `cleanBehind`. */
   protected isCleaning = false;
 
   /** @param lookaheadFraction the part of the recent traffic that is reserved ahead of the publisher. */
@@ -75,7 +75,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
       reservation && new ReservationLookahead({ reservation, log, position: start, windowLength, lookaheadFraction });
   }
 
-  /** Whether the log is being zeroed, or an active stream waits for memory. Nothing signals the next step of either. */
+  /** Whether the flow must be polled, because the log is being zeroed or an active stream is waiting for memory. */
   get needsPolling(): boolean {
     const { lookahead } = this;
     return (
@@ -90,17 +90,14 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
       : this.windowLength;
   }
 
-  /** @cold Called at each timer tick, before `update`. */
+  /** @cold Adjusts the reservation to the recent traffic. Called at each timer tick, before `update`. */
   updateReservation(nowNs: number): void {
     if (this.lookahead?.onTick(this.samplePublisherPosition(), this.slowest, nowNs) === true) {
       this.hasCompletedRequest = true;
     }
   }
 
-  /**
-   * @param hasConsumers without consumers the publisher gets no window.
-   * @returns 1 if the limit has moved, else 0.
-   */
+  /** Advances the publisher limit, or closes the window if there are no consumers. Returns 1 if it did any work. */
   abstract update(hasConsumers: boolean): number;
 
   abstract neededPosition(): number;
@@ -121,7 +118,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     this.cleaner.skip(start, end);
   }
 
-  /** @cold While `isPaused` is true, the publishers are back pressured regardless of their window. */
+  /** @cold Pauses or resumes the publishers. While paused, they are back pressured regardless of their window. */
   setPaused(isPaused: boolean): void {
     this.isPaused = isPaused;
     this.publisherLimit.set(isPaused ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
@@ -160,10 +157,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     return this.producers.value;
   }
 
-  /**
-   * Reads the publisher's position into `producers`, and updates its counter.
-   * @returns whether the position has moved.
-   */
+  /** Reads the publisher's position into `producers` and its counter, and returns whether it moved. */
   protected samplePublisher(): boolean {
     const hasMoved = this.producers.sample();
     if (hasMoved) {
@@ -173,17 +167,14 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     return hasMoved;
   }
 
-  /**
-   * Finds the end of the complete messages that follow `position`, at most up to the end of the term. The conductor
-   * uses this to advance in place of the subscribers when all of them have been left behind.
-   */
+  /** Returns the end of the complete messages after `position` in its term. Used when all subscribers are resting. */
   protected skipMessages(position: number): number {
     const offset = position % this.termLength;
     const term = this.terms[indexByPosition(position, this.termLength)] as AtomicBuffer;
     return position - offset + scanTermBlock(term, offset, this.termLength);
   }
 
-  /** Stops the publisher. @returns its position. */
+  /** Lowers the limit to the publisher's position, which stops it, and returns that position. */
   closeLimit(): number {
     this.limit.value = this.samplePublisherPosition();
     this.publisherLimit.setFrom(this.limit);
@@ -225,10 +216,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     }
   }
 
-  /**
-   * Zeroes the log up to the position that lies `length` bytes behind the slowest consumer. One call stops after a
-   * step, or at the end of a term. Later updates zero the rest.
-   */
+  /** Zeroes the log up to `length` bytes behind the slowest consumer, by at most one step or term per call. */
   protected cleanBehind(length: number): void {
     this.cleaner.clean(Math.min(this.slowest - length - this.cleaner.position, CLEAN_STEP_LENGTH));
     this.isCleaning = this.slowest - length - this.cleaner.position >= CLEAN_STEP_LENGTH;

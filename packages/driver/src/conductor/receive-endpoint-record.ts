@@ -22,7 +22,6 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   #waitingResponseCount = 0;
   #imageCount = 0;
 
-  /** Allocates the counters. */
   constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: TrackResource) {
     const { counters } = dependencies;
     const status = keep(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
@@ -49,12 +48,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     });
   }
 
-  /**
-   * Counts a subscription to a stream or session.
-   *
-   * @param sessionId undefined for all sessions.
-   * @returns whether it is the first subscription with this stream id and session id.
-   */
+  /** Counts a subscription to a stream and session (undefined for all). Returns whether it is the first. */
   addInterest(streamId: number, sessionId: number | undefined): boolean {
     const key = interestKey(streamId, sessionId);
     const count = (this.#interests.get(key) ?? 0) + 1;
@@ -106,10 +100,11 @@ function interestKey(streamId: number, sessionId: number | undefined): string {
   return sessionId === undefined ? `${streamId}` : `${streamId}:${sessionId}`;
 }
 
-// The conductor's record of a destination of a multi-destination subscription. The receiver has the socket: see
-// receiver/receive-transport.ts. Conductor only.
-
-/** @source aeron-driver/ReceiveDestinationTransport */
+/**
+ * The conductor's record of a multi-destination subscription's destination. The receiver owns the socket.
+ *
+ * @source aeron-driver/ReceiveDestinationTransport
+ */
 export class ReceiveDestination {
   readonly destinationId: number;
   readonly channel: UdpChannel;
@@ -124,7 +119,7 @@ export class ReceiveDestination {
     this.localAddress = localAddress;
   }
 
-  /** @returns whether the socket is open. @throws AeronError CHANNEL_ENDPOINT if it can't be opened. */
+  /** Returns whether the socket is open. @throws AeronError CHANNEL_ENDPOINT if opening it failed. */
   poll(): boolean {
     if (this.#problem !== undefined) {
       throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#problem}: ${this.channel.uri}`);

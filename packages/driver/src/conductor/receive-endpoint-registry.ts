@@ -101,7 +101,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     }
   }
 
-  /** The socket of an endpoint or of one of its destinations could not be opened. */
+  /** Handles a failure to open the socket of an endpoint or of one of its destinations. */
   onFailed(endpointId: number, destinationId: number, problem: string): void {
     if (destinationId === ENDPOINT_ITSELF) {
       this.onOpenFailed(endpointId, problem);
@@ -112,7 +112,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     this.onDestinationClosed(endpointId, destinationId);
   }
 
-  /** The receiver has closed the socket of the destination. */
+  /** Removes a destination after the receiver closed its socket. */
   onDestinationClosed(endpointId: number, destinationId: number): void {
     const destinations = this.byId(endpointId)?.destinations ?? [];
     const index = destinations.findIndex((destination) => destination.destinationId === destinationId);
@@ -122,9 +122,8 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   }
 
   /**
-   * Returns the address that shows which network can reach the channel. This is normally the `endpoint` parameter. A
-   * channel without that parameter gets a UDP port that only its publisher knows, so the publisher's address is
-   * returned instead.
+   * Returns the address that decides the channel's network exposure: its `endpoint`, or else the publisher's address,
+   * because only the publisher learns the port.
    */
   protected override listeningAddress(channel: UdpChannel): string | undefined {
     if (channel.hasExplicitEndpoint) {

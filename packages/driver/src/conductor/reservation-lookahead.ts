@@ -19,7 +19,7 @@ const MIN_WINDOW_LENGTH = 64 * 1024;
 /** The minimum period over which traffic is counted. Timer ticks can come earlier than that. */
 const MIN_PERIOD_NS = 500_000_000;
 
-/** The minimum window, plus one frame that starts at its end. */
+/** Returns the minimum lookahead: the minimum window plus one frame. */
 export function minLookaheadBytes(windowLength: number, mtuLength: number): number {
   return Math.min(windowLength, MIN_WINDOW_LENGTH) + mtuLength;
 }
@@ -46,7 +46,7 @@ export class ReservationLookahead {
   readonly hasLongMessages: boolean;
   readonly #shared: SharedReservation;
   readonly #termLength: number;
-  /** With this lookahead, no message within the publisher limit needs a memory request. */
+  /** The maximum lookahead, at which no message within the publisher limit needs a memory request. */
   readonly #maxLength: number;
   readonly #lookaheadFraction: number;
   #periodPosition: number;
@@ -80,11 +80,7 @@ export class ReservationLookahead {
     return this.#shared.requestedLength > 0;
   }
 
-  /**
-   * Reserves memory ahead of the publishers, as far as the limits allow.
-   *
-   * @returns whether a request was granted, so that its publisher must be woken.
-   */
+  /** Extends the reservation ahead of the publishers. Returns whether it granted a request, so they must be woken. */
   extend(published: number, consumed: number): boolean {
     const { reservation } = this;
     this.length = this.#lengthAt(published);
@@ -107,9 +103,9 @@ export class ReservationLookahead {
   }
 
   /**
-   * Releases the part of the reservation that the recent traffic does not justify.
+   * Shrinks the reservation to match the recent traffic.
    *
-   * @returns whether a request was dropped, so that its publisher must be woken. If still waiting, it retries.
+   * @returns whether a memory request was dropped, so that its publisher must be woken to retry.
    */
   onTick(published: number, consumed: number, nowNs: number): boolean {
     if (nowNs < this.#periodEndNs) {
@@ -127,7 +123,7 @@ export class ReservationLookahead {
     const { mustReleasePages } = reservation;
     this.length = mustReleasePages ? this.minLength : this.#lengthAt(published);
     if (mustReleasePages && !this.#hasGranted) {
-      this.#messageEnd = 0; // its publisher has had a whole period to write it
+      this.#messageEnd = 0; // the publisher had a whole period to write it
     }
     this.#hasGranted = false;
     reservation.shrink(Math.max(published + this.length, this.#messageEnd));

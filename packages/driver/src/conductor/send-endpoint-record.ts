@@ -17,13 +17,12 @@ export class SendEndpointRecord extends EndpointRecord {
   readonly localAddress: AtomicCounter;
   /** The current address of the `endpoint` parameter. */
   remoteAddress: SocketAddress;
-  /** Only for multi-destination channels. */
+  /** The counter of destinations. Only multi-destination channels have one. */
   readonly destinationCount: AtomicCounter | undefined;
-  /** Undefined until the socket is open. */
+  /** The socket's local port. Undefined until the socket is open. */
   boundPort: number | undefined;
   #refCount = 0;
 
-  /** Allocates the counters. */
   constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: TrackResource) {
     const { counters } = dependencies;
     const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
@@ -47,10 +46,7 @@ export class SendEndpointRecord extends EndpointRecord {
     this.#refCount--;
   }
 
-  /**
-   * Whether a spy's channel refers to this endpoint. If the operating system chose the endpoint's control port, the
-   * spy's channel may give that port number.
-   */
+  /** Whether a spy's channel refers to this endpoint, possibly by its ephemeral control port. */
   matchesSpyChannel(spied: UdpChannel): boolean {
     const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
     if (security === 'clients' && spied.security !== 'clients') {

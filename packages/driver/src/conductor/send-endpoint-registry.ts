@@ -24,7 +24,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     super(dependencies, 'SendChannelEndpoint');
   }
 
-  /** @throws AeronError INVALID_URI if the channel consists of a tag that no endpoint has. */
+  /** Finds a channel's endpoint. @throws AeronError INVALID_URI if the channel has only a tag, which is unknown. */
   override find(channel: UdpChannel): SendEndpointRecord | undefined {
     const { tag, hasExplicitControl, hasExplicitEndpoint, controlMode } = channel;
     const hasOnlyTag = tag !== undefined && !hasExplicitControl && !hasExplicitEndpoint && controlMode !== 'manual';
@@ -65,10 +65,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     }
   }
 
-  /**
-   * Asks the sender to add or remove a destination, and waits until it has done so. Otherwise the client's next message
-   * could be sent before the change takes effect.
-   */
+  /** Changes a destination and waits for the sender, so that the client's next message cannot overtake the change. */
   *changeDestinations(command: SenderCommand): Steps {
     this.#pendingChanges++;
     this.dependencies.sender.send(command);

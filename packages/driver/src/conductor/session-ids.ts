@@ -19,11 +19,10 @@ export class SessionIds {
   readonly #active = new Map<string, Set<string>>();
   #nextSessionId: number;
 
-  /** @param firstSessionId a random int32. */
   constructor(reserved: ReservedSessionIds, firstSessionId: number) {
     this.#reserved = reserved;
-    // A start within the reserved range keeps its distance from the range's start. If all such drivers started just
-    // after a large range, they would use the same ids, and a receiver would mix up their streams.
+    // If the start is in the reserved range, shift it past the range by the same offset. Otherwise such drivers would
+    // all start with the same id, and a receiver would mix up their streams.
     const { low, high } = reserved;
     const first = firstSessionId | 0;
     this.#nextSessionId = low <= first && first <= high ? (high + 1 + (first - low)) | 0 : first;

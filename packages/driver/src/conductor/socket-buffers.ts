@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Checks the lengths of socket buffers: an MTU must fit into the send buffer, a receiver window into the receive
- * buffer. Pure.
- */
+/** Checks that an MTU fits into the socket's send buffer, and a receiver window into its receive buffer. */
 
 import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SocketBufferLengths } from '../shared/agent-commands.ts';
 
-/** Defaults of the operating system, bytes; 0 if unknown, which disables the checks. */
+/** The operating system's default buffer sizes in bytes. 0 means unknown, which disables the checks. */
 export interface DefaultSocketBuffers {
   readonly defaultSend: number;
   readonly defaultReceive: number;
@@ -63,11 +60,7 @@ export function checkWindowFitsReceiveBuffer(
   }
 }
 
-/**
- * A channel that shares an existing endpoint must not require other buffer lengths.
- *
- * @throws AeronError INVALID_URI.
- */
+/** Throws INVALID_URI if a channel requests buffer lengths that differ from those of the endpoint it shares. */
 export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel, lengths: SocketBufferLengths): void {
   const requested: readonly [name: string, asked: number, existing: number][] = [
     ['so-rcvbuf', channel.socketReceiveBufferLength, lengths.socketReceiveBufferLength],

@@ -11,13 +11,13 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Longer than the liveness timeouts, so that a client that has crashed or hangs is reported as such instead. */
+/** The stall time before a warning. It exceeds the liveness timeouts, so a dead client is reported as such instead. */
 const STALL_WARNING_NS = 30e9;
 
 interface Stall {
   readonly position: number;
   readonly sinceNs: number;
-  /** Set once the stall was logged. */
+  /** Logs the end of the stall. It is set once the stall was logged. */
   logEnd?: () => void;
 }
 
@@ -26,20 +26,19 @@ export class StalledSubscribers {
   readonly #logger: ComponentLogger;
   readonly #describe: (position: AtomicCounter) => MessageText;
 
-  /** @param describe returns the fields that identify a subscriber and its stream. */
   constructor(logger: ComponentLogger, describe: (position: AtomicCounter) => MessageText) {
     this.#logger = logger;
     this.#describe = describe;
   }
 
-  /** @param limitPosition a subscriber up to this position blocks the stream. */
+  /** Tracks one subscriber, which blocks the stream while it is at or below `limitPosition`. */
   check(counter: AtomicCounter, limitPosition: number, nowNs: number): void {
     const position = counter.get();
     const stall = this.#stalls.get(counter);
     if (position > limitPosition) {
       this.remove(counter);
     } else if (stall?.logEnd !== undefined) {
-      // A subscriber that reads a little and keeps lagging is still the same problem.
+      // The stall was already logged, and a little progress does not end it.
     } else if (stall?.position !== position) {
       this.#stalls.set(counter, { position, sinceNs: nowNs });
     } else if (nowNs - stall.sinceNs >= STALL_WARNING_NS) {
@@ -54,7 +53,7 @@ export class StalledSubscribers {
     }
   }
 
-  /** Call it when a subscriber no longer takes part in flow control. */
+  /** Stops tracking a subscriber, and logs the end of any reported stall. */
   remove(counter: AtomicCounter): void {
     this.#stalls.get(counter)?.logEnd?.();
     this.#stalls.delete(counter);

@@ -4,16 +4,13 @@
  * function continues in the next one. `finally` blocks release its resources, even when it is abandoned.
  *
  *     function* addSomething(channel: string, dependencies: ConductorDependencies): Steps {
- *       const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, false));
+ *       const udpChannel = yield* awaitAddresses(channel, dependencies.nativeProxy.resolveChannel(channel, false));
  *       …
  *     }
  */
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
 
-/**
- * Yielded while a command waits for a name server. The command has changed nothing yet, so other commands may run in
- * the meantime.
- */
+/** Yielded while a command waits for a name lookup. It has changed nothing yet, so others may overtake it. */
 export const AWAITS_LOOKUP = 'awaits-name';
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `yield` needs it
@@ -26,11 +23,7 @@ export function hasHostName(channel: string): boolean {
   return HOST_NAME.test(channel);
 }
 
-/**
- * Waits for the addresses of a channel. A command must call this before it changes anything.
- *
- * @throws ControlProtocolError.
- */
+/** Waits for a channel's addresses. A command must call it before changing anything. @throws ControlProtocolError. */
 export function awaitAddresses<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
   return awaitNativeResult(request, hasHostName(channel) ? AWAITS_LOOKUP : undefined);
 }

@@ -118,9 +118,6 @@ function unknownSubscription(registrationId: number): ControlProtocolError {
   return new ControlProtocolError(ErrorCode.UNKNOWN_SUBSCRIPTION, `unknown subscription: ${registrationId}`);
 }
 
-// ADD_SUBSCRIPTION and ADD_RCV_DESTINATION for IPC channels and spies, which read publications of this driver.
-// Conductor only.
-
 /** A new subscription, or a destination of an existing one. */
 type Request = AddSubscriptionRequest | DestinationRequest;
 
@@ -142,10 +139,7 @@ export function* addSpyLink(request: Request, dependencies: ConductorDependencie
   );
 }
 
-/**
- * Adds the subscription link, and responds to the command immediately, because the client must be notified of the
- * subscription before any of its images.
- */
+/** Adds a subscription link and responds immediately, so that the client learns of it before any of its images. */
 function addLink(
   request: Request,
   medium: Pick<SubscriptionLinkFields, 'kind' | 'spiedChannel'>,

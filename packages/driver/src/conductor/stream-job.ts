@@ -10,16 +10,16 @@ import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/intern
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /**
- * The streams of clients that do not signal their progress must be polled. With at most this many streams, the driver
- * polls them in every pass. With more streams, it polls an idle stream only every `IDLE_POLL_INTERVAL_NS`.
+ * The number of streams up to which all are polled in every pass when a client sends no signals. With more, an idle
+ * stream is polled only every `IDLE_POLL_INTERVAL_NS`.
  */
 export const POLL_ALL_MAX_STREAMS = 64;
 /** Number of updates without progress after which a stream is idle. */
 export const POLLS_UNTIL_IDLE = 128;
 export const IDLE_POLL_INTERVAL_NS = 4_000_000;
 /**
- * How often the counters of an IPC stream are refreshed, since the stream can advance without waking the conductor.
- * With many streams, they are refreshed only at the timer tick.
+ * The refresh interval for an IPC stream's counters, which can advance without a wake-up. With many streams, only the
+ * timer tick refreshes them.
  */
 const REFRESH_INTERVAL_NS = 100_000_000;
 /** How often an image is updated while it has a gap and its sender is idle. */

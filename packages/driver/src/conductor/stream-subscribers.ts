@@ -24,7 +24,7 @@ export class StreamSubscribers {
   readonly #positions = new Map<AtomicCounter, SubscriptionLink>();
   readonly #stalled: StalledSubscribers;
 
-  /** @param timeouts apply to untethered subscriptions whose URI does not set them. */
+  /** @param timeouts the defaults for untethered subscriptions whose URI sets none. */
   constructor(
     stream: Subscribable,
     flow: SubscribedFlow,
@@ -71,7 +71,7 @@ export class StreamSubscribers {
     this.#close(position);
   }
 
-  /** Handles the subscribers that stay in the oldest quarter of the window. Call it at each tick. */
+  /** Detects slow subscribers, which lag by at least 3/4 of the window. Call it at each timer tick. */
   checkSlow(nowNs: number): void {
     const { usableWindowLength, endPosition } = this.#flow;
     for (const [position, link] of this.#positions) {
@@ -83,10 +83,8 @@ export class StreamSubscribers {
   }
 
   /**
-   * Leaves behind the slow untethered subscribers.
-   *
-   * The window normally ends at the fastest subscriber. If all subscribers are untethered, it ends at the end of the
-   * stream instead, so that they can't block the stream by all being slow.
+   * Times out slow untethered subscribers. Lag is measured from the fastest subscriber, or from the end of the stream
+   * if all are untethered, so that they cannot block it by all being slow.
    */
   #checkUntethered(nowNs: number): void {
     if (this.#untethered.count === 0) {
@@ -162,11 +160,11 @@ export interface UntetheredPosition {
 
 export interface UntetheredStream<L extends UntetheredLink, P extends UntetheredPosition> {
   notifyUnavailable(link: L): void;
-  /** Flow control ignores the position from now on. */
+  /** Removes the position from flow control. */
   stopFlowControl(position: P): void;
-  /** The subscription loses the stream permanently. */
+  /** Unlinks the subscription from the stream permanently. */
   release(link: L, position: P): void;
-  /** The stream sets a new position, and the client gets the image again. */
+  /** Moves the position to the join position, and makes the image available again. */
   rejoin(link: L, position: P): void;
   onStateChange?(link: L, from: UntetheredState, to: UntetheredState): void;
 }
@@ -221,7 +219,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     return this.#subscriptions.find((untethered) => untethered.link === link)?.state.current;
   }
 
-  /** @param windowLimitPosition subscribers up to this position are too slow. */
+  /** Advances each subscription's state. One at or below `windowLimitPosition` is too slow. */
   check(windowLimitPosition: number, nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {
       switch (untethered.state.current) {
@@ -238,11 +236,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     }
   }
 
-  /**
-   * Replaces `check` while the stream drains. During that time, no further subscription loses its image, and none gets
-   * it back. Subscriptions that have already lost their image will not read the rest, so they still time out and stop
-   * blocking the stream.
-   */
+  /** Replaces `check` while the stream drains. It only times out lingering subscriptions, so they stop blocking it. */
   checkDraining(nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {
       if (untethered.state.current === 'LINGER') {

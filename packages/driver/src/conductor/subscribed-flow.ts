@@ -20,7 +20,7 @@ export abstract class SubscribedFlow {
    * parameter, because passing numbers of this size to a function can allocate.
    */
   protected slowest = 0;
-  /** Input and output of `scanSubscribers`. */
+  /** The position of the fastest subscriber, as input and output of `scanSubscribers`. */
   protected fastest = 0;
   private positions: AtomicCounter[] = [];
   /** The last seen value of each position. */
@@ -59,7 +59,7 @@ export abstract class SubscribedFlow {
     this.setPositions(this.positions.concat(position));
   }
 
-  /** @cold Ignores an unknown position. */
+  /** @cold Removes a subscriber's position from flow control. An unknown position is ignored. */
   removeSubscriber(position: AtomicCounter): void {
     this.setPositions(this.positions.filter((other) => other !== position));
   }

@@ -14,7 +14,7 @@ import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
 /** A stream that subscriptions read: an IPC publication, a network publication (read by spies), or an image. */
 export interface Subscribable {
-  /** Clients see it as the correlation id of the image. */
+  /** The stream's registration id, which clients see as the image's correlation id. */
   readonly registrationId: number;
   readonly sessionId: number;
   readonly streamId: number;
@@ -98,10 +98,7 @@ export class SubscriptionLink implements ManagedResource {
     this.#sessionId = sessionId;
   }
 
-  /**
-   * Whether the subscription reads this session. A response subscription reads no session until `bindSession` has been
-   * called.
-   */
+  /** Whether the subscription reads this session. A response subscription reads none until `bindSession`. */
   matchesSession(sessionId: number): boolean {
     return this.#sessionId === undefined ? !this.params.isResponse : this.#sessionId === sessionId;
   }

@@ -6,11 +6,11 @@ import { type ErrorHandler, toError } from '@aeron/core/internal';
 export type TrackResource = <R extends { close(): void }>(resource: R) => R;
 
 /**
- * Creates an object that consists of several resources. If `create` throws, the resources passed to `keep` are closed
+ * Creates an object that consists of several resources. If `create` throws, the resources passed to `track` are closed
  * in reverse order.
  *
- *     withCleanupOnError((keep) => {
- *       const counter = keep(counters.newCounter(…));
+ *     withCleanupOnError((track) => {
+ *       const counter = track(counters.newCounter(…));
  *       …
  *     });
  */

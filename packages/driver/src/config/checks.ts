@@ -35,12 +35,12 @@ export function powerOfTwoPlus(trailerLength: number): (value: number) => string
     isPowerOfTwo(value - trailerLength) ? undefined : `must be a power of two plus a trailer of ${trailerLength} bytes`;
 }
 
-/** An empty string means no tag. */
+/** Checks a hexadecimal group tag. An empty string means no tag. */
 export function groupTagBytes(value: string): string | undefined {
   return value === '' || /^[0-9a-f]{16}$/i.test(value) ? undefined : 'must be 16 hexadecimal digits';
 }
 
-/** The format is `low high`. An empty string or `0 0` means no range. */
+/** Checks a port range of the form `low high`. An empty string or `0 0` means no range. */
 export function portRangeProblem(value: string): string | undefined {
   if (value === '') {
     return undefined;
@@ -57,7 +57,7 @@ export function portRangeProblem(value: string): string | undefined {
   return low <= high ? undefined : 'the first port must not be greater than the last';
 }
 
-/** The format is `host:port` or `[ip6]:port`. */
+/** Checks an address of the form `host:port` or `[ip6]:port`. */
 export function hostAndPortProblem(value: string): string | undefined {
   const port = /^(?:[^:[\]]*|\[[:0-9a-f.]*(?:%[\w.~-]*)?\]):(\d+)$/i.exec(value)?.[1];
   return port !== undefined && Number(port) <= PORT_MAX ? undefined : 'must have the format host:port';

@@ -65,7 +65,7 @@ type Resolved = SettingsConfig<typeof driverSettings>;
 export type DriverConfig = {
   readonly [K in keyof Resolved]: K extends 'aeronDirectoryName' ? string : Resolved[K];
 } & {
-  /** @internal Whether the logs of streams that peers cause are sparse. */
+  /** @internal Whether the logs that are created for peers are sparse. */
   readonly peerSparseFile: boolean;
 };
 
@@ -90,7 +90,6 @@ export function cncFileLength(config: Pick<DriverConfig, CncKeys | 'filePageSize
   return computeCncFileLength(cncLengths(config), config.filePageSize);
 }
 
-/** `length` rounded up to whole pages. */
 export function pageAligned(length: number, pageSize: number): number {
   return Math.ceil(length / pageSize) * pageSize;
 }
@@ -134,15 +133,12 @@ export function resolveDriverConfig(
   return Object.freeze({
     ...resolveSettings(driverSettings, { ...sources, properties, host }, DRIVER_RULES),
     aeronDirectoryName,
-    // A peer chooses the length of its logs, so they stay sparse even where local logs are allocated whole.
+    // Peers choose their own term length, so their logs stay sparse even if local logs are preallocated.
     peerSparseFile: given.termBufferSparseFile,
   });
 }
 
-/**
- * @returns one warning that lists the defaults that were changed to fit the file system or the memory limit, or an
- * empty list if none was changed.
- */
+/** Returns a warning that lists the defaults that were reduced to fit the file system or memory limit, if any. */
 export function smallSpaceWarnings(config: DriverConfig, platform: ScalingPlatform): string[] {
   const { files } = platform;
   const directory = config.aeronDirectoryName;
@@ -189,7 +185,7 @@ function settingName(key: keyof Resolved): string {
   return driverSettings.rows[key].property ?? key;
 }
 
-// The defaults on a small file system, such as the 64 MiB of `/dev/shm` in a container, or under a memory limit.
+// The platform facts that scale the defaults on a small file system, such as a container's 64 MiB `/dev/shm`.
 
 interface ScalingPlatform {
   readonly host: Pick<Host, 'canFreePages'>;
@@ -207,10 +203,7 @@ interface ScaledDefault {
   readonly value: number | boolean;
 }
 
-/**
- * The defaults that are limited to a fraction of the memory. With these term lengths, about three fast streams can keep
- * all their pages. With 768 MiB, no default changes.
- */
+/** The fractions of the memory that cap the defaults. About three fast streams then fit. At 768 MiB, no cap applies. */
 const TERM_FRACTION = 1 / 12;
 const COUNTER_VALUES_FRACTION = 1 / 96;
 const WARNING_FRACTION = 1 / 4;
@@ -219,13 +212,13 @@ const MIN_COUNTER_VALUES_LENGTH = 2 ** 20;
 const KIB = 1024;
 
 /**
- * The defaults that differ from the usual ones. They depend only on the allowed space, and none shrinks as the space
- * grows. The counters grow in small steps, because a jump in the CnC file's size would leave less memory for the logs.
+ * Returns the defaults that must be reduced for the available space. They grow monotonically with it, and the counters
+ * grow in small steps, because a jump in the CnC file's size would leave less memory for logs.
  */
 function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isSparse: boolean): ScaledDefault[] {
   const space = allowedSpace(files, directory);
   const usual = resolveSettings(driverSettings, {});
-  // A log that keeps all its pages is allocated up front, so that low memory rejects it instead of stalling it later.
+  // Preallocate a log that cannot release pages, so that low memory rejects it now instead of stalling it later.
   const wholeTermLength = isSparse && host.canFreePages ? undefined : scaledTermLength(space);
   const termLength = wholeTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
   const fractionOfSpace = (fraction: number): number => Math.floor((space * fraction) / KIB) * KIB;
@@ -247,8 +240,6 @@ function valueText({ value }: ScaledDefault): string {
   return typeof value === 'number' ? formatSize(value) : String(value);
 }
 
-// Options of the platform that depend on the settings. Pure.
-
 /** The platform options for the driver's own threads, and for INVOKER mode. */
 export function platformOptions({
   mappingProvider,
@@ -259,8 +250,8 @@ export function platformOptions({
 }
 
 /**
- * The platform options for agents that run in the application's event loop. The transport `auto` becomes `dgram`,
- * because only `dgram` uses the event loop, and so only its datagrams can wake these agents.
+ * The platform options for agents in the application's event loop. `auto` becomes `dgram`, the only transport that can
+ * wake them.
  */
 export function cooperativePlatformOptions(config: PlatformConfig): NodePlatformOptions {
   const { datagramTransport } = config;

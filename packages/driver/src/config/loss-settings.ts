@@ -22,7 +22,7 @@ import {
 } from '../strategies/loss-generator.ts';
 import type { socketSettings } from './socket-settings.ts';
 
-// Settings for simulated loss.
+// Defines a setting for a simulated loss rate.
 
 const rate = (property: string, what: string) =>
   decimal({ property, default: 0, min: 0, max: 1, doc: `Fraction of ${what} that is dropped, from 0 to 1.` });
@@ -76,7 +76,7 @@ export type EndpointLossSupplier = () => EndpointLoss;
 
 type RandomInt32 = () => number;
 
-/** @returns undefined if no loss is configured. @throws ConfigurationError for invalid arguments. */
+/** Returns the loss supplier for receive endpoints, if loss is configured. @throws ConfigurationError. */
 export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.sendChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;
@@ -88,7 +88,7 @@ export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): 
   );
 }
 
-/** @returns undefined if no loss is configured. @throws ConfigurationError for invalid arguments. */
+/** Returns the loss supplier for receive endpoints, if loss is configured. @throws ConfigurationError. */
 export function receiveEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.receiveChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;

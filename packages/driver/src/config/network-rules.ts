@@ -20,7 +20,7 @@ export const NETWORK_RULES: readonly SettingsRule<NetworkConfig>[] = [
   ['bootstrap neighbors', bootstrapNeighbors],
 ];
 
-/** `resolverInterface` implies the kind `driver`. */
+/** Returns the effective name resolver. Setting `resolverInterface` implies `driver`. */
 export function nameResolverKind({
   nameResolverSupplier,
   resolverInterface,
@@ -43,7 +43,7 @@ export function multicastFlowControlStrategy(config: StrategyConfig): StrategyCo
   return supplier === 'default' ? config.multicastFlowControlStrategy : supplier;
 }
 
-/** Hexadecimal digits of a little-endian int64. */
+/** Parses a group tag from the hexadecimal digits of a little-endian int64. */
 function tagFromBytes(text: string | undefined): bigint | undefined {
   if (text === undefined || text === '') {
     return undefined;

@@ -54,9 +54,8 @@ export const securitySettings = settingsTable(
 );
 
 /**
- * Checks the settings for the key file and the peers file. Setting only one of them is an error, so that the driver
- * does not silently run without security. A private key given in place of a path is also an error, so that the key does
- * not appear in later messages.
+ * Rejects setting only one of the key and peers files, which would silently disable security. Also rejects a private
+ * key given as a path, which would leak into later messages.
  */
 export function keyFilesProblem(config: SettingsConfig<typeof securitySettings>): string | undefined {
   if ([config.securityKeyFile, config.securityPeersFile].some((path) => path?.includes(PRIVATE_KEY_PREFIX))) {

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Settings for flow control and congestion control. Java Aeron's class and symbol names are accepted as aliases of the
- * choices.
- */
+/** Settings for flow control and congestion control. Aeron's Java class and C symbol names are accepted as aliases. */
 import {
   boolean,
   choice,

@@ -114,9 +114,7 @@ export const threadSettings = settingsTable(
   'Threads and timing',
 );
 
-// The idle strategies of the driver's threads. Pure.
-
-/** Named after the agents in the thread. `network`: sender and receiver. `shared`: all agents. */
+/** A driver thread, named after its agents. `network` runs sender and receiver, and `shared` runs all agents. */
 export type DriverThread = 'conductor' | 'sender' | 'receiver' | 'native' | 'network' | 'shared';
 
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
@@ -130,7 +128,7 @@ const NAMES = {
   shared: 'sharedIdleStrategy',
 } as const satisfies Readonly<Record<DriverThread, keyof ThreadConfig>>;
 
-/** @throws ConfigurationError for invalid arguments of the strategy. */
+/** Creates a thread's idle strategy. @throws ConfigurationError if its arguments are invalid. */
 export function threadIdleStrategy(
   thread: DriverThread,
   config: ThreadConfig,
@@ -140,10 +138,7 @@ export function threadIdleStrategy(
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });
 }
 
-/**
- * How late the long timers of a sleeping thread may fire, so that several timers can share one wake-up. The slack is a
- * small fraction of the timers' intervals.
- */
+/** Returns the timer slack: how late a sleeping thread's long timers may fire, so that they share wake-ups. */
 export function timerSlackNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
   return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 4);
 }
