@@ -9,7 +9,7 @@ import { valueCountOf } from '../wire/value-counts.ts';
 import { isSmall, type Schema, validate } from './shape.ts';
 import { isRecord } from './stored-values.ts';
 
-/** How many reads of an input a schema is allowed, per value in the input and per value that the limit allows. */
+/** A schema's read budget: per value in the input, and per value that `maxInputValues` allows. The lower applies. */
 const READS_PER_VALUE = 1000;
 const READS_PER_ALLOWED_VALUE = 20;
 
@@ -29,7 +29,7 @@ export interface Interrupter {
 /** A placeholder for an input that has too many values to be decoded. */
 export const UNDECODED_INPUT = Symbol('an input with too many values');
 
-/** @returns why an input is rejected before any permission or schema runs. */
+/** Checks an input's size before any permission or schema runs. @returns the problem, if any. */
 export function inputSizeProblem(input: unknown, maxInputValues: number): string | undefined {
   return input === UNDECODED_INPUT || valueCountOf(input, maxInputValues, MAX_DEPTH) > maxInputValues
     ? `invalid input: too many values, or nested too deeply: maxInputValues=${maxInputValues} maxDepth=${MAX_DEPTH}`
@@ -81,7 +81,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
   }
   const valueCount = valueCountOf(input, maxInputValues, MAX_DEPTH);
   const maxReads = Math.min(READS_PER_VALUE * valueCount, READS_PER_ALLOWED_VALUE * Math.max(maxInputValues, 1000));
-  // A union keeps the issues of all its options, so repeated reads of one invalid field cost memory, and not only time.
+  // Also limit the reads per field, because a union keeps an issue for each failed option, which costs memory.
   const maxFieldReads = READS_PER_VALUE + valueCount;
   let readCount = 0;
   const onReads: OnReads = (count, fieldReadCount = 0) => {
@@ -99,7 +99,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
     validate(schema, proxyOf(input, onReads), 'input', false);
   } catch (error) {
     onReads(0);
-    // The proxies may have caused any other error, for example in `structuredClone`. The real validation decides then.
+    // Ignore other errors, which the proxies may have caused, as in `structuredClone`. The real validation decides.
     if (error instanceof AeronError) {
       throw error;
     }
@@ -121,7 +121,7 @@ class ReadCounter implements ProxyHandler<object> {
   }
 
   get(target: object, name: string | symbol): unknown {
-    // A loop reads the length of its array for each item.
+    // Exempt an array's `length` from the per-field limit, because a loop reads it for each item.
     const count = name === 'length' && Array.isArray(target) ? 0 : (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
     this.#onReads(1, count);
@@ -139,7 +139,7 @@ class ReadCounter implements ProxyHandler<object> {
   }
 }
 
-/** Dates are copied too, because the schema may change them. */
+/** Returns a deep copy of the value that counts reads. Dates are copied too, because the schema may change them. */
 function proxyOf(value: unknown, onReads: OnReads): unknown {
   if (Array.isArray(value)) {
     return new Proxy(
@@ -162,8 +162,8 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
 
 /**
  * Counts the reads of one byte array, because a record schema treats each byte as a field. Node's functions would not
- * accept a proxy as a byte array, so only the stand-in's prototype is a proxy. A `for … in` loop requests that
- * prototype's keys before the first iteration.
+ * accept a proxy as a byte array, so only the copy's prototype is a proxy. A `for … in` loop requests that prototype's
+ * keys before the first iteration.
  */
 class ByteCounter implements ProxyHandler<object> {
   readonly #Bytes = class extends Uint8Array {};
@@ -191,10 +191,7 @@ class ByteCounter implements ProxyHandler<object> {
   }
 }
 
-/**
- * The counters are reused for the next input. V8 keeps the hidden class for a new prototype in the old generation, so a
- * new counter per call would survive every young collection, with everything it references.
- */
+/** A pool of counters. A new prototype per call would be kept alive by V8's hidden classes in the old generation. */
 const byteCounters: ByteCounter[] = [];
 const MAX_KEPT_BYTE_COUNTERS = 256;
 let usedByteCounters = 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides how much memory and disk a service may use. The limits are replicated, so all members reject the same
- * commands. A value that an operator has set has the highest priority, and then a value that the service's code
- * declares. The default is a fraction of the first leader's heap or disk. See docs/internals/typed-services.md#state.
+ * commands. An operator's value overrides the value that the service's code declares. The default is a fraction of the
+ * first leader's heap or disk. See docs/internals/typed-services.md#state.
  */
 import { type MessageText, withFields } from '@aeron/base/internal';
 import { isCount } from '../wire/fields.ts';
@@ -26,10 +26,7 @@ const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
 const SAFE_HEAP_FRACTION = 3 / 4;
 const SNAPSHOT_DISK_FRACTION = 1 / 32;
 const SNAPSHOT_RESERVE_FRACTION = 1 / 8;
-/**
- * The disk reserve never lowers a default limit below this many bytes, so that a few responses of the maximum length
- * always fit.
- */
+/** The floor for the limits derived from the disk reserve, so that a few maximum-size responses always fit. */
 const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
 /** The lowest limit that an operator can set. A lower one would leave no capacity even for a single client. */
 const MIN_LIMIT_LENGTH = 64 * 1024;
@@ -38,10 +35,7 @@ const MEMORY_LIMIT_NAMES = Object.keys(HEAP_FRACTIONS) as readonly (keyof Memory
 const DISK_LIMIT_NAMES = ['eventDiskBytes', 'topicDiskBytes', 'deadLetterDiskBytes'] as const;
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
-/**
- * The replicated values from which the limits are calculated. The heap, disk and reserve sizes are those that the
- * leader had when the service's first version was activated.
- */
+/** The replicated inputs of the limits. The sizes are the leader's when the first version was activated. */
 export interface LimitInfo {
   readonly heapBytes: number;
   readonly diskBytes: number;
@@ -50,11 +44,7 @@ export interface LimitInfo {
 }
 
 export interface EffectiveRules extends Rules {
-  /**
-   * Replaces `topicDiskBytes` in a cluster whose callers have no names. They all count as one caller, so no other
-   * caller needs to be protected from them. The value is therefore unlimited, unless `topicDiskBytes` was set or
-   * declared.
-   */
+  /** Replaces `topicDiskBytes` for anonymous callers, who all count as one. Unlimited unless that limit was set. */
   readonly anonymousDiskBytes: number;
 }
 
@@ -109,11 +99,7 @@ export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
   return { tableMemoryBytes, keyMemoryBytes, responseMemoryBytes };
 }
 
-/**
- * Checks an operator's request to set a limit. A length of null removes the operator's value.
- *
- * @returns the problem, or undefined if the request is valid.
- */
+/** Validates an operator's limit; null removes the override. @returns the problem, if any. */
 export function limitProblem(name: string, length: number | null): string | undefined {
   if (!LIMIT_NAMES.some((each) => each === name)) {
     return `this limit cannot be set by an operator: name=${name} known=${LIMIT_NAMES}`;
@@ -129,7 +115,7 @@ export function requiredHeap(limits: MemoryLimits): { readonly length: number; r
   return { length, option: `--max-old-space-size=${Math.ceil(length / 1024 ** 2)}` };
 }
 
-/** @returns the warning for a member whose heap is too small for these limits. */
+/** Returns a warning if the member's heap is too small for these limits. */
 export function heapProblem(rules: Rules, heapBytes: number): MessageText | undefined {
   const limits = memoryLimitsOf(rules);
   const { length, option } = requiredHeap(limits);

@@ -28,10 +28,7 @@ import {
 } from './shape.ts';
 
 const MIB = 1024 ** 2;
-/**
- * Names that handlers can't have, because the client object already uses them. `then` is reserved too, because a client
- * with that method would be mistaken for a promise.
- */
+/** Names reserved by the client object. A method named `then` would make the client look like a promise. */
 const CLIENT_NAMES = ['events', 'status', 'activate', 'topic', 'setLimit', 'close', 'cluster', 'then'];
 /** Permissions that belong to no handler or event. */
 const PERMISSION_NAMES = ['*', 'consumers', 'topics', 'admin'];
@@ -51,10 +48,7 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly tables: TableSpecs;
   readonly events: ReadonlyMap<string, Schema>;
   readonly errors: ReadonlyMap<string, Schema>;
-  /**
-   * The declared limits, and the defaults of all others. For a limit that an operator can set, the default is only an
-   * upper bound. See `withEffectiveLimits`.
-   */
+  /** The declared limits, with defaults for the others. `withEffectiveLimits` may lower the defaults. */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
   /** The permissions of `allow`. Those of commands and queries get no input, and are checked before the schema. */
@@ -101,7 +95,7 @@ export const NO_RULES: Rules = {
   previous: undefined,
 };
 
-/** @throws ConfigurationError. */
+/** Returns the rules with one more handler. @throws ConfigurationError. */
 export function nextRules(
   previous: Rules,
   options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas, TopicSchemas> & UpgradeOptions<never>,
@@ -197,10 +191,7 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
   return [tableName, indexes];
 }
 
-/**
- * Returns the rules with one more permission. A misspelled or ambiguous name throws, because the intended call would
- * otherwise stay open to all callers.
- */
+/** Returns the rules with one more permission. Throws for an unknown name, which would leave a call unprotected. */
 export function withPermission(
   rules: Rules,
   kind: 'permissions' | 'inputPermissions',
@@ -232,7 +223,7 @@ function declaredNames({ commands, queries, events }: Rules): string[] {
   return [...commands.keys(), ...queries.keys(), ...events.keys(), ...PERMISSION_NAMES];
 }
 
-/** @throws ConfigurationError. */
+/** Returns the rules with one more handler. @throws ConfigurationError. */
 export function withHandler(rules: Rules, kind: HandlerKind, name: string, handler: Handler): Rules {
   checkSchema(name, handler.schema);
   check(
@@ -263,10 +254,7 @@ export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }
 
-/**
- * The parts of the schema hash. They are the declarations that decide what a log entry does, and which callers get a
- * response.
- */
+/** The parts of the schema hash: the declarations that affect how a log entry is applied. */
 const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
   commands: ({ commands, hasTopics, publishes }) => [
     ...commands.keys(),
@@ -297,10 +285,7 @@ export function schemaHashOf(rules: Rules): string {
     .join('-');
 }
 
-/**
- * Lists the parts in which the rules do not match a schema hash. Each entry names the part, and what the rules declare
- * for it.
- */
+/** Describes each part of the rules that does not match the given schema hash. */
 export function schemaHashDifferences(rules: Rules, schemaHash: string): string[] {
   const [own, found] = [schemaHashOf(rules).split('-'), schemaHash.split('-')];
   return Object.entries(SCHEMA_HASH_PARTS)

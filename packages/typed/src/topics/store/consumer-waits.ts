@@ -40,8 +40,8 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
       dueMs = Math.min(dueMs, mark[row]);
     }
     if (oldest === NONE && failureCount[row] === 0) {
-      // Due times alone can hide a backlog: if a key is handled more slowly than it is published, the due time (`mark`)
-      // of its next message is always recent. So the time at which the oldest waiting message was stored counts too.
+      // Also track the oldest waiting message. Due times alone can hide a backlog, because a key's next message becomes
+      // due only when the previous one is done.
       const waiting = state[row] === HELD ? next[row] : isQueued && mark[row] <= nowMs ? row : NONE;
       oldest = waiting !== NONE && (flags[waiting] & (IS_REDRIVEN | WAS_DELAYED)) === 0 ? waiting : NONE;
     }

@@ -12,15 +12,14 @@
  * ```
  *
  * 1. Of the messages with one key, a worker gets only the first, or several consecutive ones that begin with the first.
- * 2. A report that a message is done counts, from any worker and however late, if the earlier messages with its key
- *    are done too.
+ * 2. An acknowledgement is accepted from any worker, however late, if the earlier messages with its key are done too.
  * 3. Only a message's own failures count against it. When a worker is lost, its messages become possible poison
  *    messages.
  * 4. When a message is to be redelivered, its row records the reason.
  *
- * The `mark` of a row is the message's due time while it waits, and the number of its lease while it is held. After
- * the worker was lost, the mark is the negated lease number. As a time, that is in the past, so the message is due. And
- * a late report can still be matched to the lease.
+ * The `mark` of a row is the message's due time while it waits, and the number of its lease while it is held. If the
+ * worker is lost, the mark is the negated lease number: it reads as a past time, so the message is due, and a late
+ * report can still be matched to its lease.
  */
 
 import { fail, mixHashWord } from '@aeron/core/internal';
@@ -65,11 +64,10 @@ const SHORT_ERROR_LENGTH = 200;
 export interface DeliveryContext {
   readonly policy: RetryPolicy;
   readonly nowMs: number;
-  /** Whether the owner's quota of memory is used up. */
+  /** Whether the owner's memory quota is exhausted. */
   readonly isMemoryLow: boolean;
 }
 
-/** Where a message is stored. */
 export interface MessageLocation {
   /** Whether the message is a redriven dead letter. If so, `offset` refers to the consumer's dead-letter topic. */
   readonly isRedriven: boolean;
@@ -78,10 +76,7 @@ export interface MessageLocation {
   readonly length: number;
 }
 
-/**
- * A message that has failed for the last time. It waits until the leader has read its record, and then becomes a dead
- * letter.
- */
+/** A message whose last attempt failed. It becomes a dead letter once the leader has read its record. */
 export interface PendingDeadLetter extends MessageLocation {
   readonly id: number;
   readonly deliveryCount: number;
@@ -94,23 +89,15 @@ export type StoredDeliveries = ReturnType<Deliveries['stored']>;
 export class Deliveries {
   table: MessageTable;
   readonly workers: Workers;
-  /** By id, oldest first. */
+  /** The pending dead letters by message id, oldest first. */
   readonly pendingDeadLetters = new Map<number, PendingDeadLetter>();
   readonly scalars: {
-    /**
-     * The lowest lease number of this consumer. A lower number comes from an earlier consumer with this name, whose ids
-     * meant other messages.
-     */
+    /** This consumer's lowest lease number. Lower numbers belong to an earlier consumer with the same name. */
     readonly firstLease: number;
     nextId: number;
-    /**
-     * The offset after the newest message that was ever loaded. A message before it is loaded again only after a reset.
-     */
+    /** The offset after the newest message ever loaded. Earlier messages are loaded again only after a reset. */
     seenOffset: number;
-    /**
-     * The progress of `sweep`. All messages before `sweptId`, and all before `sweptOffset`, have been checked against
-     * retention.
-     */
+    /** The progress of `sweep`: the messages before this id, and before this offset, were checked against retention. */
     sweptId: number;
     sweptOffset: number;
     redrivenCount: number;
@@ -124,10 +111,7 @@ export class Deliveries {
   #pendingDeadLetterLength = 0;
   readonly #seed: number;
 
-  /**
-   * @param from for a new consumer, the number of its first lease. Otherwise the state from a snapshot, whose rows must
-   * be passed to `table.load` next.
-   */
+  /** @param from the first lease number of a new consumer, or a snapshot's state, whose rows `table.load` adds next. */
   constructor(seed: number, from: number | StoredDeliveries) {
     const stored = typeof from === 'number' ? undefined : from;
     this.#seed = seed;
@@ -151,7 +135,7 @@ export class Deliveries {
     stored?.pendingDeadLetters.forEach((each) => void this.#addPendingDeadLetter(each));
   }
 
-  /** All that a snapshot needs besides the rows. */
+  /** Returns the state for a snapshot, except for the rows. */
   stored(): {
     scalars: Deliveries['scalars'];
     count: number;
@@ -178,9 +162,7 @@ export class Deliveries {
     );
   }
 
-  /**
-   * The lowest offset among the messages in the table, not counting redriven dead letters; Infinity if there is none.
-   */
+  /** The lowest offset in the table, ignoring redriven dead letters; Infinity if there is none. */
   get lowestOffset(): number {
     const { table } = this;
     const { state, flags, offset } = table.columns;
@@ -206,11 +188,7 @@ export class Deliveries {
     return ids.filter((id) => this.#isHeld(this.table.find(id), number));
   }
 
-  /**
-   * Adds the next message to the table. The caller must then call `delay` or `enqueue`.
-   *
-   * @returns the message's row.
-   */
+  /** Adds the next message, and returns its row. The caller must then call `delay` or `enqueue`. */
   add(offset: number, key: number, length: number, isRedriven: boolean): number {
     const { scalars } = this;
     const row = this.table.append(scalars.nextId++, offset, key, length);
@@ -233,11 +211,7 @@ export class Deliveries {
     this.table.ready.push(row);
   }
 
-  /**
-   * Appends a message to the queue of its key. The caller must then call `hold` or `put`.
-   *
-   * @returns the row before it in that queue, or NONE.
-   */
+  /** Appends a row to its key's queue; `hold` or `put` must follow. @returns the previous row of the key, or NONE. */
   enqueue(row: number): number {
     const before = this.table.enqueue(row);
     if (before === NONE) {
@@ -276,10 +250,7 @@ export class Deliveries {
     state[row] = BEHIND;
   }
 
-  /**
-   * Makes a row wait after `dequeue`. The row can be dispatched once it is the first of its key and `dueMark` has been
-   * reached.
-   */
+  /** Requeues a row after `dequeue`. It can be dispatched once it is the first of its key and `dueMark` is reached. */
   put(row: number, dueMark: number, nowMs: number): void {
     const { mark, state, flags, failureCount } = this.table.columns;
     mark[row] = dueMark;
@@ -296,10 +267,7 @@ export class Deliveries {
     }
   }
 
-  /**
-   * Removes a message that is delayed or is the first of its key. It also removes the following messages of that key
-   * that are already done.
-   */
+  /** Removes a message that is delayed or first in its key, and the key's following messages that are already done. */
   end(first: number, nowMs: number): void {
     const { table } = this;
     const { next, mark, state, flags, error } = table.columns;
@@ -351,8 +319,8 @@ export class Deliveries {
     } else if (flags[row] & IS_FIRST && (isOwn || state[row] !== HELD)) {
       this.end(row, nowMs);
     } else {
-      // Another worker still holds this message or an earlier one of its key, so the key is not free until that worker
-      // has stopped. Only mark the message as done. It is not redelivered, whatever that worker reports.
+      // Another worker still holds this message or an earlier one of its key, so the key stays blocked. Only mark the
+      // message as done, which prevents its redelivery.
       if (isOwn) {
         this.dequeue(row);
       }
@@ -363,11 +331,7 @@ export class Deliveries {
     }
   }
 
-  /**
-   * Applies the report of a worker.
-   *
-   * @returns the ids in `extended` on which the worker must stop working.
-   */
+  /** Applies a worker's report. @returns the ids in `extended` whose leases were lost. */
   settle({ done, failed, released, extended }: WorkReport, deliveryContext: DeliveryContext): number[] {
     const { nowMs } = deliveryContext;
     for (const { lease, ids } of done) {
@@ -379,8 +343,7 @@ export class Deliveries {
     for (const { lease, ids } of released) {
       this.giveBack(lease, ids, nowMs);
     }
-    // Trim the id lists of the leases. Otherwise a worker could make its leases take far more memory than their
-    // messages.
+    // Compact the leases' id lists, which could otherwise take far more memory than their messages.
     for (const { lease: number } of [...done, ...failed, ...released]) {
       this.compactLease(number);
     }
@@ -395,10 +358,7 @@ export class Deliveries {
     }
   }
 
-  /**
-   * Takes back messages that no handler has seen. If their worker was considered lost, they stop being possible poison
-   * messages.
-   */
+  /** Requeues messages that no handler has seen, and clears any poison suspicion caused by losing their worker. */
   giveBack(lease: number, ids: readonly number[], nowMs: number): void {
     const { mark, flags, deliveryCount } = this.table.columns;
     for (const id of ids) {
@@ -412,18 +372,14 @@ export class Deliveries {
     }
   }
 
-  /**
-   * Reclaims a worker's messages whose leases have expired.
-   *
-   * @returns the time at which its next lease expires.
-   */
+  /** Reclaims a worker's messages whose leases have expired. @returns the time of the next expiry. */
   expire(instance: Instance, deliveryContext: DeliveryContext, endMs = deliveryContext.nowMs): number {
     if (instance.untilMs > endMs) {
       return instance.inFlightCount > 0 ? instance.untilMs : Number.POSITIVE_INFINITY;
     }
     let dueMs = Number.POSITIVE_INFINITY;
-    // The worker can have been running at most `concurrency` messages, so only that many become possible poison
-    // messages. Its other messages become possible poison messages only if they are lost a second time.
+    // At most `concurrency` messages were running, so only that many become possible poison messages. The others become
+    // suspects only if they are lost a second time.
     let runningCount = instance.credit.concurrency;
     for (const lease of [...instance.leases]) {
       for (const id of this.idsOf(lease)) {
@@ -448,10 +404,7 @@ export class Deliveries {
     return state[row] === DELAYED || (flags[row] & (IS_NEXT | IS_DONE)) === IS_NEXT;
   }
 
-  /**
-   * Completes a message at an operator's request. `isNext(row)` must be true. The effect is the same as a late report
-   * of `done` from a worker that never held the message.
-   */
+  /** Completes a message for an operator, like a late acknowledgement. Requires `isNext(row)`. */
   skip(row: number, nowMs: number): void {
     const { id, state } = this.table.columns;
     if (state[row] === DELAYED) {
@@ -461,7 +414,7 @@ export class Deliveries {
     }
   }
 
-  /** An operator ends the wait of a message that is in a queue. */
+  /** Makes a delayed or retrying message due now, at an operator's request. */
   retryNow(row: number, nowMs: number): void {
     const { mark, state } = this.table.columns;
     const isDelayed = state[row] === DELAYED;
@@ -488,10 +441,7 @@ export class Deliveries {
     this.#scheduleRedelivery(row, 'dead-letter-deferred', nowMs + Math.max(waitMs, DEFERRED_WAIT_MS), nowMs);
   }
 
-  /**
-   * Removes a waiting message that retention has deleted. A worker is told with its next take that the message has
-   * expired.
-   */
+  /** Removes a waiting message that retention deleted. The next take reports it as expired. */
   drop(row: number, nowMs: number): void {
     this.countExpired(this.table.columns.offset[row], 1);
     this.end(row, nowMs);
@@ -505,10 +455,8 @@ export class Deliveries {
   }
 
   /**
-   * Drops the waiting messages before `firstOffset`, which retention has deleted. A message that a worker holds now is
-   * dropped later, if it would be redelivered.
-   *
-   * @returns whether it has checked all such messages.
+   * Drops the waiting messages before `firstOffset`, which retention deleted. In-flight ones are dropped instead of
+   * being redelivered. @returns false if it ran out of work budget.
    */
   sweep(firstOffset: number, nowMs: number, mayContinue: () => boolean): boolean {
     const { scalars, table } = this;
@@ -536,10 +484,7 @@ export class Deliveries {
     return true;
   }
 
-  /**
-   * Discards the messages when the consumer is reset. Only in-flight messages and pending dead letters stay, and none
-   * of them is redelivered, whatever its result.
-   */
+  /** Discards all messages on a reset, except in-flight ones and pending dead letters, which are never redelivered. */
   reset(): void {
     const { columns } = this.table;
     const held = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
@@ -557,7 +502,9 @@ export class Deliveries {
     }
   }
 
-  /** This is a separate function, because V8 would otherwise recompile all of `settle` for each new kind of report. */
+  /**
+   * Acknowledges each id. It is separate from `settle`, so that V8 does not deoptimise that for each kind of report.
+   */
   #allDone(lease: number, ids: readonly number[], nowMs: number): void {
     for (let at = 0; at < ids.length; at++) {
       this.done(lease, ids[at] as number, nowMs);
@@ -604,11 +551,7 @@ export class Deliveries {
     }
   }
 
-  /**
-   * Counts a failure against a message, which is then retried or becomes a pending dead letter.
-   *
-   * @param row must be the first of its key, and must have been taken out with `dequeue`.
-   */
+  /** Counts a failure of a dequeued, first-in-key message, and schedules a retry or a dead letter. */
   #charge(
     row: number,
     failure: Pick<FailedMessage, 'reason' | 'error' | 'next'>,
@@ -668,10 +611,7 @@ export class Deliveries {
     return row !== NONE && state[row] === HELD && mark[row] === lease;
   }
 
-  /**
-   * @returns the message's row if this lease holds the message, or has lost it and no other lease has held it since.
-   * Otherwise NONE.
-   */
+  /** Returns the message's row if its latest delivery was under this lease, held or lost. Otherwise NONE. */
   #lastDeliveredBy(lease: number, id: number): number {
     const row = this.table.find(id);
     return this.#isHeld(row, lease) || (row !== NONE && lease > 0 && this.table.columns.mark[row] === -lease)

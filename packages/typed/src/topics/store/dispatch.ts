@@ -11,15 +11,9 @@ import type { Deliveries } from './deliveries.ts';
 import { BEHIND, DELAYED, HELD, IS_DONE, IS_POSSIBLE_POISON, IS_REDRIVEN, NONE, RETRY } from './message-table.ts';
 import { capacityOf, type Instance, type Lease } from './workers.ts';
 
-/**
- * No retry is dispatched while this many messages wait to become dead letters, because each of those keeps its error
- * message in memory.
- */
+/** Retries pause while this many dead letters are pending, because each keeps its error message in memory. */
 const MAX_PENDING_DEAD_LETTERS = 1000;
-/**
- * The maximum number of spans that the leader should have to read for one lease. A span is the part of a topic's file
- * that is read as a whole.
- */
+/** The maximum number of spans (the read units of a topic's file) that the leader should read for one lease. */
 const MAX_SPAN_COUNT = 48;
 
 /** What dispatching needs from the topic. */
@@ -29,16 +23,9 @@ export interface MessageSource {
   readonly unseenCount: number;
   /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
   loadMessages(): number;
-  /**
-   * Checks whether the row's message is still stored in its topic, and removes the row if it is not.
-   *
-   * @returns true if the message is still stored.
-   */
+  /** Returns whether the row's message is still stored in its topic, and removes the row if not. */
   isRetained(row: number): boolean;
-  /**
-   * Estimates the number of the span that holds a message. A span is the part of a topic's file that is read as a
-   * whole, so the leader will probably read messages with the same number together.
-   */
+  /** Estimates which span (a read unit of the topic's file) holds a message. */
   spanOf(offset: number, isRedriven: boolean): number;
   /** Counts the work for one step, and returns whether the work budget allows it. */
   mayContinue(): boolean;
@@ -83,15 +70,11 @@ function nextRetryOf(
   return retries.dueMs <= nowMs && pendingDeadLetters.size < MAX_PENDING_DEAD_LETTERS ? retries.rows[0] : NONE;
 }
 
-/** Builds one lease. */
 class LeaseBuilder {
   readonly #deliveries: Deliveries;
   readonly #source: MessageSource;
   readonly #lease: Lease;
-  /**
-   * The ids of the retries, which go last in the lease. They are scattered over the files, and so are costly to read.
-   * If they came first, the leader could reach its read limit before it gets to the other messages.
-   */
+  /** The ids of the retries. They go last in the lease, because their scattered reads could exhaust the read limit. */
   readonly #retryIds: number[] = [];
   readonly #spans = new Set<number>();
   #lastSpan = Number.NaN;
@@ -143,10 +126,7 @@ class LeaseBuilder {
     }
   }
 
-  /**
-   * Whether the lease may grow by another step. Each worker that is served gets at least one step, however little work
-   * budget its consumer has left.
-   */
+  /** Whether the lease may grow further. The first step is always allowed, even without work budget. */
   #mayContinue(): boolean {
     const mayContinue = this.#source.mayContinue() || this.#isFirstStep;
     this.#isFirstStep = false;
@@ -169,11 +149,7 @@ class LeaseBuilder {
     }
   }
 
-  /**
-   * Adds the ready messages that are due to the lease.
-   *
-   * @returns the rows that it added.
-   */
+  /** Adds the ready messages that are due to the lease. @returns the added rows. */
   #addReady(): number[] {
     const deliveries = this.#deliveries;
     const { nowMs } = this.#source;
@@ -192,10 +168,7 @@ class LeaseBuilder {
     return rows;
   }
 
-  /**
-   * Adds further messages of the keys that the lease already has. Keys are served round-robin, so the lease stays close
-   * to the order of the files.
-   */
+  /** Adds further messages for the lease's keys, round-robin, which keeps the lease close to file order. */
   #addSameKeyMessages(rows: number[]): void {
     const { next, heapIndex: cursor, state, flags } = this.#deliveries.table.columns;
     const { keyBatchLength } = this.#lease.instance.credit;
@@ -248,11 +221,7 @@ class LeaseBuilder {
     }
   }
 
-  /**
-   * Adds one message to the lease.
-   *
-   * @returns false if the lease is full. The first message of a lease always fits.
-   */
+  /** Adds one message to the lease. @returns false if the lease is full, which never happens for the first message. */
   #addMessage(row: number, indexInKeyBatch: number, ids: number[]): boolean {
     const { id, offset, length, mark, reason, flags, heapIndex: cursor } = this.#deliveries.table.columns;
     const lease = this.#lease;

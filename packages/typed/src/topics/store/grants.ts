@@ -7,12 +7,9 @@ import { EVERY_CALLER, type Grant, type TopicPermission } from '@aeron/service-p
 
 export class Grants {
   count = 0;
-  /** By caller, and then by pattern. */
+  /** The grants by caller, and then by topic pattern. */
   readonly #byCaller = new Map<string, Map<string, Grant>>();
-  /**
-   * The lengths of the prefixes in all patterns so far. A lookup tries only the name's prefixes of these lengths, so
-   * its cost does not depend on the number of grants.
-   */
+  /** The distinct prefix lengths of all patterns. A lookup tries only these, however many grants there are. */
   readonly #prefixLengths = new Set<number>();
 
   all(): Grant[] {
@@ -52,10 +49,7 @@ export class Grants {
   }
 }
 
-/**
- * The names by which a grant or an ACL can refer to a caller. A caller without a name has none, so it can't be given
- * any permission.
- */
+/** The names by which a grant or ACL can match a caller. Anonymous callers match nothing. */
 export function namesFor(caller: string): string[] {
   return caller === '' ? [] : [caller, EVERY_CALLER];
 }

@@ -32,10 +32,8 @@ export class LeaderEntryQueue {
   }
 
   /**
-   * Adds a subject without making its leader entry due. This is for subjects that are loaded from a snapshot. If such a
-   * subject's leader entry was due, it was offered before the snapshot, and the consensus module still has it.
-   *
-   * @returns the subject's position in its owner's queue, counted from 1.
+   * Adds a subject without making its leader entry due, as needed when a snapshot is loaded: the consensus module still
+   * has any entry that was offered. @returns the subject's 1-based position in its owner's queue.
    */
   add(subject: LeaderEntrySubject): number {
     const queue = this.#byOwner.get(subject.owner) ?? new Map<string, LeaderEntrySubject>();
@@ -43,10 +41,7 @@ export class LeaderEntryQueue {
     return queue.size;
   }
 
-  /**
-   * Call it when a subject's leader entry has arrived. The owner's next subject is then served, unless `keepsPosition`
-   * is true.
-   */
+  /** Handles the arrival of a leader entry: serves the owner's next subject, or the same one if `keepsPosition`. */
   onLeaderEntry(subject: LeaderEntrySubject, keepsPosition: boolean): void {
     if (keepsPosition) {
       this.due.push(subject);

@@ -14,10 +14,7 @@ import {
   recordEndOf,
 } from '@aeron/service-protocol/internal';
 
-/**
- * A message has an f64 for the hash of its key, a u32 for the length of its record, and an f64 for its due time. That
- * time is negated if it is a wall-clock time, and not a cluster time.
- */
+/** A row holds the key hash (f64), the record length (u32) and the due time (f64, negated for a wall-clock time). */
 export const INDEX_ROW_LENGTH = 20;
 const NO_ROWS = new Uint8Array(0);
 
@@ -41,10 +38,10 @@ export function indexRowsOf(records: Uint8Array, count: number, timeMs: number):
 }
 
 export class MessageIndex {
-  /** The offset of its first message. */
+  /** The offset of the first indexed message. */
   offset: number;
   count = 0;
-  /** The length of the records of all its messages. */
+  /** The total record length of the indexed messages. */
   recordsLength = 0;
   /** Holds the rows of the index. A written row never changes, so a snapshot can keep a view of this buffer. */
   #buffer = NO_ROWS;
@@ -82,10 +79,7 @@ export class MessageIndex {
     return this.#view.getFloat64(this.#start + 12, true) < 0;
   }
 
-  /**
-   * @param aheadMs how far cluster time is ahead of the wall clocks.
-   * @returns a cluster time; 0 if the message has no due time, or is not in this index.
-   */
+  /** A message's due time in cluster time; 0 if none or not indexed. `aheadMs` is cluster time minus wall time. */
   dueMsAt(offset: number, aheadMs: number): number {
     const index = offset - this.offset;
     const isIndexed = index >= 0 && index < this.count;
@@ -93,7 +87,7 @@ export class MessageIndex {
     return dueMs < 0 ? aheadMs - dueMs : dueMs;
   }
 
-  /** The first message that is not known to wait for a later time. */
+  /** The first message that is due, or that lies beyond the index. */
   firstDue(nowMs: number, aheadMs: number): { readonly offset: number; readonly dueMs: number } {
     let { offset } = this;
     while (this.dueMsAt(offset, aheadMs) > nowMs) {
@@ -122,10 +116,7 @@ export class MessageIndex {
     this.offset++;
   }
 
-  /**
-   * Makes the index start at `offset`. If it started elsewhere, it discards all its messages. It also releases the
-   * memory that it does not need.
-   */
+  /** Makes the index start at `offset`, clearing it if that is a change, and releases unused memory. */
   moveTo(offset: number): void {
     if (offset !== this.offset) {
       this.offset = offset;

@@ -11,9 +11,7 @@ import { mixHashWord } from '@aeron/core/internal';
 import { NO_KEY } from '@aeron/service-protocol/internal';
 
 export const NONE = -1;
-/**
- * The bytes that one row takes: its columns, its slot in a queue, and one and a half slots in the hash table of keys.
- */
+/** The bytes per row: its columns, one queue slot, and 1.5 slots in the hash table of keys. */
 export const ROW_LENGTH = 68;
 
 /** The states of a row. Snapshots store these numbers, so they must not change. */
@@ -43,7 +41,7 @@ export const WAS_DELAYED = 64;
 /** The message was published for a wall-clock time. */
 export const HAS_WALL_TIME = 128;
 
-/** A small table doubles when it grows. A large one grows by an eighth. */
+/** Below this many rows a table grows by doubling; a large table grows by an eighth. */
 const DOUBLING_COUNT = 8192;
 const MIN_SPARE_COUNT = 16;
 const TWO_POW_32 = 2 ** 32;
@@ -79,26 +77,20 @@ class Columns {
   readonly offset: Column;
   readonly key: Column;
   readonly length: Column;
-  /** The value by which a `RowQueue` sorts its rows. See `Deliveries` for its meaning. */
+  /** The due time or lease number (see `Deliveries`), by which a `RowQueue` sorts its rows. */
   readonly mark: Column;
   readonly deliveryCount: Column;
   readonly failureCount: Column;
   /** The row of the next message of its key. */
   readonly next: Column;
-  /**
-   * The row's index in its `RowQueue`. While a lease is being built, it is instead the row's index in the batch of
-   * messages with the same key.
-   */
+  /** The row's index in its `RowQueue`. While a lease is built, it is reused for the position in the key's batch. */
   readonly heapIndex: Column;
   readonly state: Column;
   readonly flags: Column;
   readonly reason: Column;
   readonly error: Column;
 
-  /**
-   * @param original if given, the new columns are a copy of it. The copy shares the columns that never change, and
-   * omits `heapIndex`.
-   */
+  /** @param original columns to copy for a snapshot. Immutable columns are shared, and `heapIndex` is omitted. */
   constructor(capacity: number, original?: Columns) {
     this.id = original?.id ?? new Float64Array(capacity);
     this.offset = original?.offset ?? new Float64Array(capacity);
@@ -151,7 +143,7 @@ class RowQueue {
     this.rows = rows;
   }
 
-  /** Puts the row into a free slot, and moves it up or down from there. */
+  /** Puts the row into a free heap slot, and sifts it up or down. */
   #settle(row: number, free: number): void {
     const { rows, size } = this;
     const { mark, heapIndex } = this.#table.columns;
@@ -181,7 +173,7 @@ function isBefore(mark: Column, first: number, second: number): boolean {
 
 export class MessageTable {
   columns: Columns;
-  /** The rows that have not ended. */
+  /** The number of rows that have not ended. */
   count = 0;
   /** All rows from here on are unused. */
   end = 0;
@@ -192,7 +184,7 @@ export class MessageTable {
   readonly possiblePoisons = new RowQueue(this);
   /** A hash table of the last row of each key. A row that has ended keeps its slot until the next compaction. */
   #slots: Column;
-  /** Whether a snapshot shares the columns that never change. If so, a compaction must not move rows within them. */
+  /** Whether a snapshot shares the immutable columns, so that they must not be compacted in place. */
   #isShared = false;
   #lastFound = 0;
   readonly #seed: number;
@@ -204,11 +196,7 @@ export class MessageTable {
     this.#slots = slotsFor(this.columns);
   }
 
-  /**
-   * Adds a row for a message.
-   *
-   * @returns the new row, which is not yet in a `RowQueue` or in the queue of its key.
-   */
+  /** Adds a row for a message, and returns it. The row is not yet in any queue. */
   append(id: number, offset: number, key: number, length: number): number {
     if (this.end === this.columns.id.length) {
       this.#compact();
@@ -231,11 +219,7 @@ export class MessageTable {
     return row;
   }
 
-  /**
-   * Appends a row to the queue of its key.
-   *
-   * @returns the row before it in that queue, or NONE.
-   */
+  /** Appends a row to its key's queue. @returns the previous row of the key, or NONE. */
   enqueue(row: number): number {
     const { key, next, state } = this.columns;
     if (key[row] === NO_KEY) {
@@ -266,7 +250,7 @@ export class MessageTable {
           : undefined;
   }
 
-  /** @returns NONE if that message has ended. */
+  /** Returns the row of the message with this id, or NONE if the message has ended. */
   find(id: number): number {
     const { id: ids, state } = this.columns;
     // Try the row after the last result first, because most reports name consecutive messages.
@@ -309,10 +293,7 @@ export class MessageTable {
     }
   }
 
-  /**
-   * Returns the rows as they are now, for a snapshot. Each `next` is renumbered as if the ended rows were removed,
-   * which is the numbering after `load`.
-   */
+  /** Returns a copy of the rows for a snapshot, with `next` renumbered to skip the ended rows. */
   frozen(): Iterable<StoredRow> {
     this.#isShared = true;
     return storedRowsOf(new Columns(this.end, this.columns));
@@ -372,7 +353,7 @@ export class MessageTable {
   }
 }
 
-/** Numbers the rows that have not ended. The others get NONE. @returns how many are left. */
+/** Assigns consecutive numbers to the rows that have not ended, and NONE to the others. @returns their count. */
 function numberRows(state: Column, end: number, numbers: Column): number {
   let count = 0;
   for (let row = 0; row < end; row++) {
@@ -426,13 +407,10 @@ function* storedRowsOf(columns: Columns): Generator<StoredRow> {
   }
 }
 
-/**
- * The last error strings of waiting messages. Most messages have the same few strings, so each string is stored once,
- * and a row holds only its number.
- */
+/** Interns the last error strings of waiting messages, so that a row holds only a one-byte number. */
 export class ErrorMessages {
   memoryLength = 0;
-  /** By number. The number 0 stands for no string. */
+  /** The strings by number, with their reference counts. The number 0 means no string. */
   readonly #entries: ({ readonly text: string; count: number } | null)[] = [null];
 
   constructor(entries: ReturnType<ErrorMessages['stored']> = []) {
@@ -450,11 +428,7 @@ export class ErrorMessages {
     return this.#entries[number]?.text;
   }
 
-  /**
-   * Adds one use of a string.
-   *
-   * @returns the string's number, or 0 if the string is new and there is no memory for it.
-   */
+  /** Increments a string's reference count. @returns its number, or 0 if there is no capacity for a new string. */
   add(text: string, mayGrow: boolean): number {
     const entries = this.#entries;
     const known = entries.findIndex((entry) => entry?.text === text);

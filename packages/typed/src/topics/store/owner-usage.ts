@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How much each owner uses of the resources of topics. See docs/internals/typed-services.md#rights-and-quotas. */
+/** Tracks each owner's usage of topic resources. See docs/internals/typed-services.md#rights-and-quotas. */
 
 import { DISK_OK } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
@@ -8,30 +8,21 @@ import { CallerQuotas, type Usage } from '../../machine/caller-quotas.ts';
 import { ROW_LENGTH } from './message-table.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
 
-/** Each shared consumer may use this much of the heap, however full the quota of its owner is. */
+/** The memory that each shared consumer may use even if its owner's quota is full. */
 const GUARANTEED_MEMORY_LENGTH = 8 * 1024;
 const IN_FLIGHT_MEMORY_BYTES = 80 * 1024 ** 2;
-/**
- * A consumer that uses more than this fraction of the limit must leave the same fraction free for its owner's other
- * consumers.
- */
+/** The fraction of the limit that a large consumer must leave free for its owner's other consumers. */
 const HEADROOM_FRACTION = 1 / 16;
-/**
- * Leases take memory too, so they may exceed the owner's memory quota by this factor. That lets a consumer with a full
- * quota still dispatch the messages that it already has in memory.
- */
+/** The factor by which leases may exceed the memory quota, so that messages already in memory can be dispatched. */
 const LEASE_ALLOWANCE = 1.25;
-/**
- * The possible limits for the number of messages in a message index. A large index has enough messages for several
- * leases, so the next leader entry arrives before the workers need it.
- */
+/** The size limits for a message index. A large one covers several leases, which hides the leader entry's latency. */
 const LONG_INDEX_ROW_COUNT = 16_384;
 const INDEX_ROW_COUNT = 1024;
 const GUARANTEED_INDEX_ROW_COUNT = 64;
 /**
- * How long deleted dead letters still count against their owner's quota. A deleted file stays on the disk for about
- * this long, until no snapshot names it (docs/internals/recovery.md#service-files). A few bytes of log can produce a
- * large dead letter, so a caller could otherwise fill the disk by deleting its dead letters and failing again.
+ * How long deleted dead letters still count against their owner's quota, which is about how long their files stay on
+ * disk (docs/internals/recovery.md#service-files). Otherwise a caller could fill the disk by repeatedly creating and
+ * deleting large dead letters.
  */
 const DELETED_DEAD_LETTERS_MS = 600_000;
 /** Deletions within this time share one entry of `deletedDeadLetters`. */
@@ -51,20 +42,16 @@ export class OwnerUsage {
   readonly consumerNames = new CallerQuotas();
   readonly topicBytes = new CallerQuotas();
   /**
-   * The bytes of the anonymous publisher, which is `null`. They are counted separately, so they take no quota from
-   * callers that have names.
+   * The bytes of the anonymous publisher (`null`), counted separately so that they take no quota from named callers.
    */
   readonly anonymousBytes = new CallerQuotas();
   readonly deadLetterBytes = new CallerQuotas();
-  /** What consumers use beyond `GUARANTEED_MEMORY_LENGTH`. */
+  /** The memory that consumers use beyond `GUARANTEED_MEMORY_LENGTH`. */
   readonly inFlightMemory = new CallerQuotas();
   readonly workers = new CallerQuotas();
-  /** Oldest first. */
+  /** The recently deleted dead letters that still count against a quota, oldest first. */
   readonly deletedDeadLetters = new Map<string, DeletedDeadLetters>();
-  /**
-   * True if, since the workers were last served, memory was freed in a nearly full quota for in-flight messages. A
-   * consumer that was out of memory may then continue.
-   */
+  /** Set when memory is freed in a nearly full in-flight quota, so that starved consumers are served again. */
   hasFreedMemory = false;
   /** The amounts that are currently charged to the quotas, for each topic and for each shared consumer. */
   readonly #counted = new Map<Topic, number>();
@@ -164,10 +151,7 @@ export class OwnerUsage {
     }
   }
 
-  /**
-   * The time at which the oldest deleted dead letters stop counting against their owner's quota; null if there are
-   * none.
-   */
+  /** When the oldest deleted dead letters stop counting against their quota; null if there are none. */
   get dueMs(): number | null {
     return this.deletedDeadLetters.size === 0 ? null : (this.deletedDeadLetters.values().next().value?.untilMs ?? null);
   }
@@ -184,10 +168,7 @@ export class OwnerUsage {
     return this.inFlightMemory.isFull(owner, this.inFlightLimit);
   }
 
-  /**
-   * Whether the consumer may grant another lease. Leases take memory too. But only a lease can complete a message, so a
-   * consumer that has no lease may always grant one.
-   */
+  /** Whether the consumer has memory for another lease. One lease is always allowed, so that it can make progress. */
   mayLease({ deliveries, owner }: SharedConsumer): boolean {
     return (
       deliveries.workers.inFlightCount === 0 || !this.inFlightMemory.isFull(owner, LEASE_ALLOWANCE * this.inFlightLimit)
@@ -195,10 +176,8 @@ export class OwnerUsage {
   }
 
   /**
-   * The maximum number of messages in the consumer's message index. An owner's message indexes may take about half of
-   * its memory quota, which leaves the rest for the messages that workers need. While disk space is low, the indexes
-   * are kept small. Otherwise each reset, which is a small command, would refill an index through large leader entries,
-   * and those would use up the disk reserve.
+   * The maximum size of the consumer's message index. An owner's indexes may take about half of its memory quota. While
+   * disk space is low they stay small, because refilling them after each reset would use up the disk reserve.
    */
   indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.inFlightLimit;
@@ -238,10 +217,7 @@ export class OwnerUsage {
     }
   }
 
-  /**
-   * Subtracts deleted bytes from the publishers' quotas. A segment does not record its publishers, so each publisher's
-   * amount shrinks in proportion.
-   */
+  /** Subtracts deleted bytes from the publishers' quotas, proportionally, since segments don't record publishers. */
   #releaseQuota(topic: RootTopic, deletedLength: number): void {
     let leftLength = deletedLength;
     let wholeLength = topic.log.diskBytes + deletedLength;

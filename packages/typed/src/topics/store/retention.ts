@@ -3,10 +3,7 @@
 import { effectiveSettings, inheritedAgeOf, neededOffsetOf, type Topic } from './topic.ts';
 import type { Trim } from './topic-log.ts';
 
-/**
- * A deletion by age is delayed by this fraction of the age limit. Each deletion costs a log entry, so the delay lets
- * one entry delete many messages.
- */
+/** The fraction of the age limit by which deletion is delayed, so that one log entry deletes many messages. */
 const AGE_SLACK = 1 / 16;
 
 /** The offset from which messages are still needed. The topic's own limits delete nothing from there on. */
@@ -71,10 +68,7 @@ export function checkAge(topic: Topic, nowMs: number): boolean {
   return limits.some(({ retainedOffset }) => retainedOffset > topic.log.firstOffset);
 }
 
-/**
- * Whether a trim, which deletes the oldest messages of a segment, is still allowed. After the leader chose the trim,
- * the settings may have changed, or a consumer may have been reset.
- */
+/** Whether the leader's trim of the oldest segment is still valid, after possible resets or changes of settings. */
 export function mayTrim(topic: Topic, { firstOffset, deletedTimeMs }: Trim, nowMs: number): boolean {
   const isAllowed = ({ timeMs, retainedOffset }: AgeLimit): boolean =>
     deletedTimeMs < timeMs && firstOffset <= retainedOffset;
@@ -82,7 +76,7 @@ export function mayTrim(topic: Topic, { firstOffset, deletedTimeMs }: Trim, nowM
   return isInOldest && reachedAgeLimitsOf(topic, nowMs).some(isAllowed);
 }
 
-/** @returns when `deleteByAge` has something to do; null if time alone frees nothing. */
+/** Returns when retention by age should next run; null if no message will expire. */
 export function nextExpiryOf(topic: Topic, nowMs: number): number | null {
   const { log } = topic;
   const ageMs = topic.isRetentionBlocked ? inheritedAgeOf(topic) : effectiveSettings(topic).maxAgeMs;

@@ -5,10 +5,7 @@
  */
 import type { RetryPolicy } from '@aeron/service-protocol/internal';
 
-/**
- * The backoff for a message whose outputs could not be published. Such a message has not failed, so the consumer's
- * retry options do not apply.
- */
+/** The backoff for a message whose outputs were rejected. That is no failure, so the retry options don't apply. */
 export const REJECTION_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
 /** If a message can't be stored as a dead letter now, it is redelivered after at least this long. */
 export const DEFERRED_WAIT_MS = 10_000;
@@ -16,7 +13,7 @@ export const DEFERRED_WAIT_MS = 10_000;
 const DEFAULT_DELIVERIES = 5;
 const DEFAULT_BACKOFF_MS = 1000;
 const DEFAULT_MAX_BACKOFF_MS = 300_000;
-/** By default, the maximum backoff is at least this many times the initial one, so it can always double four times. */
+/** The minimum ratio of the default maximum backoff to the initial backoff. */
 const DEFAULT_GROWTH = 16;
 const JITTER = 1.25;
 
@@ -26,12 +23,7 @@ export function maxDeliveriesOf({ maxDeliveries }: RetryPolicy): number {
   return maxDeliveries ?? DEFAULT_DELIVERIES;
 }
 
-/**
- * The backoff after `failureCount` failures. It doubles with each failure, gets up to a quarter of random jitter, and
- * stays within the options.
- *
- * @param random a random number from 0 to 1.
- */
+/** The exponential backoff after `failureCount` failures, with up to 25% jitter. `random` is between 0 and 1. */
 export function backoffMsOf({ backoffMs, maxBackoffMs }: Waits, failureCount: number, chance: number): number {
   const firstMs = backoffMs ?? DEFAULT_BACKOFF_MS;
   const maxMs = maxBackoffMs ?? Math.max(DEFAULT_MAX_BACKOFF_MS, DEFAULT_GROWTH * firstMs);

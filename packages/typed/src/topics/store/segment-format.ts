@@ -24,7 +24,7 @@ const headerView = new DataView(header.buffer);
 /** Where a batch begins, or where the last one of a segment ends. */
 export interface Boundary {
   readonly offset: number;
-  /** No message before the boundary is newer than this time. */
+  /** The maximum timestamp of the messages before this boundary. */
   readonly timeMs: number;
   readonly position: number;
   readonly fingerprint: number;
@@ -49,10 +49,7 @@ export class Batch {
     this.records = bytes.subarray(BATCH_HEADER_LENGTH);
   }
 
-  /**
-   * The position in `records` at which the message with this offset begins. For `nextOffset`, it is the end of
-   * `records`.
-   */
+  /** The byte position in `records` of the message with this offset, or the end of `records` for `nextOffset`. */
   startOf(offset: number): number {
     if (offset === this.firstOffset || offset === this.nextOffset) {
       return offset === this.firstOffset ? 0 : this.records.length;
@@ -71,7 +68,7 @@ export class Batch {
   }
 }
 
-/** @returns bytes that are valid until the next call. */
+/** Encodes a batch header into a shared buffer, which is valid until the next call. */
 export function batchHeaderOf(start: Boundary, count: number, fingerprint: number): Uint8Array {
   headerView.setFloat64(0, start.offset, true);
   headerView.setFloat64(8, start.timeMs, true);
@@ -95,7 +92,7 @@ export function spanStartOf(index: Buffer, at: number): Boundary {
   };
 }
 
-/** @returns a longer copy of the index if the batch begins a new span; otherwise the same index. */
+/** Returns a copy of the index with a new entry if the batch starts a new span; otherwise the same index. */
 export function indexWith(index: Uint8Array, batchStart: Boundary): Uint8Array {
   if (index.length > 0 && batchStart.position - bufferOf(index).readUInt32LE(index.length - 8) < SPAN_LENGTH) {
     return index;

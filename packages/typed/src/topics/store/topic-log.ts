@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The replicated state of one topic's messages. This class writes the topic's files but never reads them, because a
- * damaged disk must not change a replicated result. See docs/internals/typed-services.md#topics.
+ * The replicated state of one topic's messages. This class writes the topic's files but never reads them, because disk
+ * corruption must not change a replicated result. See docs/internals/typed-services.md#topics.
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
@@ -12,10 +12,7 @@ import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } fro
 
 const FILE_PAGE_LENGTH = 4096;
 const MAX_SEGMENT_LENGTH = 32 * 1024 ** 2;
-/**
- * A topic with a limit on size or age is split into about this many segments, because retention frees only whole
- * segments.
- */
+/** The target number of segments per size or age limit, because retention frees only whole segments. */
 const SEGMENTS_PER_LIMIT = 8;
 const NO_INDEX: Uint8Array = new Uint8Array(0);
 
@@ -33,11 +30,11 @@ interface Segment {
   lastTimeMs: number;
   /** The bytes of the segment's batches, without its index. */
   length: number;
-  /** The bytes of the segment's index. It is 0 while the segment still grows. */
+  /** The length of the segment's index; 0 for the active segment. */
   indexLength: number;
 }
 
-/** All that a snapshot has of a log, besides its segments. */
+/** The state of a topic's log in a snapshot, except for its segments. */
 export interface LogScalars {
   readonly topicId: number;
   firstOffset: number;
@@ -47,12 +44,9 @@ export interface LogScalars {
   deletedTimeMs: number;
   nextOffset: number;
   nextFingerprint: number;
-  /** The index of the segment that still grows. The array is replaced, never changed in place. */
+  /** The index of the active segment. The array is replaced, never changed in place. */
   index: Uint8Array;
-  /**
-   * The ranges of messages whose loss an operator accepted, in file order. The array is replaced, never changed in
-   * place.
-   */
+  /** The ranges that an operator accepted as lost, in file order. The array is replaced, never changed in place. */
   losses: readonly Loss[];
 }
 
@@ -84,11 +78,7 @@ export class TopicLog {
     }
   }
 
-  /**
-   * Returns the scalars of a new, empty topic.
-   *
-   * @param fingerprint distinguishes this topic from all others, including an earlier topic with the same name.
-   */
+  /** Returns the scalars of an empty topic. `fingerprint` distinguishes it from an earlier topic with the same name. */
   static emptyScalars(topicId: number, fingerprint: number): LogScalars {
     return {
       topicId,
@@ -116,7 +106,6 @@ export class TopicLog {
     return { offset: this.scalars.nextOffset, fingerprint: this.scalars.nextFingerprint };
   }
 
-  /** Oldest first. */
   get segments(): readonly Readonly<Segment>[] {
     return this.#segments;
   }
@@ -125,10 +114,7 @@ export class TopicLog {
     return this.firstOffset === this.nextOffset;
   }
 
-  /**
-   * The approximate disk space of the topic's files. It adds a page for each file, because even a small file takes a
-   * whole page.
-   */
+  /** The approximate disk space of the topic's files, including one page of overhead per file. */
   get diskBytes(): number {
     return this.length + FILE_PAGE_LENGTH * this.#segments.length;
   }
@@ -149,7 +135,7 @@ export class TopicLog {
     ]);
   }
 
-  /** @returns the checksum of the batch. */
+  /** Appends the records as one batch. @returns the checksum of the batch. */
   append(
     records: Uint8Array,
     count: number,
@@ -165,8 +151,7 @@ export class TopicLog {
       fingerprint: scalars.nextFingerprint,
     };
     scalars.index = indexWith(scalars.index, start);
-    // The fingerprint does not depend on the contents of the records. Any caller can read fingerprints, and could
-    // otherwise use them to confirm a guess about an event that they may not see.
+    // Don't hash the records: any caller can read fingerprints, and could use them to guess hidden events.
     const fingerprint = mixHashWord(mixHashWord(mixHashWord(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
     const length = FILE_BLOCK_HEADER_BYTES + BATCH_HEADER_LENGTH + records.length;
@@ -230,11 +215,7 @@ export class TopicLog {
     );
   }
 
-  /**
-   * Accepts the loss of a range of messages. From now on they are never read, even from an intact copy.
-   *
-   * @param loss a loss for which `covers` is true.
-   */
+  /** Marks a range as lost, so that it is never read again, even from an intact copy. Requires `covers(loss)`. */
   abandon(loss: Loss): void {
     this.#files.abandon(this.fileNameOf({ firstOffset: loss.segmentOffset }), loss.position, loss.end);
     this.scalars.losses = mergeLosses([...this.scalars.losses, loss]);
@@ -246,10 +227,7 @@ export class TopicLog {
     return loss !== undefined && loss.firstOffset <= offset ? loss : undefined;
   }
 
-  /**
-   * Skips the messages that an operator has accepted as lost. Returns the first offset at or after `offset` whose
-   * message is not lost, or the end of the topic.
-   */
+  /** Returns the first offset at or after `offset` that was not accepted as lost, or the end of the topic. */
   skipLost(offset: number): number {
     let next = offset;
     for (let loss = this.lossAt(next); loss !== undefined; loss = this.lossAt(next)) {
@@ -274,8 +252,7 @@ export class TopicLog {
     if (last !== undefined) {
       const maxLength = Math.min(MAX_SEGMENT_LENGTH, (maxBytes ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT);
       const maxSpanMs = (maxAgeMs ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT;
-      // While a consumer blocks the deletion of old messages, segments are not rolled by age. Small segments could not
-      // be freed then, and would pile up.
+      // Don't roll segments by age while a consumer blocks retention, because small segments would pile up.
       const isRetentionBlocked = nowMs - scalars.firstTimeMs > 2 * (maxAgeMs ?? 0);
       if (last.length < maxLength && (nowMs - last.firstTimeMs < maxSpanMs || isRetentionBlocked)) {
         return last;

@@ -29,10 +29,10 @@ import { type Consumer, neededOffsetOf, offsetOf, rejectDeleted, type Topic } fr
 import type { KnownCursor, TopicLog, Trim } from './topic-log.ts';
 
 const CACHE_LENGTH = 16 * 1024 ** 2;
-/** What a cached batch takes in the heap besides its bytes, and what each of its records adds. */
+/** The heap overhead per cached batch, and per record in it. */
 const CACHED_BATCH_LENGTH = 200;
 const CACHED_RECORD_LENGTH = 8;
-/** An error reports corruption in consecutive spans as one range, for up to this many spans. */
+/** The maximum number of consecutive corrupt spans that one error reports as a single range. */
 const MAX_NAMED_GAP_COUNT = 32;
 const FOREIGN_PROBLEM = 'the bytes belong to another topic, or to another incarnation of the cluster';
 
@@ -40,7 +40,7 @@ export type ReadFiles = Pick<ServiceFiles, 'scan' | 'corruptionAt' | 'retryRepai
 
 /** A range of batches that this member can't read. Its offsets are known from the batches around it. */
 interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBefore' | 'fingerprint'> {
-  /** No message in the gap is newer than this time. */
+  /** An upper bound for the timestamps of the messages in the gap. */
   readonly timeMs: number;
   readonly segmentNumber: number;
   readonly position: number;
@@ -61,7 +61,7 @@ interface Cached {
   readonly memoryLength: number;
 }
 
-/** The spans and indexes that were read last, of all topics. */
+/** An LRU cache of spans and indexes, shared by all topics. */
 export class SpanCache {
   readonly #entries = new Map<string, Cached>();
   #length = 0;
@@ -88,19 +88,13 @@ export class SpanCache {
   }
 }
 
-/**
- * Caches the last time that `storedMsFrom` found for each requester. The metrics query it several times a second, and a
- * stalled consumer must not cost a read from the disk each time.
- */
+/** The last result of `storedMsFrom` per requester, so that polling a stalled consumer's metrics reads no disk. */
 const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
 
-/**
- * Reads the messages of one topic. Use a reader for only one call: it remembers its last span, and would not notice if
- * a repair changed that span.
- */
+/** Reads the messages of one topic. Use a reader for only one call, because its cached span would miss a repair. */
 export class TopicReader {
   readonly topic: Topic;
-  /** The bytes that it has read from the disk. */
+  /** The number of bytes that this reader has read from disk. */
   readLength = 0;
   readonly #log: TopicLog;
   readonly #files: ReadFiles;
@@ -114,12 +108,7 @@ export class TopicReader {
     this.#cache = cache;
   }
 
-  /**
-   * Returns the batch that holds a message.
-   *
-   * @param offset the offset of a retained message that was not accepted as lost.
-   * @returns undefined if the batch is corrupt.
-   */
+  /** Returns the batch that holds a retained message that is not marked as lost; undefined if it is corrupt. */
   batchAt(offset: number): Batch | undefined {
     const part = this.#spanPartAt(offset);
     return part instanceof Batch ? part : undefined;
@@ -146,11 +135,7 @@ export class TopicReader {
     return reject('MESSAGES_CORRUPT', corruptionText(data, problem), data);
   }
 
-  /**
-   * Returns an offset together with its fingerprint.
-   *
-   * @param offset between the topic's `firstOffset` and `nextOffset`, inclusive.
-   */
+  /** Returns the cursor (offset and fingerprint) for an offset from `firstOffset` to `nextOffset`, inclusive. */
   cursorAt(offset: number): KnownCursor {
     const { firstOffset, firstFingerprint, nextOffset, nextFingerprint } = this.#log.scalars;
     if (offset === nextOffset || offset === firstOffset) {
@@ -221,11 +206,7 @@ export class TopicReader {
     return this.#spanPartAt(offset).timeMs;
   }
 
-  /**
-   * The time at which the first retained message from `wantedOffset` on was stored, or Infinity if there is none.
-   *
-   * @param requester the object for which the result is cached.
-   */
+  /** The timestamp of the first retained message from `wantedOffset` on, or Infinity. Cached per `requester`. */
   storedMsFrom(wantedOffset: number, requester: object): number {
     const log = this.#log;
     const offset = log.skipLost(Math.max(wantedOffset, log.firstOffset));
@@ -243,10 +224,7 @@ export class TopicReader {
     return Math.max(0, nowMs - this.storedMsFrom(neededOffsetOf(consumer), consumer));
   }
 
-  /**
-   * Asks the other members again for the topic's corrupt blocks. The known corruption counts as being repaired until
-   * they respond.
-   */
+  /** Requests the topic's corrupt blocks from the other members again, which marks them as being repaired. */
   askAgain(): void {
     for (const segment of this.#log.segments) {
       this.#files.retryRepair(this.#log.fileNameOf(segment));
@@ -276,10 +254,7 @@ export class TopicReader {
     return { corruption: newGaps.map((gap) => this.#corruptionOf(gap)), nextOffset: end.offset };
   }
 
-  /**
-   * Whether a cursor, such as a checkpoint, belongs to this incarnation of the topic. A cursor among messages accepted
-   * as lost is accepted unchecked, because their fingerprints are lost permanently.
-   */
+  /** Whether a cursor belongs to this incarnation of the topic. A cursor in a lost range is accepted unchecked. */
   #isInIncarnation({ offset, fingerprint }: KnownCursor): boolean {
     if (offset > this.#log.nextOffset) {
       return false;
@@ -302,10 +277,7 @@ export class TopicReader {
     return this.#withoutLosses(whole).find(({ nextOffset }) => offset < nextOffset) ?? whole;
   }
 
-  /**
-   * Returns the parts of a gap that have not been accepted as lost. Where a part borders on a loss, its fingerprint is
-   * not updated, because it is never used.
-   */
+  /** Returns the parts of a gap that are not accepted as lost. Fingerprints next to a loss are stale, but unused. */
   #withoutLosses(gap: Gap): Gap[] {
     const { firstOffset } = itemAt(this.#log.segments, gap.segmentNumber);
     const parts: Gap[] = [];
@@ -319,7 +291,7 @@ export class TopicReader {
     return [...parts, rest].filter(({ position, end }) => position < end);
   }
 
-  /** @throws Rejection BEING_REPAIRED. */
+  /** Builds the corruption report for a gap. @throws Rejection BEING_REPAIRED while a repair is in progress. */
   #corruptionOf(gap: Gap): CorruptionReport {
     const log = this.#log;
     const segment = itemAt(log.segments, gap.segmentNumber);
@@ -342,10 +314,7 @@ export class TopicReader {
     };
   }
 
-  /**
-   * The offset of the first retained message that may have been stored at `timeMs` or later; `nextOffset` if there is
-   * none.
-   */
+  /** The first retained offset that may have been stored at or after `timeMs`; `nextOffset` if there is none. */
   #offsetAt(timeMs: number): number {
     const log = this.#log;
     const segmentOffset = log.endOfSegmentsBefore(timeMs);
@@ -374,10 +343,7 @@ export class TopicReader {
     return findSpanPart(this.#last, offset) ?? fail(`a topic was read past its end: offset=${offset}`);
   }
 
-  /**
-   * Reads one span of a segment. It chooses the last span whose start satisfies `isReached`, or the first span if no
-   * start does.
-   */
+  /** Reads the last span of a segment whose start satisfies `isReached`, or else the first span. */
   #spanOf(
     segmentNumber: number,
     isReached: (start: Boundary) => boolean,
@@ -404,11 +370,7 @@ export class TopicReader {
     return span;
   }
 
-  /**
-   * Reads the batches between two boundaries from the disk. Unreadable ranges become gaps.
-   *
-   * @param onBatch is called with the start of each intact batch.
-   */
+  /** Reads the batches between two boundaries, with gaps for unreadable ranges. Calls `onBatch` for intact ones. */
   #scan(segmentNumber: number, start: Boundary, end: Boundary, onBatch?: (start: Boundary) => void): SpanPart[] {
     const parts: SpanPart[] = [];
     let known = start;
@@ -422,8 +384,7 @@ export class TopicReader {
       const before = { offset: firstOffset, timeMs, position: block.position, fingerprint: fingerprintBefore };
       const after = { offset: nextOffset, timeMs, position: block.end, fingerprint };
       if (!(mayPrecede(known, before) && mayPrecede(after, end))) {
-        // The block has a valid checksum but does not fit here, so it comes from another file with the same name. Its
-        // neighbours can't be trusted either.
+        // A valid block that does not fit here comes from another file with the same name, so distrust the whole range.
         this.#reportForeign(segmentNumber, block.position);
         return [gapBetween(segmentNumber, start, end)];
       }
@@ -438,8 +399,8 @@ export class TopicReader {
   }
 
   /**
-   * Starts the repair of a block from another incarnation. Such a block has a valid checksum, so a scan notices it only
-   * where it borders on the file's own blocks, or at the end of the file. That is why the whole file is scanned.
+   * Starts the repair of a block from another incarnation. Its checksum is valid, so the whole file must be scanned to
+   * find where it borders on this file's own blocks.
    */
   #reportForeign(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
@@ -466,11 +427,7 @@ export class TopicReader {
     return index;
   }
 
-  /**
-   * Reads the index of a complete segment from its file.
-   *
-   * @returns undefined if the index is corrupt.
-   */
+  /** Reads the index of a complete segment from its file. @returns undefined if the index is corrupt. */
   #storedIndexOf(segmentNumber: number): Buffer | undefined {
     const { length, indexLength, fingerprint } = itemAt(this.#log.segments, segmentNumber);
     const bytes = this.#files.scan(this.#fileNameOf(segmentNumber), length, length + indexLength)[0]?.bytes;
@@ -479,10 +436,7 @@ export class TopicReader {
     return index !== undefined && spanStartOf(index, 0).fingerprint === fingerprint ? index : undefined;
   }
 
-  /**
-   * Rebuilds a corrupt index by scanning the segment. No message is lost, because the batches contain all information
-   * in the index.
-   */
+  /** Rebuilds a corrupt index by scanning the segment's batches. */
   #rebuiltIndexOf(segmentNumber: number): Buffer {
     const { firstOffset: offset, firstTimeMs: timeMs, fingerprint } = itemAt(this.#log.segments, segmentNumber);
     const start = { offset, timeMs, position: 0, fingerprint };
@@ -508,7 +462,7 @@ function findSpanPart(parts: readonly SpanPart[], offset: number): SpanPart | un
   return found !== undefined && found.firstOffset <= offset ? found : undefined;
 }
 
-/** Whether two boundaries are the same one, or have messages between them. */
+/** Whether two boundaries are consistent: either identical, or in ascending offset order. */
 function mayPrecede(first: Boundary, second: Boundary): boolean {
   return first.position === second.position
     ? first.offset === second.offset && first.fingerprint === second.fingerprint

@@ -170,10 +170,7 @@ const GRANT = storedCodec<Omit<Grant, 'caller'>>({ topics: 'topics', permissions
 const LEADER_ENTRY_SUBJECT = storedCodec<Omit<LeaderEntrySubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
 const DELETED = storedCodec<Omit<DeletedDeadLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
 
-/**
- * Returns the snapshot sections of all topics. Topics are in the order of their creation, so each topic is loaded
- * before its dead letters.
- */
+/** Returns the snapshot sections of all topics, in creation order, so that a topic precedes its dead letters. */
 export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics): Section[] {
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
@@ -191,7 +188,7 @@ export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics
   ];
 }
 
-/** @returns undefined if the section is not about topics. */
+/** Returns the row loader for a snapshot section; undefined if the section is not about topics. */
 export function topicLoaderOf(topics: Topics, section: string): RowLoader<string, never> | undefined {
   switch (section) {
     case 'topics':
@@ -276,10 +273,7 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
   }
 }
 
-/**
- * Returns the snapshot rows for the messages of all shared consumers. A consumer can have a million messages, so they
- * are only copied now, and are encoded later in small steps.
- */
+/** Returns the snapshot rows for the messages of all shared consumers. They are copied now, and encoded lazily. */
 function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, unknown]> {
   const tables = topics.flatMap(({ name: topic, consumers }) =>
     [...consumers.values()].flatMap((each) =>

@@ -34,7 +34,7 @@ interface ConsumerBase {
   owner: string;
   /** Whether the consumer has ever been run by a caller other than its owner. */
   hasOtherUsers: boolean;
-  /** The latest instances that an operator has evicted. It is replaced, never changed. */
+  /** The ids of the most recently evicted instances. The array is replaced, never changed in place. */
   evicted: readonly number[];
   /** The offset of the next message that no instance has received. */
   offset: number;
@@ -45,27 +45,18 @@ export interface SingleConsumer extends ConsumerBase {
   readonly kind: 'single';
   /** The offset at which the consumer started, or was last reset to. */
   initialOffset: number;
-  /** Increases whenever another instance gets the name. Only the instance with this epoch can move the offset. */
+  /** The fencing token, which increases whenever an instance becomes active. Only its holder can move the offset. */
   epoch: number;
-  /**
-   * The lowest epoch that is still valid. A lower epoch was issued before the last reset, or by an earlier consumer
-   * with this name.
-   */
+  /** The lowest valid epoch. Lower ones predate the last reset, or belong to an earlier consumer with this name. */
   firstEpoch: number;
-  /**
-   * The next instance starts at this offset at the earliest. The messages before it were handled by an instance that
-   * had already lost the consumer's name.
-   */
+  /** The offset that a fenced instance committed late. The next active instance starts no earlier than this. */
   lateOffset: number;
   instance: number;
-  /**
-   * The host and process of the last instance that has held the consumer's name; null once that instance has released
-   * the name.
-   */
+  /** The host and process of the last active instance; null once that instance has stopped cleanly. */
   origin: InstanceOrigin | null;
-  /** The session of the active instance; null while the consumer's name is free. `ConsumerSessions` sets it. */
+  /** The session of the active instance, or null if there is none. `ConsumerSessions` sets it. */
   readonly sessionId: number | null;
-  /** True after a reset. The active instance is then fenced, but holds the consumer's name until it has stopped. */
+  /** True after a reset. The active instance is then fenced, but no other can take over until it has stopped. */
   isReset: boolean;
   /** Whether the last instance started at a checkpoint that its application stores, instead of at `offset`. */
   hasOwnCheckpoint: boolean;
@@ -80,26 +71,14 @@ export interface SharedConsumer extends ConsumerBase {
   readonly dead: DeadLetters;
   policy: RetryPolicy;
   readonly deliveries: Deliveries;
-  /**
-   * `messageIndex` describes the messages from `offset` on, and `deadLetterIndex` describes the dead letters from
-   * `deadOffset` on.
-   */
+  /** The indexes of the upcoming messages (from `offset`) and of the redriven dead letters (from `deadOffset`). */
   readonly messageIndex: MessageIndex;
   readonly deadLetterIndex: MessageIndex;
-  /**
-   * If the record of the oldest pending dead letter is too large for one leader entry, it arrives in parts. This field
-   * holds the parts that have arrived so far.
-   */
+  /** The parts received so far of a pending dead letter that is too large for one leader entry. */
   deadLetter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
-  /**
-   * When the timer must check this consumer next. No lease ends before that time, and neither does a message's wait
-   * while a worker has capacity.
-   */
+  /** When the timer must next check this consumer: the earliest lease expiry, or due time if a worker has capacity. */
   dueMs: number | null;
-  /**
-   * The offset of the next redriven dead letter to deliver. The dead letters from here up to `dead.redriveOffset` have
-   * yet to be delivered.
-   */
+  /** The offset of the next redriven dead letter to deliver; the last one is just before `dead.redriveOffset`. */
   deadOffset: number;
   /** Whether the consumer had no memory for its next message when it was last served. */
   isAtLimit: boolean;
@@ -115,10 +94,7 @@ interface TopicBase {
   setBy: SettingOrigins;
   /** When retention by age checks the topic next. */
   dueMs: number | null;
-  /**
-   * Whether `keepUnread` prevents the deletion of a message that is too old. That message can then be deleted only when
-   * a consumer makes progress.
-   */
+  /** Whether `keepUnread` keeps an expired message until a consumer makes progress. */
   isRetentionBlocked: boolean;
   readonly log: TopicLog;
   readonly consumers: Map<string, Consumer>;
@@ -126,10 +102,7 @@ interface TopicBase {
   readonly consumerQuotas: CallerQuotas;
 }
 
-/**
- * The caller whose quota a message counts against. Null stands for the callers of a cluster without security keys or
- * principals, and for callers that were removed.
- */
+/** The caller whose quota a message counts against; null for anonymous callers and for removed callers. */
 export type Publisher = string | null;
 
 /** A topic to which clients publish, or the events of the service. */
@@ -138,7 +111,7 @@ export interface RootTopic extends TopicBase {
   isOwnerMember: boolean;
   /** Whether a caller other than its owner has ever published to it. */
   hasOtherPublishers: boolean;
-  /** The bytes of its files that count for each publisher. For a topic of messages, they add up to `diskBytes`. */
+  /** The disk bytes charged to each publisher. For a topic of messages, they add up to `diskBytes`. */
   readonly published: Map<Publisher, number>;
   /** The topic's dead letters, by the name of their consumer. They can outlive that consumer. */
   readonly deadLetters: Map<string, DeadLetters>;
@@ -165,11 +138,7 @@ export function deadLettersOf(topic: Topic, consumer: string): DeadLetters | und
   return topic.kind === 'deadLetters' ? undefined : topic.deadLetters.get(consumer);
 }
 
-/**
- * Returns the owner of a consumer's name. The name of a dropped consumer keeps its owner while it has dead letters.
- *
- * @returns undefined for a free name.
- */
+/** The owner of a consumer name, or undefined if it is free. A dropped consumer's dead letters keep the name. */
 export function consumerOwnerOf(topic: Topic, consumer: string): string | undefined {
   return (topic.consumers.get(consumer) ?? deadLettersOf(topic, consumer))?.owner;
 }
@@ -214,17 +183,14 @@ export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
   );
 }
 
-/** The oldest message that the consumer may still need. */
+/** The offset of the oldest message that the consumer may still need. */
 export function neededOffsetOf(consumer: Consumer): number {
   return consumer.kind === 'single' || consumer.deliveries.scalars.isReset
     ? consumer.offset
     : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
 }
 
-/**
- * The age limit that dead letters inherit from their topic, or null. They are copies of messages, so they are kept no
- * longer than the topic's `maxAgeMs`, unless the topic has `keepUnread`.
- */
+/** The `maxAgeMs` that dead letters inherit from their topic; null for other topics, or if it has `keepUnread`. */
 export function inheritedAgeOf(topic: Topic): number | null {
   return topic.kind === 'deadLetters' && !topic.root.settings.keepUnread ? topic.root.settings.maxAgeMs : null;
 }
@@ -236,7 +202,7 @@ export function effectiveSettings(topic: Topic): TopicSettings {
   return ageMs === null ? settings : { ...settings, maxAgeMs: Math.min(ageMs, settings.maxAgeMs ?? ageMs) };
 }
 
-/** The dead letters of a consumer that have not been redriven. */
+/** The number of a consumer's dead letters that have not been redriven. */
 export function deadLetterCountOf(topic: Topic, consumer: string): number {
   const dead = deadLettersOf(topic, consumer);
   return dead === undefined ? 0 : countFrom(dead.log, Math.max(dead.log.firstOffset, dead.redriveOffset));
@@ -246,7 +212,7 @@ function countFrom(log: TopicLog, offset: number): number {
   return log.nextOffset - offset - log.lostCountFrom(offset);
 }
 
-/** The messages that a consumer has not completed. */
+/** The number of messages that a consumer has not completed. */
 export function lagOf({ log }: Topic, consumer: Consumer): number {
   const unseenCount = countFrom(log, consumer.offset);
   return consumer.kind === 'single'
@@ -269,9 +235,7 @@ export function topicInfo(topic: Topic): TopicInfo {
   return topic.kind === 'deadLetters' ? { ...info, redriveOffset: topic.redriveOffset } : info;
 }
 
-/**
- * Describes a consumer, except for its lag in time. That lag needs a read from the disk, so `TopicReader` computes it.
- */
+/** Describes a consumer, except for its time lag, which needs a disk read. */
 export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerProgress {
   const { log } = topic;
   const { name, owner, kind } = consumer;

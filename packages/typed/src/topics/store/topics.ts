@@ -29,10 +29,7 @@ import { recordTimeAhead, type WallTimeScalars } from './wall-time.ts';
 
 /** The `maxBytes` for dead letters if their topic has no `maxBytes`. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
-/**
- * The segments of dead letters are sized as for a topic with this `maxBytes`. They must be small, because only whole
- * segments are freed, and the quota for dead letters is small.
- */
+/** Dead-letter segments are sized as for this `maxBytes`: small, since only whole segments can be freed. */
 const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 
 export type TopicFiles = WrittenFiles & ReadFiles;
@@ -139,8 +136,7 @@ export class Topics {
   configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
     topic.settings = settings;
     this.expire(topic, nowMs);
-    // Dead letters inherit the ACLs and the age limit of their topic, so they are updated too. Dead letters that are
-    // now too old are deleted later by the timer, because there can be many.
+    // Update the dead letters too, which inherit the ACLs and the age limit. The timer deletes the expired ones later.
     for (const dead of topic.kind === 'deadLetters' ? [] : topic.deadLetters.values()) {
       this.#afterChange(dead, nowMs);
     }
@@ -166,8 +162,7 @@ export class Topics {
   append(topic: Topic, records: Uint8Array, count: number, entryContext: EntryTime, publisher: Publisher = null): void {
     let rows: Uint8Array | undefined;
     for (const consumer of topic.consumers.values()) {
-      // If a consumer's message index is up to date, the new messages are added directly. So a consumer that keeps up
-      // needs no leader entry.
+      // Add the new messages directly to an up-to-date index, so that a consumer that keeps up needs no leader entry.
       if (consumer.kind === 'shared' && consumer.messageIndex.nextOffset === topic.log.nextOffset) {
         const capacity = Math.max(0, this.ownerUsage.indexLimitOf(consumer) - consumer.messageIndex.count);
         rows ??= indexRowsOf(records, count, entryContext.nowMs);
@@ -189,7 +184,9 @@ export class Topics {
     this.onProgress(topic, nowMs);
   }
 
-  /** Asks the leader to delete the messages that are too old by cluster time, which alone is no proof of their age. */
+  /**
+   * Requests a leader entry to delete expired messages, because the leader must confirm their age with its own clock.
+   */
   expire(topic: Topic, nowMs: number): void {
     if (checkAge(topic, nowMs)) {
       this.leaderEntries.ask({ owner: topic.owner, topic: topic.name, consumer: null });
@@ -215,7 +212,7 @@ export class Topics {
     this.#afterChange(topic, nowMs, firstOffset, verifiedTimeMs);
   }
 
-  /** Shifts the messages that wait for a wall-clock time, because the wall clock's offset from cluster time changed. */
+  /** Updates the offset of cluster time from the wall clock, and shifts the messages that are due at a wall time. */
   setTimeAhead(aheadMs: number, nowMs: number): void {
     const growthMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
     for (const topic of growthMs === 0 ? [] : this.all.values()) {
@@ -228,7 +225,7 @@ export class Topics {
     }
   }
 
-  /** A consumer of the topic advanced or was deleted, so retention may be able to delete more. */
+  /** Reapplies retention after a consumer of the topic has advanced or was deleted. */
   onProgress(topic: Topic, nowMs: number): void {
     topic.isRetentionBlocked = false;
     this.#afterChange(topic, nowMs);
@@ -247,10 +244,7 @@ export class Topics {
     this.onProgress(topic, nowMs);
   }
 
-  /**
-   * Transfers to the new owner the topic, if the caller owns it, and each of the topic's consumers that the caller
-   * owns.
-   */
+  /** Transfers the caller's ownership of the topic, and of any of its consumers, to `newOwner`. */
   transferOwnership(topic: Topic, caller: string, newOwner: string): void {
     for (const consumer of topic.consumers.values()) {
       if (consumer.owner === caller) {
@@ -279,16 +273,13 @@ export class Topics {
     this.wakeAtMs = Math.min(this.wakeAtMs, dueMs ?? this.wakeAtMs);
   }
 
-  /**
-   * Returns a new number for an epoch or a lease. The number is at least 1000 times the current time in ms. So it keeps
-   * growing even after a restore has set `lastToken` back.
-   */
+  /** Returns a new epoch or lease number. It is at least 1000 × the time in ms, so it grows even across a restore. */
   nextToken(nowMs: number): number {
     this.scalars.lastToken = Math.max(this.scalars.lastToken + 1, 1000 * nowMs);
     return this.scalars.lastToken;
   }
 
-  /** Frees the names of the instances that were connected through this session, and ends the credits of its workers. */
+  /** Deactivates the consumer instances of a closed session, and resets the credits of its workers. */
   onSessionClose(sessionId: number): Disconnected[] {
     const disconnected = this.sessions.close(sessionId);
     for (const { consumer } of disconnected) {
@@ -338,7 +329,7 @@ export class Topics {
     this.ownerUsage.onDeletion(topic, nowMs);
     this.changed.add(topic);
     const expiryMs = nextExpiryOf(topic, verifiedTimeMs);
-    // While the clocks disagree, the leader is asked again each hour, because they may come to agree at any time.
+    // While the clocks disagree, ask the leader again every hour, because they may be corrected at any time.
     const maxMs = nowMs - verifiedTimeMs > DELETION_DELAY_MS ? DELETION_DELAY_MS : Number.POSITIVE_INFINITY;
     const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - verifiedTimeMs, maxMs);
     if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {

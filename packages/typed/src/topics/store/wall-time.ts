@@ -5,7 +5,7 @@
  */
 import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 
-/** A new leader reports within this time that cluster time is still ahead. Otherwise, the offset is cleared. */
+/** The time for a new leader to confirm that cluster time is still ahead. After that, the offset is cleared. */
 const CONFIRMATION_MS = 10_000;
 
 /** All times are cluster times. 0 stands for never. */
@@ -17,11 +17,11 @@ export interface WallTimeScalars {
   timeAheadMs: number;
   /** When `timeAheadMs` lapses, unless the current leader logs it first. */
   timeAheadUntilMs: number | null;
-  /** When the wall clocks last gained more than `LARGE_STEP_MS` on cluster time. */
+  /** When the wall clocks last jumped forward by more than `LARGE_STEP_MS` relative to cluster time. */
   wallStepMs: number;
 }
 
-/** What only the leader knows. It enters the log with each deletion by age. */
+/** The leader's local view of time, which decides each deletion by age. */
 export interface OwnClock {
   readonly wallMs: number;
   /** The cluster time since which this process has seen cluster time pass without a large step. */
@@ -39,7 +39,7 @@ export function recordNewLeader(scalars: WallTimeScalars, nowMs: number): void {
   scalars.timeAheadUntilMs = scalars.timeAheadMs === 0 ? null : nowMs + CONFIRMATION_MS;
 }
 
-/** @returns by how much the difference has grown. */
+/** Records how far cluster time is ahead of the wall clocks. @returns the change. */
 export function recordTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs: number): number {
   const growthMs = aheadMs - scalars.timeAheadMs;
   scalars.timeAheadMs = aheadMs;
@@ -51,9 +51,8 @@ export function recordTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs
 }
 
 /**
- * Returns the latest time that both cluster time and the leader's wall clock have reached, which is the time by which
- * messages may be deleted. It is 0 for an hour after a large step. A gap in the log does not count as a step if the
- * leader has seen that time pass.
+ * Returns the time to use for retention: the minimum of cluster time and the leader's wall clock, or 0 for an hour
+ * after a large clock step. A gap in the log is not a step if the leader has seen that time pass.
  */
 export function verifiedTimeMsOf(scalars: WallTimeScalars, nowMs: number, { wallMs, steadySinceMs }: OwnClock): number {
   const stepMs = Math.max(Math.min(scalars.gapEndMs, steadySinceMs), scalars.wallStepMs);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The workers of a shared consumer, and their leases. Being connected, having a credit and holding a lease are three
- * states, each of which can end without the others. See docs/internals/typed-services.md#workers.
+ * The workers of a shared consumer, and their leases. A worker's connection, its credit and its leases can each end
+ * independently. See docs/internals/typed-services.md#workers.
  */
 import type { Credit, InstanceOrigin } from '@aeron/service-protocol/internal';
 import { Multimap } from '../../machine/multimap.ts';
@@ -19,10 +19,7 @@ export interface Instance extends InstanceOrigin {
   /** Null when the session has ended. The worker may still run, so it keeps its leases. */
   sessionId: number | null;
   credit: Credit;
-  /**
-   * The time of the worker's last take, which renewed all its leases. Null if the worker must send a take before it
-   * gets more messages.
-   */
+  /** The time of the worker's last take. Null if it must send a take before it gets more messages. */
   takenMs: number | null;
   /** The worker keeps its messages at least until this time. */
   untilMs: number;
@@ -35,10 +32,7 @@ export interface Instance extends InstanceOrigin {
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
   inFlightCount: number;
-  /**
-   * `retryCount` counts the in-flight messages that have failed before or are possible poison messages.
-   * `possiblePoisonCount` counts only the latter.
-   */
+  /** The in-flight messages that failed before or are possible poison messages, and the count of only the latter. */
   retryCount: number;
   possiblePoisonCount: number;
 }
@@ -46,7 +40,7 @@ export interface Instance extends InstanceOrigin {
 export interface Lease {
   readonly number: number;
   readonly instance: Instance;
-  /** Its start, by the clock of the worker. */
+  /** The start of the lease, on the worker's clock. */
   readonly startMs: number;
   readonly untilMs: number;
   /** The ids of the lease's messages. The list may also have ids that the lease no longer holds. */
@@ -97,11 +91,7 @@ export class Workers {
     return [...this.instances.values()].filter(({ sessionId, isStopping }) => sessionId !== null && !isStopping).length;
   }
 
-  /**
-   * Returns the workers and their leases for a snapshot.
-   *
-   * @param idsOf returns the ids that a lease still holds.
-   */
+  /** Returns the workers and their leases for a snapshot. `idsOf` returns the ids that a lease still holds. */
   stored(idsOf: (lease: Lease) => number[]) {
     const places = new Map(Array.from(this.open, (instance, at) => [instance, at]));
     return Array.from(this.instances.values(), (instance) => {
@@ -181,7 +171,7 @@ export class Workers {
     }
   }
 
-  /** @returns the instances that were connected through the session. */
+  /** Disconnects the workers of a closed session, and returns them. */
   onSessionClose(sessionId: number): Instance[] {
     const instances = [...this.bySession.get(sessionId)];
     for (const instance of instances) {
@@ -200,7 +190,7 @@ export class Workers {
     this.inFlightCount += lease.inFlightCount;
   }
 
-  /** One message leaves a lease. */
+  /** Removes one message from a lease, and deletes the lease once it is empty. */
   release(lease: Lease, id: number): void {
     const { instance } = lease;
     this.inFlightCount--;
@@ -219,10 +209,7 @@ export class Workers {
     lease.extensions.set(id, Math.max(untilMs, lease.extensions.get(id) ?? 0));
   }
 
-  /**
-   * Updates whether an instance can get a lease, and removes a disconnected instance without leases. Call it after each
-   * change of an instance.
-   */
+  /** Updates an instance's membership in `open`, and removes it if it is gone and idle. Call it after each change. */
   refresh(instance: Instance): void {
     const { isStopping, sessionId, takenMs, unreceived, inFlightCount } = instance;
     if (!isStopping && takenMs !== null && unreceived === undefined && capacityOf(instance) > 0) {
