@@ -159,7 +159,7 @@ function resolveLimits(previous: ServiceLimits, written: object): ServiceLimits 
   }
   check(
     ['drop', 'reject'].includes(whenEventsFull),
-    withFields`expected drop or refuse: whenEventsFull=${whenEventsFull}`,
+    withFields`expected drop or reject: whenEventsFull=${whenEventsFull}`,
   );
   const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
   const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in given));
