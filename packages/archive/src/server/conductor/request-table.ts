@@ -281,7 +281,7 @@ function updateChannel(
   const stripped = strippedChannel(ChannelUri.parse(channel));
   checkDescriptorFits(stripped, channel);
   function* change(id: number): Task<void> {
-    yield* sessions.acquireSyncPermit(); // The update may rewrite the whole catalog, if the new channel does not fit in the entry.
+    yield* sessions.acquireSyncPermit(); // A longer channel may force a rewrite of the catalog.
     catalog.updateWithoutSync(id, { originalChannel: channel, strippedChannel: stripped });
     yield* catalog.awaitDurable(id);
   }
