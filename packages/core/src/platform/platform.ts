@@ -60,10 +60,10 @@ export interface OpenFile {
    * @returns the length of the file if there is no hole; undefined if the file system does not report holes.
    */
   nextHole(position: number): number | undefined;
-  /** As `nextHole`, for the next part that was written. */
+  /** Like `nextHole`, but returns the start of the next written data. */
   nextData(position: number): number | undefined;
   /**
-   * Whether every write lost in a power failure is a hole afterwards. This is not certain on systems without
+   * Whether a write lost in a power failure always leaves a hole. This is not guaranteed on systems without
    * `posix_fallocate`, whose file systems may fill a gap with zeros.
    */
   readonly areHolesExact: boolean;
@@ -72,7 +72,7 @@ export interface OpenFile {
    * hole only while it is not cached. Does nothing where there is no such call.
    */
   dropCache(): void;
-  /** @returns bytes read; fewer than `length` only at the end of the file. */
+  /** Reads into `target`. @returns the bytes read, which are fewer than `length` only at the end of the file. */
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number;
   /**
    * Writes the whole range or throws. `source` may be a view of mapped memory; its bytes are not copied on the way to
@@ -112,9 +112,9 @@ export interface OpenFile {
    * file system has no such locks.
    */
   tryLock(): 'locked' | 'busy' | 'unsupported';
-  /** Idempotent. */
+  /** Closes the writer. Idempotent. */
   close(): void;
-  /** As `close`, for a file that is only read. It does not block the thread while a deleted file's pages are freed. */
+  /** Closes a read-only file in the background, because freeing the pages of a deleted file can be slow. */
   startClose(): void;
 }
 
@@ -184,7 +184,7 @@ export interface Files {
   usableSpace(path: string): number;
   /** The total size in bytes of the file system of `path`, or Infinity if it has no limit. */
   totalSpace(path: string): number;
-  /** The memory limit that files at `path` count against. Undefined if there is none. */
+  /** The cgroup memory limit that applies to files at `path` (on tmpfs). Undefined if there is none. */
   memoryLimit(path: string): MemoryLimit | undefined;
   /** Absolute path with symbolic links resolved as far as the path exists. Its separator is `/`, also on Windows. */
   canonical(path: string): string;
@@ -281,7 +281,7 @@ export interface DatagramOptions {
     readonly ttl?: number;
     readonly loopback?: boolean;
   };
-  /** Bytes; default: that of the operating system. */
+  /** The requested length of the receive buffer in bytes; default: that of the operating system. */
   readonly receiveBufferLength?: number;
   readonly sendBufferLength?: number;
   /** Whether the socket receives high-volume streams. Then several datagrams can be received as one; see `poll`. */
@@ -336,7 +336,7 @@ export interface DatagramSocket {
   readonly isReconnecting: boolean;
   /** Error of the last completed `reconnect`; undefined if it succeeded. */
   readonly reconnectError: Error | undefined;
-  /** Actual length in bytes, as reported by the operating system. */
+  /** The actual length of the receive buffer in bytes, as reported by the operating system. */
   readonly receiveBufferLength: number;
   readonly sendBufferLength: number;
   /**
@@ -344,7 +344,7 @@ export interface DatagramSocket {
    * kernel.
    */
   readonly droppedCount: number;
-  /** Number of datagrams per call of `sendBatch` that is most efficient. */
+  /** The most efficient number of datagrams per `sendBatch` call. */
   readonly maxBatchSize: number;
   /**
    * Maximum number of bytes to send in one burst without overflowing a receive buffer of the default length. At least
@@ -470,6 +470,8 @@ export interface ThreadContext {
 /** Starts threads and blocks the calling one. */
 export interface Threads {
   /**
+   * Starts a worker thread.
+   *
    * @param module absolute path or file URL of a script, which gets `data` in its ThreadContext.
    * @param heapMiB the limit of the thread's heap. By default, it is that of the main thread.
    */
@@ -488,9 +490,9 @@ export interface Threads {
 /** Simulates an operating system that preempts an agent's thread. */
 export interface Lag {
   /**
-   * While an agent has work, its schedule calls this method before each stage.
+   * Called by an agent's schedule before each stage, while the agent has work.
    *
-   * @returns whether the agent must stop before that stage, until its next pass.
+   * @returns true to simulate preemption: the agent stops before this stage, and resumes in its next duty cycle.
    */
   isStopped(): boolean;
 }
@@ -554,7 +556,7 @@ export interface Host {
   /** Starts to measure the calling thread. Absent in a simulation. */
   watchThread?(): ThreadWatch;
   /**
-   * Runs a function, and interrupts it after about this much CPU time. That costs a thread for each call. An
+   * Runs a function, and interrupts it after about this much CPU time. Each call starts a watchdog thread. An
    * interrupted function runs no `finally` block, and on a busy machine it may be run again. So it must have no side
    * effects. A simulation uses real time here, because code takes no virtual time.
    *
@@ -573,7 +575,7 @@ export interface Host {
 export interface ThreadTimes {
   /** The thread's CPU time, and the time that it has waited for a CPU. Only Linux reports these times. */
   readonly scheduler: { readonly runningNs: number; readonly runnableNs: number } | undefined;
-  /** The time in syncs that block. */
+  /** The total time spent in blocking file syncs. */
   readonly syncingNs: number;
 }
 
@@ -601,11 +603,11 @@ export interface DiagnosticChannel {
 export interface Diagnostics {
   /** Returns the channel of this name. */
   channel(name: string): DiagnosticChannel;
-  /** @returns a function that cancels the subscription. */
+  /** Subscribes to the named channel. @returns a function that unsubscribes. */
   subscribe(name: string, listener: (message: unknown) => void): () => void;
 }
 
-/** The end of a wake pipe at which one thread sleeps. */
+/** The read end of a wake pipe, on which one thread waits for wake-up signals. */
 export interface WakePipe {
   /**
    * Calls `listener` on the event loop after a wake-up. Several wake-ups may be merged into one call of `listener`.
@@ -620,9 +622,9 @@ export interface WakePipe {
 
 /** The end of a wake pipe that any number of threads and processes can write to. */
 export interface WakePipeWriter {
-  /** Never blocks and never throws, regardless of the state of the sleeper. */
+  /** Wakes the thread that waits on the pipe. Never blocks or throws, whatever the state of that thread. */
   wake(): void;
-  /** Idempotent. */
+  /** Closes the writer. Idempotent. */
   close(): void;
 }
 
@@ -632,18 +634,18 @@ export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 /** Wakes sleeping threads, even in other processes. A wake pipe has a path, and the permissions of a file. */
 export interface WakePipes {
   /**
-   * The interval at which sleepers check for work without being woken. It finds work whose producer was killed before
-   * it could signal.
+   * The interval at which sleeping threads check for work anyway, in case a producer was killed before it could wake
+   * them.
    */
   readonly fallbackIntervalMs: number;
-  /** @returns false if the file system can't hold a wake pipe at this path. */
+  /** Creates a wake pipe. @returns false if the file system does not support one at this path. */
   create(path: string): boolean;
   /**
    * Claims the wake pipe at this path for the calling thread.
    * @returns undefined if another thread has claimed the pipe, if access is denied, or if the path is not a wake pipe.
    */
   claim(path: string): WakePipe | undefined;
-  /** @returns undefined if access is denied, or if the path is not a wake pipe. */
+  /** Opens a wake pipe for writing. @returns undefined if access is denied, or if the path is not a wake pipe. */
   open(path: string): WakePipeWriter | undefined;
   /** Gives this core to another thread that is waiting for it. */
   yieldCpu(): void;
@@ -651,7 +653,7 @@ export interface WakePipes {
   readonly wait: ((wakePipe: WakePipe | undefined, timeoutNs: number) => WaitResult) | undefined;
 }
 
-/** Bytes that authenticate an encrypted message. */
+/** The length in bytes of the authentication tag of an encrypted message. */
 export const AEAD_TAG_LENGTH = 16;
 
 /** AES-256-GCM with one key, for many messages. The nonce is 8 zero bytes and the 32-bit `counter`, big-endian. */
@@ -671,7 +673,7 @@ export interface Aead {
 /** An X25519 key pair. */
 export interface KeyPair {
   readonly publicKey: Uint8Array;
-  /** @returns the shared secret; undefined if the other key is malformed or of low order. */
+  /** Computes the Diffie-Hellman shared secret. @returns undefined if `publicKey` is malformed or of low order. */
   agree(publicKey: Uint8Array): Uint8Array | undefined;
 }
 
@@ -679,7 +681,7 @@ export interface KeyPair {
 export interface Cryptography {
   /** Whether `aead` can return a faster implementation than the portable one. */
   readonly hasFastAead: boolean;
-  /** Unpredictable, except in simulation. */
+  /** Returns cryptographically secure random bytes, or seeded ones in a simulation. */
   randomBytes(length: number): Uint8Array;
   sha256(data: Uint8Array): Uint8Array;
   /** HMAC-SHA256. */
@@ -689,7 +691,7 @@ export interface Cryptography {
   keyPair(privateKey: Uint8Array): KeyPair;
   /** As `Aead.encrypt`, for one message with associated data. */
   encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plain: Uint8Array): Uint8Array;
-  /** @returns undefined if the message is not authentic. */
+  /** Decrypts one message with associated data. @returns undefined if authentication fails. */
   decrypt(key: Uint8Array, counter: number, associated: Uint8Array, encrypted: Uint8Array): Uint8Array | undefined;
   /** Creates a cipher with a copy of the key. The portable and the fast implementation produce the same bytes. */
   aead(key: Uint8Array, isPortable: boolean): Aead;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Replaces the unreadable blocks of a file with noise. A sector that the device can't read would make every start fail,
- * and would crash a process that maps it. Noise is ordinary corruption, which the file's reader can repair.
+ * Replaces the unreadable blocks of a file with filler bytes. An unreadable sector would make every start fail, and
+ * would crash a process that maps it. Filler bytes are ordinary corruption, which the file's reader can repair.
  */
 import { type MessageText, withFields } from '@aeron/base/internal';
 import { parentDirectory, writeReplacement } from './durable-files.ts';
@@ -34,7 +34,7 @@ export function replaceIfUnreadable(files: Files, path: string): MessageText | u
   return withFields`file has unreadable blocks and is treated as corrupt: path=${path}`;
 }
 
-/** @returns undefined if all of the file can be read. */
+/** Returns the file's content with filler bytes in its unreadable blocks, or undefined if it is fully readable. */
 function salvage(files: Files, path: string): Uint8Array | undefined {
   const file = files.open(path, 'read');
   try {

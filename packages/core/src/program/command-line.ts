@@ -95,7 +95,7 @@ const LOG_OPTIONS = {
   '--log-format <format>': logSettings.rows.logFormat,
 };
 
-/** @throws ProgramExit if there is nothing more to do. */
+/** Parses the arguments. @throws ProgramExit after printing the help, the version or a usage error. */
 export function parseCommandLine<T extends SettingsTable>(
   definition: CommandLineDefinition<T>,
   args: readonly string[] = process.argv.slice(2),
@@ -288,7 +288,7 @@ function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefin
   return name === undefined ? undefined : { name, row: commands[name] as CommandInfo };
 }
 
-/** Most tools take their command first, so users also try that order with tools that take a directory first. */
+/** Returns a "did you mean" hint if the user put the command first, but this tool expects the directory first. */
 function orderHint(definition: CommandLineDefinition, args: readonly string[]): string | undefined {
   const { name, arguments: rows = [], commands = {} } = definition;
   const [first = '', ...rest] = args;

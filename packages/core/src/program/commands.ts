@@ -38,7 +38,7 @@ export function commandsText(commands: Readonly<Record<string, CommandInfo>>): s
     .join('\n\n');
 }
 
-/** @throws ConfigurationError if there is no such command, or if it takes a different number of arguments. */
+/** Looks up a command. @throws ConfigurationError if it is unknown, or if the argument count is wrong. */
 export function findCommand<Row extends CommandInfo>(
   commands: Readonly<Record<string, Row>>,
   name: string,

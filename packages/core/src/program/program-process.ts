@@ -16,8 +16,8 @@ import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-codes.ts';
 const PARENT_CHECK_INTERVAL_MS = 500;
 const OUTPUT_WAIT_MS = 2000;
 /**
- * A terminal sends Ctrl-C to a whole process group. A parent such as npm or `node --watch` passes it on as well, so it
- * arrives twice.
+ * A repeated signal within this time is ignored. Ctrl-C can arrive twice: from the terminal, which signals the whole
+ * process group, and from a parent such as npm or `node --watch`, which forwards it.
  */
 const SIGNAL_DEBOUNCE_MS = 1000;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
@@ -37,8 +37,8 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
   const enableForcedExit = (): void => {
     forcesExitOnRepeat = true;
   };
-  // If the shutdown blocks the event loop, the timer fires before the waiting signals are read. An immediate comes
-  // after them.
+  // Enable the forced exit from an immediate, which runs after pending signals are handled. If the shutdown blocks the
+  // event loop, the timer itself fires before them.
   stopping.signal.addEventListener('abort', () =>
     realTime.setTimeout(() => realTime.setImmediate(enableForcedExit), SIGNAL_DEBOUNCE_MS).unref(),
   );
@@ -82,7 +82,7 @@ function stop(stopping: AbortController, cause: MessageText): void {
   stopping.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
 }
 
-/** Call it when a server has done its work. A service's output to a blocked pipe would keep the process alive. */
+/** Exits the process if its output is stuck on a blocked pipe, which would keep it alive. Call after shutdown. */
 export function exitDespiteBlockedOutput(): void {
   const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
   realTime.setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
@@ -93,7 +93,7 @@ export function printDiagnostic(text: string, level: LogLevel = 'error'): void {
   console.error(withJournalPriority(printableLines(text), level, 2));
 }
 
-/** Prints no faster than standard output is read, so that long output does not pile up in memory. */
+/** Writes to standard output and respects backpressure, so that long output does not accumulate in memory. */
 export async function print(text: ProgramText): Promise<void> {
   for await (const chunk of text) {
     if (!process.stdout.write(chunk)) {

@@ -60,7 +60,7 @@ async function readSource(source: string, presets: URL | undefined): Promise<str
   }
 }
 
-/** A file takes precedence over a preset of the same name. */
+/** Reads a properties file, or the preset of that name if the file can't be read. */
 async function readFileOrPreset(path: string, presets: URL | undefined): Promise<string> {
   try {
     return await readFile(path, 'utf8');

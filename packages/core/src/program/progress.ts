@@ -7,7 +7,7 @@ const INTERVAL_NS = 2e9;
 const BYTES_PER_MIB = 1024 * 1024;
 
 export class Progress {
-  /** The total number of bytes handled so far. A caller can tell from its growth that work is being done. */
+  /** The total number of bytes processed. Callers use its growth to detect progress. */
   workLength = 0;
   readonly #clock: Clock;
   readonly #print: (line: string) => void;

@@ -48,7 +48,7 @@ export interface ProgramContext<T extends SettingsTable = SettingsTable> extends
   readonly signal: AbortSignal;
   /** Prints a result to standard output: as text, or with `--json` as an object. */
   readonly print: Print;
-  /** For the servers that the program launches. It follows `--log-level` and `--log-format`. */
+  /** The logger for the servers that the program launches. It follows `--log-level` and `--log-format`. */
   readonly logger: StandardLogger;
   /** Writes the command's own log messages. */
   readonly programLogger: ComponentLogger;
@@ -73,7 +73,7 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
   readonly onlyLogs?: boolean;
   /** Whether these arguments make the program run a driver, an archive or a member, which can log events. */
   readonly logsEvents?: (args: readonly string[]) => boolean;
-  /** @returns lines that tell the user what to do about an error, if the program knows more than its message says. */
+  /** Returns advice for the user on how to fix an error, or undefined if there is none beyond the message. */
   readonly advise?: (error: Error) => readonly string[] | undefined;
   /**
    * Does the work.
@@ -97,8 +97,8 @@ export async function runProgram<T extends SettingsTable>(
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
   process.stderr.on('error', () => undefined); // there is nowhere left to report it
   if (!isServer) {
-    // The handler prints the stack only with --stack-trace. A server therefore gets no handler: its log must keep the
-    // stack of a crash, because the crash may be impossible to reproduce with that option.
+    // Install the handler only for tools: it prints the stack trace only with --stack-trace. A server must always log
+    // the stack trace of a crash, which may be impossible to reproduce.
     process.on('uncaughtException', (thrown) => process.exit(report(thrown)));
   }
   let interruptedExitCode: number | undefined;
@@ -234,8 +234,8 @@ async function prepare<T extends SettingsTable>(
 }
 
 /**
- * Loads @aeron/agent if the settings select events, because Aeron's programs need no more than such a setting. If that
- * package is not installed, each component reports that at startup.
+ * Loads @aeron/agent if the settings enable event logging, so that no `--import` option is needed. If that package is
+ * not installed, each component reports that at startup.
  */
 async function startEventLog(settings: ProgramSettings): Promise<void> {
   const variables = Object.entries(settings.environment);

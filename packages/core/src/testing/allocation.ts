@@ -7,7 +7,7 @@
 const WARM_UP_CALLS = 10_000;
 const CALLS_PER_BATCH = 1000;
 const DEFAULT_CALLS = 1_000_000;
-/** After this many batches in a row without allocation, more calls would show nothing new. */
+/** The measurement stops early after this many consecutive batches without allocation. */
 const ALLOCATION_FREE_BATCHES = 10;
 const NOTHING = 0.5;
 /** With this option V8 compiles and collects on the calling thread. Runs then differ by less than a byte per call. */
@@ -18,7 +18,7 @@ const PREDICTABLE = '--predictable';
  * V8 has compiled it and it allocates nothing. An operation that really allocates is called `calls` times, after a
  * warm-up.
  *
- * @param enough bytes per call that count as nothing.
+ * @param enough the threshold in bytes per call below which a batch counts as allocation-free.
  * @returns bytes per call. This is the median of the last batches, so a garbage collection or a recompilation in one
  * batch does not count.
  * @throws Error if Node runs without `--predictable`, because the result would then depend on the load of the machine.

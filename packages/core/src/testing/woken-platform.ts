@@ -6,8 +6,8 @@ import { threadPlatform } from '../threads/run-agent.ts';
 const POLLING_SEED_INTERVAL = 4;
 
 /**
- * Returns a platform for agents that a simulation invokes. On it, a pass runs only the jobs that were woken, as under
- * the idle strategy `wake`. The sweep is off, so work with a missing wake-up is never done, and the test fails.
+ * Returns a platform on which each duty cycle runs only the jobs that were woken, as under the idle strategy `wake`.
+ * The fallback check for work is disabled, so a missing wake-up makes the test fail.
  *
  * @param seed the seed of a random run. With every fourth seed the agents poll instead, as under the other idle
  * strategies.

@@ -38,7 +38,7 @@ export interface RunningAgent {
   close(): Promise<void>;
   /** Closes the agent synchronously, even if called from within a duty cycle. Idempotent. */
   closeNow(): void;
-  /** Ends an idle time early. Call it when there is work for the agent. */
+  /** Wakes the agent if it is idling. Call it when there is work for the agent. */
   wake(): void;
 }
 
@@ -48,7 +48,7 @@ export interface RunningAgent {
  */
 export interface ThreadPlatform extends Platform {
   readonly eventLoop: EventLoopUsage;
-  /** What wakes the thread. */
+  /** The event sources that can wake this thread. */
   readonly watches: WatchSet;
 }
 
@@ -138,7 +138,7 @@ function start(
 type AgentPlatform = Pick<Platform, 'datagrams' | 'dns' | 'files'>;
 
 export class EventLoopUsage {
-  /** The platform for the agents. It does the same as the given one, and tracks what is in use. */
+  /** Wrappers of the platform's datagram and DNS APIs, which track open sockets and pending lookups. */
   readonly platform: Pick<Platform, 'datagrams' | 'dns'>;
   /** Called when a datagram arrives at a socket whose receive queue was empty. */
   onReadable: () => void = () => undefined;
@@ -181,7 +181,7 @@ export class EventLoopUsage {
     return this.isNeededForNetwork || this.#platform.files.pendingSyncCount > 0;
   }
 
-  /** As `isNeeded`, without syncs. */
+  /** Whether the event loop must run for sockets or DNS lookups. Unlike `isNeeded`, it ignores file syncs. */
   get isNeededForNetwork(): boolean {
     const { datagrams } = this.#platform;
     if (this.#lookups.length > 0) {

@@ -10,14 +10,14 @@ import {
 } from '@aeron/base/internal';
 import type { FromThread } from './thread-messages.ts';
 
-/** Bounds the memory of the log messages that a blocked owner has not consumed. */
+/** The maximum number of log messages that the parent thread has not consumed yet. It bounds their memory. */
 const MAX_WAITING_COUNT = 1000;
 const OVERDUE_MS = 1000;
 
 export class ThreadLog {
-  /** It throws when too many messages are queued, so that the `ComponentLogger` before it counts the loss. */
+  /** Forwards to the parent thread. It throws if the queue is full, so that `ComponentLogger` counts the drop. */
   readonly logger: Logger = loggerFromSink((record) => this.#send(record));
-  /** If set, it also gets each warning and error that the owner has not consumed in time. */
+  /** A logger for the warnings and errors that the parent thread does not consume within `OVERDUE_MS`. */
   fallback: Logger | undefined;
   readonly #post: (message: FromThread) => void;
   readonly #takenCount = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));

@@ -14,11 +14,11 @@ import type { Datagrams, Platform, WaitResult } from '../platform/platform.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 
 /**
- * The interval between yields to the event loop, if the agent is not waiting for it. One duty cycle and one park may
- * extend the interval.
+ * The interval between yields to the event loop while the agent has no pending I/O there. One duty cycle and one park
+ * may extend the interval.
  */
 const SLICE_NS = 20_000_000;
-/** The interval between yields to the event loop while the agent is waiting for it. */
+/** The interval between yields to the event loop while the agent has pending I/O there. */
 const EVENT_LOOP_SLICE_NS = 200_000;
 /**
  * The minimum timer delay of an event loop. For an idle time below this, the runner parks the thread instead of setting
@@ -44,7 +44,7 @@ export interface ThreadOwnerOptions extends AgentInvokerOptions {
    * default, the runner uses the platform's `park`.
    */
   readonly wait?: () => ((durationNs: number) => void) | undefined;
-  /** A signal to this sleeper ends a park early, and so does an event of the event loop. */
+  /** Lets other threads wake this one. With it, a wake-up signal or an event-loop event ends a park early. */
   readonly sleeper?: Sleeper | undefined;
 }
 
@@ -63,14 +63,14 @@ export class ThreadOwnerRunner {
   #settle: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
   #isStopping = false;
   #keepAlive = true;
-  /** Handle of the next slice. */
+  /** The scheduler handle of the next time slice. */
   #handle: unknown;
   /** Whether the next slice waits for a timer. */
   #isParked = false;
   #isParkLong = false;
   /**
-   * Whether the last long park ran to its timeout. If so, the event loop has no events and only timers to run, so the
-   * runner can yield to it less often.
+   * Whether the last long park timed out. If so, the event loop has no I/O pending, so the runner yields to it less
+   * often.
    */
   #isFullyIdle = false;
 
@@ -148,7 +148,7 @@ export class ThreadOwnerRunner {
     return this.#invoker.isRunning && !this.#isStopping;
   }
 
-  /** @returns the decision of the idle strategy, or IDLE_YIELD if the slice is over. */
+  /** Runs duty cycles until the agent idles. @returns the idle strategy's result, or IDLE_YIELD when time is up. */
   #runUntilIdle(): number {
     const { clock } = this.#platform;
     const endNs = clock.nanoTime() + EVENT_LOOP_SLICE_NS;
@@ -168,7 +168,7 @@ export class ThreadOwnerRunner {
   #runParking(): number {
     const { clock, files } = this.#platform;
     const startNs = clock.nanoTime();
-    const wait = this.#wait(); // Fetched once per slice, so the wait covers a new socket only from the next slice on.
+    const wait = this.#wait(); // Read once per time slice, so a new socket is watched only from the next slice.
     let busySinceNs = startNs;
     for (;;) {
       const response = this.#idleStrategy.idle(this.#invoker.invoke());
@@ -213,8 +213,8 @@ export class ThreadOwnerRunner {
     if (waitForAll === undefined) {
       this.#park(durationNs, wait);
     } else if (sleeper.prepareSleep()) {
-      // After a timeout, the thread asks the schedule whether it may keep sleeping. That costs much less than a pass
-      // with cold caches.
+      // After a timeout, park again if the schedule allows it. That is much cheaper than a duty cycle with cold CPU
+      // caches.
       for (let parkNs = durationNs, leftNs = MAX_IDLE_NS; parkNs > 0; ) {
         result = waitForAll(sleeper.wakePipe, parkNs);
         leftNs -= parkNs;
@@ -235,7 +235,7 @@ export class ThreadOwnerRunner {
     this.#isParkLong = false;
   }
 
-  /** Prepares a park on the event loop. @returns its duration, or IDLE_YIELD if there is a signal already. */
+  /** Prepares to sleep on an event-loop timer. @returns the duration, or IDLE_YIELD if no timer is needed. */
   #prepareSleep(durationNs: number): number {
     const sleeper = this.#sleeper;
     if (sleeper?.wakePipe === undefined) {

@@ -79,7 +79,7 @@ class RelayedThread implements ThreadHandle {
   }
 
   setKeepAlive(): void {
-    // the owner decides for all threads of the server
+    // no-op: the parent thread sets keep-alive for all threads of the server
   }
 
   async terminate(): Promise<void> {

@@ -197,7 +197,7 @@ export class ThreadedServer {
     this.#failure ??= error;
   }
 
-  /** @throws Error if the server has failed. */
+  /** Handles the exit of the worker thread. @throws Error if the server has failed. */
   #onExit(exitCode: number): void {
     if (this.#closeTimer !== undefined) {
       this.#platform.scheduler.cancel(this.#closeTimer);

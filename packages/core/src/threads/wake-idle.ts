@@ -20,7 +20,7 @@ import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
-/** The maximum park that blocks the thread. It needs a limit, because timers of the event loop do not end it. */
+/** The maximum duration of a blocking park. It needs a limit, because event-loop timers do not interrupt a park. */
 const MAX_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
 /**
@@ -34,7 +34,7 @@ export interface WakeIdleOptions {
   readonly watches: WatchSet;
   /** The strategy to use while the thread must poll. */
   readonly backoff: IdleStrategy;
-  /** Whether the thread has sockets that would not end a park. */
+  /** Whether the thread has sockets whose incoming datagrams would not wake it from a park. */
   readonly hasUnwatchedSockets: () => boolean;
   readonly maySpin: boolean;
   /** Whether large work counts are numbers of bytes, from which a heavy load can be detected. */

@@ -11,7 +11,7 @@ const SAMPLE_LENGTH = 32 * 1024;
 const SAMPLE_NS = 4_000_000;
 
 export class HeavyLoad {
-  /** Whether the load is heavy. The code that uses this object resets the flag when no work has arrived for a while. */
+  /** Whether the load is heavy. The idle strategy resets this flag when no work has arrived for a while. */
   isHeavy = false;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   #length = 0;

@@ -9,7 +9,7 @@ import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 import { blockingSync } from './thread-watch.ts';
 
-/** Closes its descriptor in `close`. */
+/** Implements `OpenFile`. It owns the descriptor, and closes it in `close`. */
 export class NodeOpenFile implements OpenFile {
   readonly path: string;
   readonly #syncs: BackgroundSyncs;
@@ -89,7 +89,7 @@ export class NodeOpenFile implements OpenFile {
   }
 
   tryLock(): 'locked' | 'busy' | 'unsupported' {
-    const result = this.#isLocked ? 'locked' : tryLock(this.#descriptor); // Windows denies a lock even to its holder
+    const result = this.#isLocked ? 'locked' : tryLock(this.#descriptor); // on Windows, locking twice fails
     this.#isLocked = result === 'locked';
     return result;
   }
@@ -113,10 +113,7 @@ export class NodeOpenFile implements OpenFile {
 
 // Writes to a file with the C library. For one short frame, that takes a fifth less time than `fs.writeSync`.
 
-/**
- * @returns the number of bytes written, or 0 after a failure. The caller can then retry the write with `fs` to get the
- * error.
- */
+/** Writes to a file. Returns the bytes written, or 0 on failure: retry with `fs` to get the error. */
 type DirectWrite = (descriptor: number, source: Uint8Array, offset: number, length: number, position: number) => number;
 
 interface Koffi {
@@ -124,8 +121,8 @@ interface Koffi {
 }
 
 /**
- * The minimum length of a source for a direct write. The address of each source must be looked up once. That pays off
- * for term buffers, but not for small buffers that are written only once.
+ * The minimum buffer size for writing through the C library. That requires a one-time lookup of the buffer's address,
+ * which is worthwhile for term buffers, but not for small buffers that are written only once.
  */
 const SOURCE_LENGTH_MIN = 64 * 1024;
 const IS_SUPPORTED = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
@@ -201,8 +198,8 @@ function seekInFile(descriptor: number, position: number, what: 'data' | 'hole')
   }
   const stats = fs.fstatSync(descriptor, { bigint: true });
   const size = Number(stats.size);
-  // A file system without support for holes reports the whole file as data. That case shows when no hole is reported,
-  // although the allocated blocks cover less than the file's length.
+  // Detect a file system that does not report holes: it finds no hole, although the allocated blocks cover less than
+  // the file's length.
   if (Number(stats.blocks) * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
     return undefined;
   }

@@ -22,7 +22,7 @@ interface Koffi {
 /** The functions of OpenSSL, and the memory that all ciphers of a thread share. Pointers are numbers. */
 export type OpenSsl = ReturnType<typeof bind>;
 
-/** @returns the functions of OpenSSL, or an Error if this build of Node does not export them. @cold */
+/** Loads the OpenSSL functions. @returns an Error if this build of Node does not export them. @cold */
 export function loadOpenSsl(): OpenSsl | Error {
   return bindKoffi(bind);
 }

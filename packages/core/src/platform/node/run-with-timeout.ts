@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { type Context, createContext, Script } from 'node:vm';
 import { NS_PER_MS } from '../time-units.ts';
 
-/** A run that used this fraction of its timeout as CPU time is too slow. With less, the machine may be overloaded. */
+/** A timed-out run is final if its CPU time reached this fraction of the limit. Otherwise it is retried. */
 const MIN_CPU_FRACTION = 1 / 2;
-/** Code that blocks uses no CPU time, so the timeout stops growing at this multiple of the limit. */
+/** Retries stop when the timeout reaches this multiple of the limit, because blocked code never uses up CPU time. */
 const MAX_TIMEOUT_FACTOR = 8;
 const US_PER_MS = 1000;
 

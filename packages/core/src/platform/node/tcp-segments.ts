@@ -12,7 +12,8 @@ const INFO_LENGTH = 144;
 let scratch: NativeBlock | undefined;
 
 /**
- * @param socket a TCP or TLS socket of Node.
+ * Returns the number of TCP segments that a Node TCP or TLS socket has received.
+ *
  * @returns a count that wraps around, or undefined if this system does not report it.
  */
 export function receivedSegmentCount(socket: object): number | undefined {

@@ -10,9 +10,9 @@ import { randomInt } from 'node:crypto';
 import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, type Worker } from 'node:worker_threads';
 
 const TABLE_KEY = 'aeron.threads';
-/** No process has such an id. */
+/** The lowest id of a worker thread. It is above all process ids, so the two can't collide. */
 const FIRST_ID = 2 ** 31;
-/** Word 0 holds a random base, so that the ids of two processes differ. Pairs of a thread and its parent follow. */
+/** Index of a random id offset, which keeps ids distinct across processes. (thread id, parent id) pairs follow. */
 const BASE = 0;
 const MAX_THREADS = 512;
 const FREE = 0;
@@ -40,7 +40,7 @@ export function isWorkerId(id: number): boolean {
   return id >= FIRST_ID;
 }
 
-/** Lists a child of the calling thread until it exits. If the table is full, the child relies on its heartbeats. */
+/** Keeps a child worker in the shared table until it exits. If the table is full, only heartbeats show it is alive. */
 export function trackWorker(worker: Worker): void {
   const id = (table[BASE] as number) + worker.threadId;
   for (let index = 1; index < table.length; index += 2) {
@@ -59,7 +59,7 @@ export function trackWorker(worker: Worker): void {
 export function isRunningThread(id: number): boolean {
   for (let index = 1; isWorkerId(id) && index < table.length; index += 2) {
     if (Atomics.load(table, index) === id) {
-      // A terminated parent also terminates its children, and can't remove them from the table.
+      // Check the parent too: terminating a parent also terminates its children, but leaves their entries in the table.
       return isRunningThread(Atomics.load(table, index + 1));
     }
   }

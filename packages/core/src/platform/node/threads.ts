@@ -24,7 +24,7 @@ class NodeThread implements ThreadHandle {
     this.name = name;
     isDebugged(); // called so that the new thread inherits the result
     const restoreHeapOption = heapMiB === undefined ? () => undefined : suspendHeapOption();
-    // Each thread gets its size explicitly, because it may start while the option is suspended for another thread.
+    // Pass the heap limit explicitly, because `--max-old-space-size` may be disabled while another thread starts.
     const maxOldGenerationSizeMb = heapMiB ?? heapOptionMiB();
     const resourceLimits = maxOldGenerationSizeMb === undefined ? undefined : { maxOldGenerationSizeMb };
     // `Reflect.construct` hides this call from Turbopack, which treats the argument of `new Worker` as a pattern of
@@ -79,12 +79,12 @@ class NodeThread implements ThreadHandle {
   }
 }
 
-/** Under `node --watch`, Node reports the imports of a thread through the same port as this module's messages. */
+/** Whether a message is an import report that Node sends under `node --watch`, through the same message port. */
 function isWatchReport(message: unknown): boolean {
   return typeof message === 'object' && message !== null && ('watch:import' in message || 'watch:require' in message);
 }
 
-/** One item for each starting thread that has a custom heap size. */
+/** One token per starting thread for which `--max-old-space-size` is currently disabled. */
 const suspensions = new Set<object>();
 
 /**
@@ -150,7 +150,7 @@ export function nodeThreadContext(): ThreadContext {
   };
 }
 
-/** `park` is exact to about 0.1 ms. */
+/** Implements `Threads` with worker threads. `park` is accurate to about 0.1 ms. */
 export class NodeThreads implements Threads {
   readonly mayBlock = !isMainThread;
   readonly #word = new Int32Array(new SharedArrayBuffer(4));
@@ -164,12 +164,10 @@ export class NodeThreads implements Threads {
   }
 }
 
-/** Node rebuilds errors from workers, possibly with the Error class of another realm, so `instanceof` does not work. */
+/** Duck-types an Error. `instanceof` fails for worker errors, which Node may rebuild in another realm. */
 function isError(value: unknown): value is Error {
   return typeof value === 'object' && value !== null && 'message' in value && 'stack' in value;
 }
-
-// Finds the modules that threads run.
 
 /**
  * Returns the URL of the module that a thread runs. In a build this is always the ES module, even if the caller was

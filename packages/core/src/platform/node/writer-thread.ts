@@ -38,7 +38,7 @@ export class WriterThread {
    * @throws Error if this process may not start threads.
    */
   constructor(descriptor: number, onResult: (result: WriteResult) => void, onFailure: () => void) {
-    // The options of the process would make the thread load the application's hooks.
+    // The worker gets an empty `execArgv` and `env`, so that it does not load the application's hooks.
     const workerData = { descriptor, state: this.#state };
     this.#worker = new Worker(WORKER_SOURCE, {
       eval: true,
@@ -61,9 +61,9 @@ export class WriterThread {
   }
 
   /**
-   * Finishes the current write without the event loop.
+   * Cancels the current write if the writer thread has not started it, and otherwise waits up to `timeoutMs` for it.
    *
-   * @returns true if the thread has not started it, so that it is left to the caller.
+   * @returns true if the write was cancelled, so that the caller must perform it.
    */
   reclaimWrite(timeoutMs: number): boolean {
     if (Atomics.compareExchange(this.#state, 0, WRITE.POSTED, WRITE.NONE) === WRITE.POSTED) {

@@ -44,7 +44,7 @@ interface Fault {
 
 const WRITING: ReadonlySet<DiskOperation> = new Set(['write', 'truncate', 'allocate', 'delete', 'rename', 'create']);
 
-/** Whether a call of this kind changes what a crash leaves behind. */
+/** Whether an operation of this kind can change the state of the disk after a crash. */
 export function changesDisk(operation: DiskOperation): boolean {
   return operation === 'sync' || WRITING.has(operation);
 }
@@ -54,13 +54,13 @@ export class DiskFaults {
   /** Probability that a call fails with EIO. */
   errorRate = 0;
   /**
-   * Changes and syncs in this directory fail with EROFS, also through open files. A kernel does that after an error of
-   * the device.
+   * Writes and syncs in this directory fail with EROFS, even for files that are already open. This simulates a
+   * read-only remount after a device error.
    */
   readOnlyDirectory: string | undefined;
   /** Virtual time that a sync takes. Infinity stalls syncs until the value is lowered. */
   syncMs = 1;
-  /** How much longer than `syncMs` the sync of a path takes, so that syncs can overtake each other. @internal */
+  /** Returns an extra delay in ms for the sync of a path, so that syncs can complete out of order. @internal */
   extraSyncMs = (_path: string): number => 0;
   /**
    * Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync stores it.
@@ -116,7 +116,7 @@ export class DiskFaults {
   }
 
   /**
-   * Called for each disk operation.
+   * Throws the fault that is scheduled for this disk operation, if there is one.
    *
    * @param tear writes the first bytes of a torn write.
    * @throws SystemError if this call is to fail.

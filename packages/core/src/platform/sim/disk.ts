@@ -165,7 +165,7 @@ export class SimulatedDisk {
     this.startDirectorySync(path)();
   }
 
-  /** Starts a sync of the names that the directory has now. @returns a function that completes the sync. */
+  /** Starts a sync of the directory's current entries. @returns a function that completes the sync. */
   startDirectorySync(path: string): () => void {
     const node = this.#nodes.get(path);
     if (node !== 'directory') {
@@ -225,12 +225,12 @@ export class SimulatedDisk {
     }
   }
 
-  /** The directories whose names a power failure may change. @internal */
+  /** The directories with unsynced entries, which a power failure may roll back. @internal */
   get unsyncedDirectories(): string[] {
     return [...new Set(this.#journal.unsyncedChanges.flat().map(({ path }) => parentPath(path)))];
   }
 
-  /** @throws SystemError if this sync of a file is to fail. */
+  /** Throws the SystemError that is scheduled for this file sync, if there is one. */
   injectSyncFault(path: string, inode: Inode | undefined): void {
     try {
       this.faults.injectFault('sync', path);
@@ -277,8 +277,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Points several names to new nodes in one step. A name whose node is undefined is deleted. All names must be on the
-   * same volume.
+   * Atomically binds several paths to nodes, or deletes a path whose node is undefined. All paths must be on the same
+   * volume.
    */
   #setNames(names: readonly NameAndNode[]): void {
     const changes = names.map(([path]) => ({ path, before: this.#nodes.get(path) }));
@@ -380,7 +380,7 @@ function prefixOf(path: string): string {
 /** Commit interval of ext4. */
 const COMMIT_INTERVAL_MS = 5000;
 
-/** One name and what it referred to before the change; undefined if it did not exist. */
+/** A changed directory entry. `before` is its previous node, or undefined if it did not exist. */
 export interface DirectoryChange<Node> {
   readonly path: string;
   readonly before: Node | undefined;
@@ -389,14 +389,14 @@ export interface DirectoryChange<Node> {
 interface Entry<Node> {
   readonly timeMs: number;
   readonly directories: readonly string[];
-  /** All changes of one call: they survive together or not at all. */
+  /** The changes of one file system operation. A power failure keeps all of them or none. */
   readonly changes: readonly DirectoryChange<Node>[];
 }
 
 class DirectoryJournal<Node> {
   #entries: Entry<Node>[] = [];
 
-  /** The changes of each call, oldest call first. */
+  /** The unsynced changes, grouped by file system operation, oldest first. */
   get unsyncedChanges(): (readonly DirectoryChange<Node>[])[] {
     return this.#entries.map(({ changes }) => changes);
   }

@@ -4,7 +4,7 @@
  * added.
  */
 
-/** A handle for `cancel`. Has no callback once it was cancelled. */
+/** A scheduled event, which is also the handle for `cancel`. Cancelling clears its `callback`. */
 export interface SimulatedEvent {
   readonly timeNs: number;
   readonly sequence: number;
@@ -21,7 +21,7 @@ export class EventQueue {
     return this.#nowNs;
   }
 
-  /** Number of events that have not run, including cancelled ones until their time. */
+  /** Number of queued events. A cancelled event counts until its scheduled time. */
   get length(): number {
     return this.#heap.length;
   }

@@ -20,7 +20,7 @@ const scratch = new Uint8Array(SECTOR_LENGTH);
 
 /**
  * What happens to unsynced data in a power failure. With `random`, each sector is kept or lost at random, and a random
- * number of the latest name changes is lost.
+ * number of the latest directory changes is rolled back.
  */
 export type UnsyncedOutcome = 'random' | 'lost' | 'kept';
 
@@ -47,7 +47,7 @@ export class Inode {
   #completedSync = 0;
   #lockHolder: object | undefined;
   #durableLength = 0;
-  /** For each sector that differs from the disk: its content on the disk. */
+  /** The on-disk content of each dirty sector, by sector number. */
   readonly #durableSectors = new Map<number, Sector>();
   /**
    * The on-disk content of each sector whose new data a failed sync dropped. A later sync stores such a sector only
@@ -56,7 +56,7 @@ export class Inode {
   readonly #droppedSectors = new Map<number, Sector>();
   /** Sectors that the device can't read. */
   readonly #badSectors = new Set<number>();
-  /** 1 for each sector that was written. All others are holes, unless they are reserved and cached. */
+  /** One flag per sector: 1 if it was written. Other sectors are holes, unless they are reserved and cached. */
   #writtenSectors = new Uint8Array(0);
   #reservedLength = 0;
   /** The end of the reserved space that reads have brought into the page cache. As on ext4, it counts as data. */
@@ -76,7 +76,7 @@ export class Inode {
     return this.#durableSectors.size > 0 || this.#durableLength !== this.length;
   }
 
-  /** Returns a file with the same content, of which the same part is on the disk. @internal */
+  /** Copies the file, including which of its changes are still unsynced. @internal */
   copyTo(volume: Volume): Inode {
     const copy = new Inode(volume, this.modifiedMs);
     copy.content.resize(this.length);
@@ -92,7 +92,7 @@ export class Inode {
     return copy;
   }
 
-  /** Counts an open file or a mapping, which keeps the content after the name was deleted. */
+  /** Increments the reference count, for an open file or a mapping. A referenced file survives being unlinked. */
   retain(): void {
     this.#references++;
   }
@@ -107,7 +107,7 @@ export class Inode {
     this.#freeIfUnused();
   }
 
-  /** Sets whether the file has a name, after a power failure has undone name changes. */
+  /** Relinks or unlinks the file, after a power failure has rolled back directory changes. */
   setLinked(isLinked: boolean): void {
     if (isLinked && !this.isLinked) {
       this.isLinked = true;
@@ -128,7 +128,7 @@ export class Inode {
     this.#cachedEnd = 0;
   }
 
-  /** @returns number of bytes written; less than given if the volume is full. */
+  /** Writes to the file. @returns the bytes written, which are fewer than `source.length` if the volume is full. */
   write(position: number, source: Uint8Array, nowMs: number): number {
     const end = position + source.length;
     const wanted = Math.max(this.allocated, Math.min(end, this.allocated + source.length));
@@ -214,7 +214,7 @@ export class Inode {
     return true;
   }
 
-  /** @param holder an open file. @returns whether it has the lock. */
+  /** Locks the file for `holder`, an open file. @returns false if another holder has the lock. */
   tryLock(holder: object): boolean {
     this.#lockHolder ??= holder;
     return this.#lockHolder === holder;
@@ -301,7 +301,7 @@ export class Inode {
   }
 
   /**
-   * Moves the content of an unused file to new memory, where the former mappings of an exited process can't reach it.
+   * Copies an unreferenced file's content to new memory, so that stale mappings of an exited process can't change it.
    */
   detach(): void {
     if (this.#references === 0) {

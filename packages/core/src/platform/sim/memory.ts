@@ -41,7 +41,7 @@ export class MemoryPool {
   readonly #taken: Uint8Array[] = [];
   #length = 0;
 
-  /** @returns a zeroed array with its own ArrayBuffer. */
+  /** Takes a zeroed array with its own ArrayBuffer from the pool, or allocates one. */
   take(length: number): Uint8Array {
     let bytes = this.#free.get(length)?.pop()?.fill(0);
     if (bytes === undefined) {
@@ -55,7 +55,7 @@ export class MemoryPool {
     return bytes;
   }
 
-  /** Reclaims all memory. No world that has used the pool may run again. */
+  /** Returns all arrays to the pool. The simulated worlds that used them must not run again. */
   reclaim(): void {
     if (this.#length + MAX_POOLED_LENGTH > MAX_POOL_LENGTH) {
       // The pool is almost full, perhaps with arrays of lengths that are no longer needed, so its free arrays are

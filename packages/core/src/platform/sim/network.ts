@@ -91,13 +91,13 @@ export class SimulatedNetwork {
     this.#applyModels();
   }
 
-  /** Sets the links within hosts. */
+  /** Changes the link model for traffic between sockets of the same host. */
   setLoopback(model: Partial<LinkModel>): void {
     this.#loopbackModel = { ...this.#loopbackModel, ...model };
     this.#applyModels();
   }
 
-  /** Sets one direction between two addresses. */
+  /** Changes the link model for one direction between two addresses. */
   setLink(from: string, to: string, model: Partial<LinkModel>): void {
     const key = linkKey(from, to);
     this.#models.set(key, { ...(this.#models.get(key) ?? this.#defaultModel), ...model });
@@ -140,12 +140,12 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Sets a function that decides about each datagram before the links do; undefined removes it. */
+  /** Installs a function that can drop each datagram before the link model applies. Undefined removes it. */
   intercept(interceptor: Interceptor | undefined): void {
     this.#interceptor = interceptor;
   }
 
-  /** @returns number of bytes sent; 0 if the queue of the link to a single target is full. */
+  /** Sends a datagram. @returns the bytes sent, or 0 if there is one target host and the link to it is congested. */
   send(socket: SimulatedSocket, content: Uint8Array, named: SocketAddress): number {
     const sourceAddress = sourceFor(socket, named);
     const isRouted = this.routers.length > 0 && !isLoopback(named.address) && !isMulticast(named.address);
@@ -187,7 +187,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** @returns the source that the receiver sees, and the socket that the datagram really goes to. */
+  /** Applies NAT. @returns the source endpoint that the receiver sees, and the translated target endpoint. */
   #route(
     from: RouterEndpoint,
     to: RouterEndpoint,
@@ -363,7 +363,7 @@ class NetworkLink {
     }
   }
 
-  /** @returns time until the last bit has left; -1 if the queue is full. */
+  /** Queues a datagram on the link. @returns the time in ns until it is fully sent, or -1 if the queue is full. */
   #queue(length: number, nowNs: number): number {
     const { bandwidth, queueLength } = this.model;
     if (bandwidth === 0) {
@@ -405,7 +405,7 @@ class SocketTable {
     return [...this.#sockets.values()].flatMap((ports) => [...ports.values()].flat()).length;
   }
 
-  /** @returns the port; undefined if it is in use. Port 0 selects a free port. */
+  /** Binds a socket. Port 0 selects a free port. @returns the bound port, or undefined if it is in use. */
   bind(socket: SimulatedSocket): number | undefined {
     const wanted = socket.options.bind.port;
     const port = wanted === 0 ? this.#freePort(socket) : wanted;

@@ -15,7 +15,7 @@ export class SeededRandom {
   #c: number;
   #d: number;
 
-  /** @param seed a safe integer. All its bits count. */
+  /** @param seed a safe integer. All 53 bits affect the sequence. */
   constructor(seed: number) {
     let state = (seed ^ Math.imul(Math.floor(seed / TWO_POW_32) | 0, GOLDEN_GAMMA)) | 0;
     const next = (): number => {

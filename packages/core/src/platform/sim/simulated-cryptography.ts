@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The real primitives with seeded random bytes. All processes of a world report the nonces that they use. */
+/**
+ * Real cryptography, but with seeded random bytes. It records the nonces of all simulated processes to detect reuse.
+ */
 
 import { NodeCryptography } from '../node/node-cryptography.ts';
 import { encrypt } from '../node/portable-aead.ts';

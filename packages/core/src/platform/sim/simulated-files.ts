@@ -10,7 +10,7 @@ import type { SimulatedProcess } from './simulated-host.ts';
 import { noteBlockingSync } from './sync-limit.ts';
 import { systemError } from './system-error.ts';
 
-/** The interval at which a slow sync checks whether the disk has become faster. */
+/** The interval at which a pending sync re-reads `syncMs`, which a test may have lowered. */
 const SYNC_CHECK_MS = 20;
 
 /** The files of one simulated process. Calls throw once the process has exited. */

@@ -20,7 +20,7 @@ export interface SimulatedHostDependencies {
 export class SimulatedHost {
   readonly name: string;
   readonly disk: SimulatedDisk;
-  /** Number of datagrams that its sockets have accepted. */
+  /** Number of datagrams that this host's sockets have received. */
   receivedCount = 0;
   /** Wall clock of this host, epoch ms. */
   readonly epochMs: () => number;
@@ -99,8 +99,8 @@ export class SimulatedProcess {
   /** Called in each blocking sync. Such a sync takes no virtual time, unless this function advances the time. */
   onBlockingSync: (() => void) | undefined;
   /**
-   * The world time at which a blocking call ends. The call returns immediately, so the clocks of the process show this
-   * time until the world has reached it.
+   * The simulation time at which the current blocking call ends. Such a call really returns immediately, so the
+   * process's clocks report this time until the simulation catches up.
    */
   blockedUntilNs = 0;
   #isAlive = true;
@@ -125,9 +125,9 @@ export class SimulatedProcess {
   }
 
   /**
-   * Registers the release of a resource when the process exits.
+   * Registers a cleanup function that runs when the process exits.
    *
-   * @returns a function that releases it now. Idempotent.
+   * @returns an idempotent function that runs the cleanup now.
    */
   own(release: () => void): () => void {
     const once = (): void => {

@@ -84,7 +84,7 @@ export class SimulatedPlatform implements Platform {
     const aheadNs = (): number => Math.max(0, owner.blockedUntilNs - shared.events.nowNs);
     this.clock = {
       epochMs: () => owner.host.epochMs() + Math.floor(aheadNs() / NS_PER_MS),
-      nanoTime: () => shared.events.nowNs + aheadNs() - owner.startedNs, // each process has its own zero
+      nanoTime: () => shared.events.nowNs + aheadNs() - owner.startedNs, // each process has its own time origin
     };
     this.cryptography = new SimulatedCryptography(random, shared.nonces);
     this.mapper = new SimulatedMapper(owner);

@@ -13,19 +13,17 @@ import { NS_PER_MS } from '../time-units.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
-/**
- * The probability that an agent starts to lag. It applies each time that the agent is about to run a stage with work.
- */
+/** The probability that an agent is preempted, each time it is about to run a stage that has work. */
 const LAG_RATE = 0.08;
 /**
- * The probability that a lag is long. Most lags last one pass, which swaps the order of two agents. A long lag lets a
- * request and its response overtake the agent.
+ * The probability that a simulated preemption lasts several duty cycles. One that lasts a single cycle swaps the order
+ * of two agents. A longer one lets other agents complete a request and its response in the meantime.
  */
 const LONG_LAG_RATE = 0.25;
 const MAX_LAG_PASSES = 8;
 /**
- * The maximum lag in virtual time. Some simulations leave much time between passes, and there a lag of several passes
- * would cause timeouts.
+ * The maximum virtual time for which an agent is preempted. Without it, simulations with long intervals between duty
+ * cycles would hit timeouts.
  */
 const MAX_LAG_NS = 20 * NS_PER_MS;
 
@@ -99,7 +97,7 @@ class SimulatedThread implements ThreadHandle {
   }
 
   setKeepAlive(): void {
-    // virtual time has no process to keep alive
+    // no-op: a simulated thread has no real process to keep alive
   }
 
   async terminate(): Promise<void> {
@@ -137,13 +135,13 @@ class SimulatedThread implements ThreadHandle {
 }
 
 /**
- * Decides by the seed where an agent stops, and for how many passes. The agent runs at least one stage between two
- * lags.
+ * Simulates preemption: decides from the seed where an agent is paused, and for how many duty cycles. The agent runs at
+ * least one stage between two pauses.
  */
 export class SimulatedLag implements Lag {
   readonly #random: SeededRandom;
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  /** The passes that the agent misses in the current lag, including the latest one. */
+  /** The remaining duty cycles of the current pause, including this one. */
   #passesLeft = 0;
   #endNs = 0;
 

@@ -6,8 +6,8 @@ import type { SimulatedProcess } from './simulated-host.ts';
 
 export class SimulatedWakePipes implements WakePipes {
   /**
-   * The interval of the sweep. With Infinity, no sweep makes up for a lost wake-up. Set it before the process sleeps
-   * for the first time.
+   * The interval of the fallback check for work. Infinity disables it, so that a lost wake-up goes unrepaired. Set it
+   * before the process first sleeps.
    */
   fallbackIntervalMs = 1000;
   /** How many times this process has written to a wake pipe. A real process would make a system call each time. */

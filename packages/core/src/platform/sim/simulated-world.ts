@@ -37,8 +37,8 @@ export interface SimulatedWorldOptions {
   /** Provides the memory of mapped files. */
   readonly memory?: MemoryPool | undefined;
   /**
-   * Whether agents always run in a fixed order, without lags; default false. Use it only in tests that count passes or
-   * calls.
+   * Whether agents run in a fixed order, without simulated preemption; default false. Use it only in tests that count
+   * duty cycles or calls.
    */
   readonly hasFixedOrder?: boolean;
 }

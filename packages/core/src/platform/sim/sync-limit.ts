@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Fails a duty cycle that waits for a chain of syncs. Agents share threads, so on a slow disk such a chain would stop
- * the others for longer than their timeouts. See docs/internals/testing.md#simulation.
+ * Fails a duty cycle that performs too many blocking syncs. Agents share threads, so on a slow disk such a cycle would
+ * block other agents for longer than their timeouts. See docs/internals/testing.md#simulation.
  */
 
 const MAX_SYNC_COUNT = 2;
 
-/** The blocking syncs of the duty cycle that is running; undefined between duty cycles. */
+/** The paths that the current duty cycle has synced with blocking calls; undefined between duty cycles. */
 let syncs: string[] | undefined;
 
 /** Called by the simulated disk for each blocking sync. */
@@ -14,7 +14,7 @@ export function noteBlockingSync(path: string): void {
   syncs?.push(path);
 }
 
-/** Runs code whose syncs belong to no duty cycle, such as the check of a copied disk from within a disk operation. */
+/** Runs `act` without counting its syncs against the current duty cycle, for example to verify a disk copy. */
 export function outsideDutyCycle<Result>(act: () => Result): Result {
   const outer = syncs;
   syncs = undefined;

@@ -25,7 +25,7 @@ export interface SystemError extends Error {
   readonly syscall: string;
 }
 
-/** @param about the path or address. */
+/** Creates an error like those of Node's system calls. @param about the path or address in the message. */
 export function systemError(code: string, syscall: string, about: string): SystemError {
   const error = new Error(`${code}: ${TEXTS[code] ?? 'simulated failure'}, ${syscall} '${about}'`);
   return Object.assign(error, { code, syscall });

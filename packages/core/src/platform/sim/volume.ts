@@ -32,7 +32,7 @@ export class Volume {
     this.isVolatile = options.isVolatile;
   }
 
-  /** Stores to mapped memory are not seen, so sparse logs are missing from the usage. @internal */
+  /** The simulated cgroup usage. It excludes sparse logs, because stores to mapped memory aren't tracked. @internal */
   get cgroup(): CgroupMemory | undefined {
     const limitBytes = this.memoryLimitBytes;
     return limitBytes === undefined ? undefined : { limitBytes, sharedBytes: this.used, processBytes: 0 };
