@@ -313,7 +313,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       cluster.deploy(first, { service: () => ({ ...createWriteList(), writes: [7] }) });
       first.start();
       await cluster.until(() => first.errors.some((error) => isAeronError(error, 'CLUSTER_DIVERGED')));
-      return { reporters: [first], says: /\d diverged.*CLUSTER_DIVERGED/, absent: [first] };
+      return { reporters: [first], says: /(\d|its state) diverged.*CLUSTER_DIVERGED/, absent: [first] };
     },
   },
   'the service hangs on an entry': {

@@ -127,8 +127,8 @@ it('a command fails within 2 s if its member is killed before or while it runs',
     ['members', 'is-leader', 'snapshot', 'recovery-plan 1'].map(run);
     await cluster.advance(2000);
     expect(failures.map((text) => /requires a running node|stopped/.exec(text)?.[0]).sort()).toEqual([
-      ...Array(3).fill('stopped'),
       ...Array(4).fill('requires a running node'),
+      ...Array(3).fill('stopped'),
     ]);
   }));
 

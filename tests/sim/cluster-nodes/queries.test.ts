@@ -151,7 +151,7 @@ it("a query can't act on the cluster", () =>
     const client = await connect(cluster);
     client.offerQuery('schedule 0');
     expect(await read(client)).toBe('0 barrier');
-    expect(hasReported(await cluster.awaitLeader(), 'scheduleTimer is not possible in onQuery')).toBe(true);
+    expect(hasReported(await cluster.awaitLeader(), 'scheduleTimer is not allowed in onQuery')).toBe(true);
   }));
 
 it('a service that stalls throttles the client, and loses nothing', () =>

@@ -67,11 +67,11 @@ it('rejects bad names and ranges, and changes outside an entry', () =>
   withFileFixture({ nodes: 1, allowsServiceErrors: true }, async (site) => {
     await site.append('a', 40);
     const files = site.leader.service.cluster?.files;
-    expect(() => files?.append('a', new Uint8Array(1))).toThrow('files.append is not possible outside');
-    expect(() => files?.delete('a')).toThrow('files.delete is not possible outside');
+    expect(() => files?.append('a', new Uint8Array(1))).toThrow('files.append is not allowed outside');
+    expect(() => files?.delete('a')).toThrow('files.delete is not allowed outside');
     expect(() => files?.scan('a', 0, 41)).toThrow('name=a from=0 to=41 fileLength=40');
     expect(() => files?.read('a', 5)).toThrow('no block starts at this position: name=a position=5');
-    expect(() => files?.abandon('a', 0, 40)).toThrow('files.abandon is not possible outside');
+    expect(() => files?.abandon('a', 0, 40)).toThrow('files.abandon is not allowed outside');
     expect(() => files?.read('b', 0)).toThrow('service file not found: name=b');
     site.call('append ../x 20').catch(() => undefined);
     await site.cluster.until(() => hasReported(site.leader, 'name="../x"'));

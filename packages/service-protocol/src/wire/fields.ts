@@ -40,12 +40,12 @@ export function optionsProblem(call: string, options: unknown, known: readonly s
     return undefined;
   }
   if (!isMap(options)) {
-    return `the options of ${call} must be an object: options=${describeValue(options)}`;
+    return withFields`the options of ${call} must be an object: options=${describeValue(options)}`;
   }
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   return unknown === undefined
     ? undefined
-    : withFields`${call} has no such option: option=${unknown}. It has ${known.join(', ')}`;
+    : withFields`unknown option for ${call}: option=${unknown}. Valid options: ${known.join(', ')}`;
 }
 
 /** Creates a field type. `accepts` must return true only for values of type `Value`. */
