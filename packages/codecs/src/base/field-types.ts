@@ -5,9 +5,7 @@
  */
 import { type ArgumentKind, checkArgument, Expect } from '@aeron/core/internal';
 
-/**
- * The end of a stream with the maximum term length. Positions are multiples of 32, so a number holds them beyond 2^53.
- */
+/** The highest stream position, for the maximum term length. It exceeds 2^53, but positions are multiples of 32. */
 export const MAX_POSITION = 2 ** 61;
 
 const FIELD_KINDS = {
@@ -15,7 +13,7 @@ const FIELD_KINDS = {
   i32: Expect.int32,
   i64: Expect.safeInteger,
   position: Expect.integer(Number.MIN_SAFE_INTEGER, MAX_POSITION),
-  /** A field that takes a bigint too. */
+  /** A 64-bit field that accepts a number or a bigint. */
   wide64: Expect.int64,
   boolean: Expect.boolean,
   ascii: Expect.ascii,

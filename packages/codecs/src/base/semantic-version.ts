@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Versions of files and protocols as one int32: major, minor and patch in a byte each. */
 
-/** @throws RangeError unless each part is 0 to 255 and one of them is not 0. */
+/** Packs a version into an int32. @throws RangeError unless each part is 0 to 255 and at least one is not 0. */
 export function composeVersion(major: number, minor: number, patch: number): number {
   const parts = [major, minor, patch];
   if (parts.some((part) => !Number.isInteger(part) || part < 0 || part > 255) || parts.every((part) => part === 0)) {
@@ -22,7 +22,7 @@ export function patchVersion(version: number): number {
   return version & 0xff;
 }
 
-/** `major.minor.patch`. */
+/** Formats a packed version as `major.minor.patch`. */
 export function formatVersion(version: number): string {
   return `${majorVersion(version)}.${minorVersion(version)}.${patchVersion(version)}`;
 }

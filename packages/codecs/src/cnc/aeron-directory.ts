@@ -47,7 +47,7 @@ const MIN_SCALED_TERM_LENGTH = 64 * 1024;
  * The default term length for logs that must fit entirely into a small amount of memory, such as the 64 MiB of
  * `/dev/shm` in a container.
  *
- * @param totalSpace the result of `allowedSpace`.
+ * @param totalSpace the bytes available in the driver's directory, from `allowedSpace`.
  * @returns bytes; undefined if there is enough memory for the usual defaults.
  */
 export function scaledTermLength(totalSpace: number): number | undefined {
@@ -67,7 +67,7 @@ export function allowedSpace(files: SpaceSource, aeronDirectory: string): number
 
 const MAX_SIBLING_DIRECTORIES = 10;
 
-/** Directories of other drivers with the default naming, next to this one. At most ten. */
+/** Lists up to ten other driver directories (`aeron-*`) in the same parent directory. */
 export function siblingDriverDirectories(files: Pick<Files, 'list' | 'kind'>, aeronDirectory: string): string[] {
   const parent = aeronDirectory.replace(/[/\\][^/\\]*[/\\]?$/, '');
   try {

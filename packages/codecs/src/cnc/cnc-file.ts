@@ -121,10 +121,7 @@ export class CncFile {
     this.#mapped.sync();
   }
 
-  /**
-   * Frees the pages that hold only zeros. It is for a driver that has stopped. The content does not change, so tools
-   * can still read the file.
-   */
+  /** Punches holes for the all-zero pages of a stopped driver's file, to free memory. Tools can still read the file. */
   discardEmptyPages(pageSize: number): void {
     const mapped = this.#mapped;
     const bytes = Buffer.from(mapped.memory, mapped.memoryOffset, mapped.length);

@@ -94,8 +94,7 @@ export async function mapExistingCncFile(
       awaited = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
     }
     const isOverdue = platform.clock.nanoTime() > awaited.deadlineNs;
-    // A process whose state is unknown counts as exited once the timeout has passed. The same rule applies to a driver
-    // whose heartbeat is too old.
+    // After the timeout, a creator process in an unknown state counts as exited, like a driver with a stale heartbeat.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;
     }

@@ -99,8 +99,8 @@ export interface DriverVersions {
 }
 
 /**
- * The release since which REJECT_IMAGE and REMOVE_DESTINATION_BY_ID have their current ids. Drivers began to publish a
- * control protocol version only in a later release. So a driver without that version may still have the current ids.
+ * The Aeron release that gave REJECT_IMAGE and REMOVE_DESTINATION_BY_ID their current ids. Drivers only started to
+ * publish a control protocol version later, so the release must be checked too.
  */
 const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
 

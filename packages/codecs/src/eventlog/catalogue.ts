@@ -36,14 +36,14 @@ export class EventCatalogue {
   }
 
   /**
-   * Finds the event for the type id of a record: type code in the high half, event id in the low half. Undefined if no
+   * Looks up an event by a record's type id: type code in the high half, event id in the low half. Undefined if no
    * table has it.
    */
   find(typeId: number): EventDefinition | undefined {
     return this.#byTypeId.get((typeCodeOf(typeId) << 16) | eventIdOf(typeId));
   }
 
-  /** The context name of a type code. `UNKNOWN(n)` if no table has it. */
+  /** Returns the component name for a type code, such as `DRIVER`, or `UNKNOWN(n)` if there is none. */
   contextOf(typeCode: number): string {
     return this.tables.find((table) => table.typeCode === typeCode)?.context ?? `UNKNOWN(${typeCode})`;
   }

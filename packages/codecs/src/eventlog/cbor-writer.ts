@@ -168,7 +168,7 @@ export class CborWriter {
     return !this.#isFull;
   }
 
-  /** @returns how many of `length` bytes fit, or -1 to omit the field. */
+  /** Returns how many of a field's `length` bytes fit into the record, or -1 if the field must be omitted. */
   #fit({ key, mayTruncate }: CompiledField, tag: number, length: number, minLength: number): number {
     const head = key.length + (tag === NO_TAG ? 0 : lengthOfNumber(tag)) + lengthOfHead(length);
     const room = MAX_EVENT_RECORD_LENGTH - FOOTER_LENGTH - this.#position - head;
@@ -218,7 +218,7 @@ export class CborWriter {
     this.#position += 9;
   }
 
-  /** @param headLength length of type and value: 1, 2, 3 or 5 bytes. */
+  /** Writes a CBOR item header. @param headLength its size: 1, 2, 3 or 5 bytes. */
   #putHead(major: number, value: number, headLength: number): void {
     const { view } = this.buffer;
     const at = this.#position;

@@ -15,8 +15,8 @@ export interface CompiledField {
 }
 
 /**
- * A part of an event record in the format of Java Aeron up to 1.52. We write no such records. But the text lines of
- * those releases show the record's length, so we need the parts to compute it.
+ * A part of an event record in the format of Java Aeron up to 1.52. Such records are never written, but the legacy text
+ * format shows their length, which is computed from these parts.
  */
 export type ClassicPart =
   | { readonly form: 'value'; readonly field: string; readonly kind: FieldKind }
@@ -45,7 +45,7 @@ export function compileEvent(table: EventTable, name: string, row: LogEventRow):
   };
 }
 
-/** @throws RangeError when the form contains an unknown field. */
+/** Parses the legacy record layout of an event. @throws RangeError if it names an unknown field. */
 export function classicParts(row: LogEventRow): readonly ClassicPart[] {
   const kindOf = (field: string): FieldKind => {
     const kind = row.fields[field];
@@ -75,7 +75,7 @@ export function classicParts(row: LogEventRow): readonly ClassicPart[] {
   return parts;
 }
 
-/** @throws RangeError for names beyond 255 characters. */
+/** Encodes ASCII text as a CBOR string. @throws RangeError if it exceeds 255 characters. */
 function cborText(text: string): Uint8Array {
   const bytes = Buffer.from(text, 'ascii');
   if (bytes.length > 0xff) {

@@ -18,10 +18,10 @@ import {
 } from '@aeron/core/internal';
 import { MAX_EVENT_ID } from './event-table.ts';
 
-/** Name under which a process exposes the memory to its threads. */
+/** The name under which the event memory is shared with the threads of the process. */
 export const EVENT_MEMORY_NAME = 'aeron.events';
 
-const MAGIC = 0x4c564541; // AEVL
+const MAGIC = 0x4c564541; // "AEVL" in ASCII
 const VERSION = 1;
 const MAGIC_OFFSET = 0;
 const VERSION_OFFSET = 4;
@@ -131,7 +131,7 @@ export class EventMemory {
     return at < 0 ? NO_EVENTS : NO_EVENTS.map((_, word) => this.#words.getInt32Volatile(at + 4 * (word + 1)));
   }
 
-  /** @throws AeronError INVALID_ARGUMENT when there are too many components. */
+  /** Sets the enabled events of a component. @throws AeronError INVALID_ARGUMENT if there are too many components. */
   setEnabled(typeCode: number, mask: EventMask): void {
     const at = this.#claimComponent(typeCode);
     mask.forEach((bits, word) => {
@@ -240,7 +240,7 @@ export class EventMemory {
     return Atomics.wait(this.#words.int32, STOPPED_OFFSET >> 2, 0, timeoutMs) !== 'timed-out';
   }
 
-  /** @returns the offset of the component, or -1. */
+  /** Returns the offset of the component's entry in the shared memory, or -1 if it has none. */
   #componentOf(typeCode: number): number {
     for (let i = 0; i < MAX_EVENT_COMPONENTS; i++) {
       const at = COMPONENTS_OFFSET + i * COMPONENT_LENGTH;

@@ -52,8 +52,8 @@ export class EventSource<R extends EventRows> {
     this.#table = table;
     this.#memory = memory;
     this.#clock = clock;
-    // Created in one step: properties that are added one by one under computed names end up in a hash table, which is
-    // ten times slower to read.
+    // Create the object in one step. Adding computed properties one by one would put it into V8's dictionary mode,
+    // which is ten times slower to read.
     this.#switches = Object.fromEntries(Object.keys(table.rows).map((name) => [name, false]));
     this.isOn = this.#switches as EventFlags<R>;
     this.refresh();

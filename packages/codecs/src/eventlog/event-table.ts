@@ -63,7 +63,7 @@ export interface ClassicForm {
 /** An event that can be logged. */
 export interface LogEventRow<F extends EventFields = EventFields> {
   readonly id: number;
-  /** In the order of the record. */
+  /** The event's fields, in record order. */
   readonly fields: F;
   readonly classic: ClassicForm;
   /** The fields that are truncated if they don't fit into the record. Any other field that doesn't fit is omitted. */
@@ -85,7 +85,7 @@ export interface EventTable<R extends EventRows = EventRows> {
   /** Property that enables events, such as `aeron.event.log`. With the suffix `.disable` it disables them. */
   readonly property: string;
   readonly rows: R;
-  /** Groups of events for the setting, besides `all`. */
+  /** Named groups of events that the setting accepts in addition to `all`. */
   readonly groups: Readonly<Record<string, (name: string, row: LogEventRow) => boolean>>;
   /** Former event names that are still accepted. */
   readonly formerNames: Readonly<Record<string, string>>;
@@ -126,7 +126,7 @@ export function event<const F extends EventFields>(
 
 type TableOptions = Partial<Pick<EventTable, 'groups' | 'formerNames'>>;
 
-/** @throws RangeError for a type code or id out of range, or a duplicate id. */
+/** Defines a component's event table. @throws RangeError for an out-of-range type code or id, or a duplicate id. */
 export function eventTable<const R extends EventRows>(
   info: { readonly context: string; readonly typeCode: number; readonly property: string },
   rows: R,

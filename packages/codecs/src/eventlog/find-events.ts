@@ -30,7 +30,7 @@ export function findEvents<R extends EventRows>(
   return new EventSource(table, findEventMemory(platform), platform.clock);
 }
 
-/** @returns a line to log at a component's startup if the settings select its events but no agent is loaded. */
+/** Returns a startup warning if the settings enable this component's events but @aeron/agent is not loaded. */
 export function missingAgentNotices(
   { property }: Pick<EventTable, 'property'>,
   { environment, properties }: Pick<SettingsSources<unknown>, 'environment' | 'properties'>,
@@ -63,7 +63,7 @@ export class DirectoryRegistration {
     this.#index = this.#memory?.openDirectory(directory) ?? -1;
   }
 
-  /** Idempotent. */
+  /** Unregisters the directory. Idempotent. */
   close(): void {
     this.#memory?.closeDirectory(this.#index);
     this.#index = -1;

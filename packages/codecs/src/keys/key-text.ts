@@ -21,7 +21,7 @@ const CLUSTER_PREFIX = 'cluster=';
 
 /** The content of a key file. */
 export interface KeyFile {
-  /** In base64. */
+  /** The private key in base64. */
   readonly privateKey: string;
   /** The name of the key's cluster; '' if it has none. Two keys trust each other only if these names are equal. */
   readonly cluster: string;
@@ -33,7 +33,7 @@ export interface PeerEntry {
   /** The public key in base64. */
   readonly key: string;
   readonly name: string;
-  /** As in the key's file. */
+  /** The name of the key's cluster, as in its key file. */
   readonly cluster: string;
   /** Numeric IP addresses. If there are any, the key is valid only at these addresses. */
   readonly addresses: readonly string[];
@@ -56,7 +56,7 @@ export function formatPrivateKey(key: Uint8Array, cluster = ''): string {
   return `${[PRIVATE_KEY_PREFIX + encodeKey(key), ...clusterWords(cluster)].join(' ')}\n`;
 }
 
-/** @returns undefined if the text is not a key file. */
+/** Parses the content of a key file. @returns undefined if it is invalid. */
 export function parsePrivateKey(text: string): KeyFile | undefined {
   const [word = '', ...rest] = text.trim().split(/\s+/);
   const privateKey = word.slice(PRIVATE_KEY_PREFIX.length);
@@ -112,7 +112,7 @@ export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonl
   return { peers: [...byKey.values()].filter((entry) => entry !== undefined), problems };
 }
 
-/** @returns the entry, or its problem, or undefined for an empty line. */
+/** Parses one line of a peers file. @returns the entry, an error message, or undefined for an empty line. */
 export function parsePeer(line: string): PeerEntry | string | undefined {
   const [word = '', key = '', name = '', ...rest] = (line.split('#')[0] ?? '').trim().split(/\s+/);
   if (word === '') {

@@ -37,8 +37,7 @@ const ACTIVE_TERM_COUNT_WORD = LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET >> 2;
 const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 
 /**
- * Finds the offset of the next message, and stores the active term and `tailOffset` in the fields of `log` (its
- * registers).
+ * Finds the offset of the next message, and stores the active term and `tailOffset` in the fields of `log`.
  *
  * The loads need not be atomic, because only the later atomic addition claims space. At worst, a stale value costs an
  * ADMIN_ACTION, or lets a message pass that was within the publisher limit a moment ago.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A sleeper owns one wake pipe, for the thread of an agent or for the schedule of a client. It passes the signals of
- * wait queues on to its watches.
+ * Lets a thread sleep until a wait queue is signalled. It owns one wake pipe, for an agent's thread or a client's
+ * schedule, and dispatches the signals of wait queues to the registered watches.
  */
 import type { WakePipe } from '../platform/platform.ts';
 import { AWAKE, type ClaimedSlot, type WaitQueueFile } from './wait-queue.ts';
@@ -16,10 +16,7 @@ interface Listener {
 const NO_STATE = new Int32Array(1);
 
 export class Sleeper {
-  /**
-   * The sleeper's state is `words[stateIndex]`. Both fields are public, so that a pass can check for signals without a
-   * call.
-   */
+  /** `words[stateIndex]` is the sleeper's state. Both are public, so that a duty cycle can check it without a call. */
   words: Int32Array = NO_STATE;
   stateIndex = 0;
   /** The watches, by the key of their wait queue. */
@@ -34,9 +31,8 @@ export class Sleeper {
   }
 
   /**
-   * Claims a wake pipe at the first call.
-   *
-   * @returns its slot, or -1 if the wait queues of this file can't wake this sleeper.
+   * Returns this sleeper's slot in the wake file, or -1 if that file's wait queues can't wake this sleeper. The first
+   * call claims a wake pipe.
    */
   slotIn(file: WaitQueueFile | undefined): number {
     if (this.#mayClaim && file !== undefined) {
@@ -86,8 +82,8 @@ export class Sleeper {
   }
 
   /**
-   * The factor by which the interval of the sweep is stretched. It grows with the number of wait queues, so that sweeps
-   * take a fixed fraction of the time.
+   * The multiplier for the interval of the fallback check for work. It grows with the number of wait queues, so that
+   * these checks take a constant share of CPU time.
    */
   get fallbackFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);

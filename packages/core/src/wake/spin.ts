@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a thread keeps polling when its work has run out. Such a spin pays off if new work arrives sooner
- * than a wake-up would. After each spin that finds no work, it backs off exponentially by skipping spins. The thread
- * yields its core before each poll.
+ * Decides whether a thread spins (keeps polling) after it runs out of work. Spinning helps if new work arrives sooner
+ * than a wake-up would. After each spin that finds no work, the thread skips exponentially more spins. The thread
+ * yields the CPU before each poll.
  */
 import type { Clock, WakePipes } from '../platform/platform.ts';
 
@@ -19,15 +19,11 @@ const MAX_SKIP_COUNT = 63;
  * than sleeping, because a sleeping thread gets the core back as soon as it is woken.
  */
 const PREEMPTION_THRESHOLD_NS = 1_500_000;
-/**
- * After a preemption, the thread stops spinning for this multiple of the lost time. That limits such losses to 2 % of
- * the time.
- */
+/** After a preemption, spinning is suspended for this multiple of the preempted time, which caps the loss at 2 %. */
 const PREEMPTION_BACKOFF_FACTOR = 50;
 /**
- * The tolerated amount of backoff. Each preemption adds to the thread's pending backoff, and the thread stops spinning
- * only while that exceeds this amount. So one short preemption, such as by the compiler or the garbage collector,
- * causes no backoff.
+ * Spinning is suspended only while the accumulated backoff exceeds this duration. So one short preemption, such as by
+ * the compiler or the garbage collector, does not suspend it.
  */
 const BACKOFF_TOLERANCE_NS = 400_000_000;
 const MAX_BACKOFF_NS = 10_000_000_000;
@@ -38,10 +34,7 @@ export class Spin {
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
   #latestEndNs = 0;
-  /**
-   * Each preemption during a spin adds to the thread's backoff from spinning. This is the time at which the accumulated
-   * backoff would end.
-   */
+  /** The time at which the accumulated backoff from spinning ends. Each preemption during a spin extends it. */
   #backoffEndNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
   #skipsLeft = 0;

@@ -29,11 +29,11 @@ export interface ClaimedSlot {
   readonly stateIndex: number;
 }
 
-/** The states of a sleeper without signals. A signal sets one of the higher bits of the state, see `WakeFile`. */
+/** The two states of a sleeper with no pending signal. A signal sets a higher bit of the state: see `WakeFile`. */
 export const AWAKE = 0;
 export const ASLEEP = 1;
 
-/** A wake file, as wait queues and sleepers use it. `WakeFile` describes the calls. */
+/** The part of `WakeFile` that wait queues and sleepers use. The methods are documented there. */
 export interface WaitQueueFile {
   readonly directory: string;
   markClientSignalling(clientId: number): void;
@@ -44,9 +44,9 @@ export interface WaitQueueFile {
   close(): void;
 }
 
-/** Bytes of a wait queue: a cache line. */
+/** The size of a wait queue in bytes: one cache line. */
 export const WAIT_QUEUE_LENGTH = 64;
-/** Number of threads that can sleep on the wait queues of one driver. Further ones poll. */
+/** Maximum number of threads that can sleep on one driver's wait queues. Additional threads poll instead. */
 export const SLEEPER_COUNT = 128;
 /**
  * The number of distinct keys. A key tells a sleeper which wait queue was signalled. If two wait queues have the same
@@ -55,8 +55,8 @@ export const SLEEPER_COUNT = 128;
 export const KEY_COUNT = 2048;
 
 /**
- * The indexes of a wait queue's words. STATE holds the flags and the epoch. TOKEN holds the wait queue's token while
- * its producers signal. Starting at SLEEPERS, there is one bit for each sleeper.
+ * Word indexes within a wait queue. STATE holds the flags and the epoch. TOKEN holds the queue's nonzero token if all
+ * its producers send signals. From SLEEPERS on, there is one bit for each sleeper.
  */
 const STATE = 0;
 const TOKEN = 1;
@@ -80,7 +80,7 @@ export class WaitQueue {
   readonly #token: number = 0;
   #unarmedSignalCount = 0;
 
-  /** @param token a nonzero number that distinguishes the wait queues that use the same memory. */
+  /** @param token a nonzero id that distinguishes this wait queue from others that share its memory. */
   constructor(file: WaitQueueFile | undefined, words: Int32Array, key: number, token = 1) {
     this.file = file;
     this.key = key & (KEY_COUNT - 1);
@@ -88,7 +88,7 @@ export class WaitQueue {
     this.#token = token;
   }
 
-  /** Whether every producer signals. If not, consumers must poll. */
+  /** Whether all producers signal this wait queue. If not, consumers must poll instead of sleeping. */
   get isAlwaysSignalled(): boolean {
     return this.#words[TOKEN] === this.#token;
   }
@@ -111,7 +111,8 @@ export class WaitQueue {
   }
 
   /**
-   * Requests one wake-up. The caller must poll once more afterwards, because work may have arrived before this call.
+   * Registers the sleeper in `slot` for one wake-up. The caller must poll once more afterwards, because work may have
+   * arrived before this call.
    *
    * @returns the epoch, which is not negative; -1 if a producer does not signal.
    */
@@ -138,7 +139,7 @@ export class WaitQueue {
     }
     this.#unarmedSignalCount = 0;
     for (let i = 0; i < SLEEPER_COUNT >> 5; i++) {
-      // A sleeper sets its bit before it arms, and the disarming has made that visible, so a plain load is enough.
+      // A plain load is enough: a sleeper sets its bit before arming, and the atomic `and` above makes that visible.
       let bits = words[SLEEPERS + i] === 0 ? 0 : Atomics.exchange(words, SLEEPERS + i, 0);
       for (; bits !== 0; bits &= bits - 1) {
         this.file?.wake((i << 5) + 31 - Math.clz32(bits & -bits), this.key);
@@ -147,8 +148,5 @@ export class WaitQueue {
   }
 }
 
-/**
- * The placeholder for every wait queue of a driver that sends no wake-ups. It is never marked as always signalled, so
- * its consumers poll.
- */
+/** A null-object wait queue for drivers that send no wake-ups. Consumers that get it always poll. */
 export const NO_WAIT_QUEUE: WaitQueue = new WaitQueue(undefined, NO_WORDS, 0);

@@ -112,7 +112,7 @@ export class WakeFile implements WaitQueueFile {
 
   waitQueueAt(index: number, token?: number): WaitQueue {
     const start = (1 + index) * LINE;
-    // These keys count down from the top, to avoid the keys of the wait queues in logs, which count up.
+    // Keys count down from the top (`~index`), to avoid collisions with the keys of log wait queues, which count up.
     return new WaitQueue(this, this.#words.subarray(start, start + LINE), ~index, token);
   }
 
@@ -160,7 +160,9 @@ export class WakeFile implements WaitQueueFile {
     }
   }
 
-  /** Marks the sleeper as asleep. @returns false if it has pending signals, which it must take first. */
+  /**
+   * Marks the sleeper as asleep. @returns false if it has pending signals, which it must first consume with `takeKeys`.
+   */
   prepareSleep(slot: number): boolean {
     const before = Atomics.compareExchange(this.#words, SLEEPERS + slot * SLEEPER_WORDS, AWAKE, ASLEEP);
     return before === AWAKE || before === ASLEEP;

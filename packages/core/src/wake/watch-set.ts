@@ -5,7 +5,7 @@
  */
 import type { Sleeper } from './sleeper.ts';
 
-/** A generous upper bound for the time until a store is visible to all cores. */
+/** A generous upper bound on the time until a memory write is visible to all CPU cores. */
 export const STORE_DELAY_NS = 200_000;
 
 /**
@@ -22,10 +22,7 @@ export interface Watch {
   close(): void;
 }
 
-/**
- * A periodic check for work that sends no signal, and that is too rare to justify polling. The check costs less than a
- * pass.
- */
+/** A periodic check for work that sends no wake-up and is too rare to poll for. It is cheaper than a duty cycle. */
 export interface PeriodicCheck {
   readonly intervalNs: number;
   /** Wakes the job if it has work. @returns whether it did. */
@@ -33,7 +30,7 @@ export interface PeriodicCheck {
 }
 
 export class WatchSet {
-  /** A thread with the idle strategy `wake` calls this probe at least once in the probe's interval. */
+  /** A check that a thread with the idle strategy `wake` runs at least once per `intervalNs`. */
   probe: PeriodicCheck | undefined = undefined;
   readonly sleeper: Sleeper;
   /**
@@ -41,13 +38,15 @@ export class WatchSet {
    * timer fire late by the slack given to `wakeAt`.
    */
   isWoken = false;
-  /** Added to `nanoTime` before a timer is rounded to its slack, so that processes can agree on wake-up times. */
+  /** An offset added to `nanoTime` before timer deadlines are rounded, so that processes wake at the same times. */
   timerPhaseNs = 0;
-  /** Whether jobs arm their wait queues. If false, a job starts polling after its next signal. */
+  /**
+   * Whether jobs register on their wait queues for wake-ups. If false, a job switches to polling after its next signal.
+   */
   isArming = false;
   /** See `Datagrams.scan`. */
   scanSockets: (() => void) | undefined = undefined;
-  /** Whether the current pass has not scanned the sockets yet. */
+  /** Whether the current duty cycle has yet to check the sockets for datagrams. */
   isScanDue = false;
 
   constructor(sleeper: Sleeper) {

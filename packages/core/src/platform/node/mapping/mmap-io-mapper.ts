@@ -77,7 +77,7 @@ export class MmapIoMapper implements FileMapper {
   map(path: string, options: MapOptions): MappedFile {
     return withExistingFile(path, options, (range) => {
       const mmapIo = this.#mmapIo;
-      const isPrivate = options.access === 'read-only' && process.platform === 'linux'; // read-only mappings are private on Linux: see `protectionAndFlags`
+      const isPrivate = options.access === 'read-only' && process.platform === 'linux'; // see `protectionAndFlags`
       const isWritable = options.access === 'read-write' || isPrivate;
       const protection = mmapIo.PROT_READ | (isWritable ? mmapIo.PROT_WRITE : 0);
       return this.#mapRange(path, range, protection, isPrivate ? mmapIo.MAP_PRIVATE : mmapIo.MAP_SHARED);
