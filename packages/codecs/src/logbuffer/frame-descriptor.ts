@@ -29,13 +29,13 @@ const MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 /** Both fragment flags: the message consists of one frame. */
 export const UNFRAGMENTED: number = DATA_HEADER_BEGIN_FLAG | DATA_HEADER_END_FLAG;
 
-/** The types of frames in a term. */
+/** The frame type of padding. A term holds only padding and data frames. */
 export const PADDING_FRAME_TYPE = FrameType.PAD;
 export const DATA_FRAME_TYPE = FrameType.DATA;
 
 /** `length` rounded up to where the next frame starts. */
 export function alignFrame(length: number): number {
-  // Literals instead of constants: they need less bytecode, and the compiler inlines only a limited amount.
+  // Literals need less bytecode than named constants, which helps this function fit V8's inlining budget.
   return (length + 31) & ~31;
 }
 

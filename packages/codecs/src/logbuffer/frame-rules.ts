@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The checks of a received datagram: first its form, and then its values.
+ * Validates received datagrams: first their structure, then their field values.
  *
  * @hot
  */
@@ -33,8 +33,8 @@ import {
 import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
 import { TERM_MAX_LENGTH, TERM_MIN_LENGTH } from './log-buffer-descriptor.ts';
 
-// Further checks of the values in a received frame, after `isFrameValid`. They protect streams from forged and corrupt
-// frames. Must not allocate.
+// Checks of a received frame's field values, which run after `isFrameValid`. They protect streams from forged and
+// corrupt frames, and must not allocate.
 
 const FRAME_ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 
@@ -97,13 +97,13 @@ function isTermOffsetValid(termOffset: number, termLength: number): boolean {
   return termOffset >= 0 && termOffset < termLength && (termOffset & FRAME_ALIGNMENT_MASK) === 0;
 }
 
-// The first check of every received datagram. No other code may read the datagram's fields before this check has
-// passed. The check must not allocate.
+// The minimum length reported for an unsupported frame type. No datagram is this long, so the frame is rejected.
 
 const NOT_PROCESSED = 0x7fffffff;
 
 /**
- * Whether the first frame of a datagram may be read. Invalid datagrams are dropped and counted.
+ * Whether the first frame of a datagram may be read. Call it before reading any field. It must not allocate. Invalid
+ * datagrams are dropped and counted.
  *
  * @param length of the datagram in bytes.
  * @source aeron-driver/UdpChannelTransport

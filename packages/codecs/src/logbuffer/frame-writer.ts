@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes frames into space that the caller has claimed. The log's registers (its fields `termBuffer`, `termId` and
- * `frameOffset`) describe that space. The stores of a frame happen in this order:
+ * Writes frames into space that the caller has claimed. The log's fields `termBuffer`, `termId` and `frameOffset`
+ * describe that space. The stores of a frame happen in this order:
  *
  * 1. first word: the negative length, which means "being written"
  * 2. the rest of the header, the payload, the flags, the reserved value
@@ -181,7 +181,7 @@ function supplyReservedValue(
  */
 const GROUP_LENGTH = 64 * 1024;
 
-/** Writes into the claimed space. The caller has checked the range of `source`. */
+/** Writes a large message in groups of fragments. The caller has claimed the space and checked `source`'s range. */
 function writeLongMessage(log: PublicationLog, source: PayloadSource, offset: number, length: number): void {
   const { termBuffer, termId, maxPayloadLength } = log;
   const words = termBuffer.int32;

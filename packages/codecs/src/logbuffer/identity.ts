@@ -32,12 +32,12 @@ export function parseIdentity(text: string | undefined): Identity | undefined {
   return IDENTITY.test(text ?? '') ? (text as Identity) : undefined;
 }
 
-/** @returns the name of the party's security key; undefined if it has no key. */
+/** Returns the key name of an identity, or undefined if the identity is not based on a security key. */
 export function keyNameOf(identity: Identity): string | undefined {
   return KEY_IDENTITY.exec(identity)?.[1];
 }
 
-/** @returns the role of the party's security key; undefined if it has no key. */
+/** Returns the key role of an identity, or undefined if the identity is not based on a security key. */
 export function keyRoleOf(identity: Identity): KeyRole | undefined {
   return KEY_ROLES.find((role) => identity.startsWith(`${role}:`));
 }

@@ -115,7 +115,7 @@ export class LogBuffers {
     return this.#isClosed;
   }
 
-  /** @internal Whether the file takes space only where it is touched. */
+  /** @internal Whether the log file is sparse. */
   get isSparse(): boolean {
     return this.#metadata.getUint8(LOG_METADATA_SPARSE_OFFSET) !== 0;
   }
@@ -157,7 +157,7 @@ function preTouchPages(buffer: AtomicBuffer, filePageSize: number, isReadOnly: b
     if (isReadOnly) {
       Atomics.load(buffer.int32, offset >> 2); // the compiler could remove a plain load whose result is not used
     } else {
-      buffer.compareAndSetInt32(offset, 0, 0); // replaces 0 by 0, so it is safe while others write
+      buffer.compareAndSetInt32(offset, 0, 0); // a compare-and-set of 0 to 0 changes nothing, so concurrent writers are safe
     }
   }
 }

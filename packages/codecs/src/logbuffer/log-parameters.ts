@@ -126,8 +126,7 @@ export function readLogParameters(metadata: AtomicBuffer): Required<LogParameter
   };
 }
 
-// As in Java Aeron, the header contains the initial term id and the start offset. Writers replace both in each
-// frame.
+// Writes the default frame header, with the initial term id and the start offset, as Java Aeron does.
 function putDefaultFrameHeader(metadata: AtomicBuffer, parameters: LogParameters): void {
   const header = offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET;
   metadata.putInt32(offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_LENGTH_OFFSET, DATA_HEADER_LENGTH);

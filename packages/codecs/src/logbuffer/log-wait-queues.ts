@@ -33,9 +33,8 @@ export function logWaitQueue(
 }
 
 /**
- * A subscriber signals `consumed` when its position passes a multiple of this length. The length is a power of two, and
- * at most an eighth of the window. More frequent signals are useless, because the driver would not move the window for
- * less.
+ * Returns the step, in bytes, at which a subscriber signals `consumed`: a power of two that is at most 1/8 of the
+ * window. The driver would not advance the window for a smaller step.
  */
 export function consumedStepLength(metadata: AtomicBuffer): number {
   const windowLength =

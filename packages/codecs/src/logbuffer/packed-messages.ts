@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A batch of messages that have the same length and are contiguous in one buffer. Readers and the driver see it as any
+ * A batch of messages that have the same length and are contiguous in one buffer. It is stored in the log like any
  * other batch. Types and ranges are checked once, not per message.
  *
  * @hot
@@ -71,7 +71,7 @@ export function tryAppendPackedExclusive(
   return fitting;
 }
 
-/** Number of messages that start inside the window and end inside the term. */
+/** Returns how many messages start within the flow-control window and end within the term. */
 function fittingCount(log: PublicationLog, startOffset: number, length: number, count: number): number {
   if (startOffset >= log.windowOffset || length > log.maxPayloadLength || !isLimitUnchanged(log)) {
     return 0;
@@ -196,7 +196,9 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
   return count;
 }
 
-/** Returns the length in the term, in bytes, of as many of the next messages as fit into one batch at `startOffset`. */
+/**
+ * Returns the framed length in bytes of the longest batch that starts with message `from` and fits at `startOffset`.
+ */
 function fittingLength(log: PublicationLog, messages: readonly unknown[], from: number, startOffset: number): number {
   const { termLength, maxPayloadLength } = log;
   const limitOffset = Math.min(log.windowOffset, startOffset + MAX_BATCH_LENGTH);

@@ -23,7 +23,7 @@ export type PayloadSource = AtomicBuffer | Uint8Array;
  * At or above this length, a whole array is copied by `set`. For shorter arrays, the fixed cost of `set` is too high.
  */
 const BULK_COPY_MIN_BYTES = 32;
-/** Up to this length, bytes are combined into words. Beyond it a block copy is cheaper. */
+/** Up to this length, a byte array is copied four bytes at a time. For longer ones, a block copy is cheaper. */
 const GATHER_MAX_BYTES = 96;
 
 /** Whether `length` bytes at `offset` are inside of `source`. */

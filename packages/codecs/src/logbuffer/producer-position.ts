@@ -39,11 +39,10 @@ export class ProducerPosition {
     if (tailLow === this.tailLow && termCount === this.termCount) {
       return false;
     }
-    // Store the values of the first read, not of the second read below. The next call then notices any claim that
-    // happens between the two reads.
+    // Save the values read above, not those reread below, so that the next call detects a claim made in between.
     this.termCount = termCount;
     this.tailLow = tailLow;
-    // This repeats the code of `producerPosition`, because a number that a call returns may be allocated on the heap.
+    // `producerPosition` is inlined here, because V8 may heap-allocate a large number that a call returns.
     const tail = this.tail.readActive(metadata);
     const position = ((tail.termId - this.initialTermId) | 0) * this.termLength + tail.termOffset(this.termLength);
     const hasMoved = position !== this.value;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The state that is needed to append to a log. Each publication object has its own. The functions in
- * concurrent-append.ts, exclusive-append.ts and frame-writer.ts work on it. Fields marked as registers pass additional
- * results between these functions.
+ * concurrent-append.ts, exclusive-append.ts and frame-writer.ts work on it. They pass additional results to each other
+ * in its scratch fields.
  *
  * @hot
  */
@@ -32,7 +32,7 @@ export interface LogMemory {
   readonly metadata: AtomicBuffer;
 }
 
-// Each field is initialised with a value of its final type, for speed. See AtomicBuffer for the reason.
+// A writer's state for one log. Each field is initialised with its final type, for speed: see AtomicBuffer.
 export class PublicationLog {
   readonly metadata: AtomicBuffer = NO_MEMORY;
   readonly terms: readonly AtomicBuffer[];
@@ -53,19 +53,19 @@ export class PublicationLog {
   /** Maximum message length for the fast path, in bytes. */
   readonly maxShortLength: number = 0;
 
-  /** Register: the active term. */
+  /** Scratch field: the buffer of the active term. */
   termBuffer: AtomicBuffer = NO_MEMORY;
-  /** Register: index of the active term. */
+  /** Scratch field: the partition index of the active term. */
   partitionIndex = 0;
-  /** Register: id of the active term. */
+  /** Scratch field: the id of the active term. */
   termId = 0;
-  /** Register: end of the claimed part of the term, from `seekTail`. At most the term length. */
+  /** Scratch field: the end of the claimed part of the term, set by `seekTail`. At most the term length. */
   tailOffset = 0;
-  /** Register: start of the last claim. */
+  /** Scratch field: the term offset at which the last claim starts. */
   frameOffset = 0;
-  /** Register: end of the last claim. */
+  /** Scratch field: the term offset at which the last claim ends. */
   endOffset = 0;
-  /** Register: term id of the last claim. */
+  /** Scratch field: the term id of the last claim. */
   endTermId = 0;
   /** State of an exclusive writer: term offset of the next frame. */
   termOffset = 0;
@@ -74,16 +74,16 @@ export class PublicationLog {
    * store the field as a double from the start.
    */
   termBeginPosition = -0.5;
-  /** Location of the publisher limit: memory and index of the low word. See window.ts. */
+  /** The counters memory that holds the publisher limit. `limitWord` is the index of its low word. See window.ts. */
   limitWords: Int32Array = NO_LIMIT;
   limitWord = 0;
-  /** The low and the high word of the publisher limit, as they were when the window was opened. */
+  /** The publisher limit at the time of the last `openWindow`, as its low and high 32 bits. */
   limitLow = 0;
   limitHigh = 0;
-  /** Term of the window, and index of its tail in the metadata. */
+  /** The term id that the cached flow-control window applies to. `tailWord` is the metadata index of its tail. */
   windowTermId = 0;
   tailWord = 0;
-  /** A message may start before this term offset. Negative while the window is closed. */
+  /** The fast path may append messages that start below this term offset. Negative if the fast path is disabled. */
   windowOffset = -1;
 
   /** @throws AeronError LOG_BUFFER_CORRUPT when the log's MTU leaves no space for a payload. */
@@ -125,7 +125,7 @@ export function positionAfterClaim(log: PublicationLog): number {
 }
 
 /**
- * Restores the registers that hold the end of a claim. Call it after a reserved value supplier has run, because the
+ * Restores `endTermId` and `endOffset` of the last claim. Call it after a reserved value supplier has run, because the
  * supplier may have changed them by appending to the same log.
  *
  * @returns APPENDED.

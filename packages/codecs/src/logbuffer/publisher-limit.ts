@@ -12,8 +12,8 @@ import { SharedReservation } from './shared-reservation.ts';
 
 export class PublisherLimit {
   /**
-   * The caller stores the publisher limit in element 0, and its own position in element 0 of `position`. They are
-   * arrays, because V8 would allocate a large number that is passed to a call.
+   * The publisher limit, which the caller stores in element 0. `position` holds the publisher's position likewise.
+   * Typed arrays avoid the heap allocation of passing a large number to a call.
    */
   readonly value = new Float64Array(1);
   readonly position = new Float64Array(1);
@@ -32,7 +32,7 @@ export class PublisherLimit {
    * Whether a message may be appended now. One frame always fits, because the driver reserves that much beyond the
    * limit.
    *
-   * @param maxLength a longer message needs no memory, because the append will reject it.
+   * @param maxLength the maximum message length. A longer message is admitted, because the append rejects it anyway.
    */
   admits(length: number, maxLength: number): boolean {
     if ((this.position[0] as number) >= (this.value[0] as number)) {
@@ -48,7 +48,7 @@ export class PublisherLimit {
     const availableBytes = this.reservation.availableBytes(this.position);
     if (length <= availableBytes) {
       if (availableBytes < 2 * length) {
-        this.#conductor.signal(); // another such message would not fit
+        this.#conductor.signal(); // ask the conductor for more memory: the next message of this size would not fit
       }
       return true;
     }
@@ -58,7 +58,7 @@ export class PublisherLimit {
     return false;
   }
 
-  /** This signals once for each limit, because a publisher may retry without a pause. */
+  /** Wakes the conductor, but only once per limit value, because a publisher may retry in a tight loop. */
   #onReached(): void {
     if (this.#signalledLimit[0] !== this.value[0]) {
       this.#signalledLimit[0] = this.value[0] as number;

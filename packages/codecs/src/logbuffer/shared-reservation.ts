@@ -16,17 +16,14 @@ const MAX_AVAILABLE_BYTES = 2 ** 30;
 
 export class SharedReservation {
   readonly #metadata: AtomicBuffer;
-  /** An array, because V8 would allocate a large number that a call returns. */
+  /** Holds the reserved position. A typed array avoids the heap allocation of returning a large number. */
   readonly #end = new Float64Array(1);
 
   constructor(metadata: AtomicBuffer) {
     this.#metadata = metadata;
   }
 
-  /**
-   * Whether the log may be written only as far as it is reserved. False with a Java or C driver, and for a fully
-   * allocated log.
-   */
+  /** Whether writes must stay within the reserved memory. False with a Java or C driver, or a fully allocated log. */
   get isLimiting(): boolean {
     return this.#metadata.getInt64Volatile(LOG_METADATA_RESERVED_POSITION_OFFSET) > 0;
   }
@@ -41,7 +38,7 @@ export class SharedReservation {
     return this.#metadata.getInt32Volatile(LOG_METADATA_REQUESTED_LENGTH_OFFSET);
   }
 
-  /** @param position element 0 holds a position. @returns the bytes that may be written from there, at most a term. */
+  /** Returns how many reserved bytes may be written from `position[0]`, capped at 1 GiB. */
   availableBytes(position: Float64Array): number {
     this.#metadata.getInt64Into(LOG_METADATA_RESERVED_POSITION_OFFSET, this.#end);
     const end = this.#end[0] as number;
@@ -60,12 +57,12 @@ export class SharedReservation {
     return this.#metadata.compareAndSetInt32(LOG_METADATA_REQUESTED_LENGTH_OFFSET, 0, length);
   }
 
-  /** @cold The driver calls it after it has granted or dropped the request for this length. */
+  /** @cold Clears the pending request for this length. The driver calls it after granting or dropping the request. */
   endRequest(length: number): void {
     this.#metadata.compareAndSetInt32(LOG_METADATA_REQUESTED_LENGTH_OFFSET, length, 0);
   }
 
-  /** @cold The driver calls it whenever the reservation changes. */
+  /** @cold Publishes the end of the reserved memory. The driver calls it whenever the reservation changes. */
   publish(end: number, isStarved: boolean): void {
     this.#metadata.putInt64Release(LOG_METADATA_RESERVED_POSITION_OFFSET, end);
     this.#metadata.putInt32Release(LOG_METADATA_IS_MEMORY_STARVED_OFFSET, isStarved ? 1 : 0);

@@ -34,7 +34,7 @@ export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset
   const words = log.metadataWords;
   const { tailWord, termBuffer } = log;
   const tail = words[tailWord] as number;
-  // As long as the tail is inside the window, the term is not full, and so still the active one.
+  // While the tail is within the flow-control window, the term is not full, so it is still the active term.
   if (
     !fitsFastPath(log, source, offset, length) ||
     tail < 0 ||
@@ -186,7 +186,7 @@ export function tryClaimShort(log: PublicationLog, length: number): number {
   const words = log.metadataWords;
   const { tailWord } = log;
   const tail = words[tailWord] as number;
-  // As long as the tail is inside the window, the term is not full, and so still the active one.
+  // While the tail is within the flow-control window, the term is not full, so it is still the active term.
   if (tail < 0 || tail >= log.windowOffset || words[tailWord + 1] !== log.windowTermId || !isLimitUnchanged(log)) {
     return USE_SLOW_PATH;
   }

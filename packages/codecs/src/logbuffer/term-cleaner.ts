@@ -22,7 +22,7 @@ const ZERO = 0n;
 
 /** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication, aeron-driver/PublicationImage */
 export class TermCleaner {
-  /** The log is zeroed up to here. */
+  /** The stream position up to which the log has been zeroed. */
   position = 0;
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;

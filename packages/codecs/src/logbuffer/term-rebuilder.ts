@@ -10,8 +10,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { copyPayload, type PayloadSource } from './payload-copy.ts';
 
 /**
- * @param source validated by the caller: it consists of whole frames that belong to `termOffset`. The caller also
- * ensures that nothing was written to their range yet.
+ * Copies whole frames into a term, and stores the first frame's length last.
+ *
+ * @param source whole frames that belong at `termOffset`. The caller must validate them, and ensure that the target
+ * range is still unwritten.
  * @param offset of the first frame in `source`, in bytes.
  */
 export function insertFrames(

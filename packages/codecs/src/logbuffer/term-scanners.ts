@@ -28,10 +28,12 @@ export class TermScanner {
   padding = 0;
 
   /**
+   * Scans for committed frames to send.
+   *
    * @param offset of the first frame to send, in bytes.
    * @param maxLength maximum number of bytes to send, at least one header.
-   * @returns the number of available bytes; 0 when no frame is committed. If the first frame exceeds `maxLength`: its
-   * negative length.
+   * @returns the number of available bytes; 0 if no frame is committed; the first frame's length, negated, if it
+   * exceeds `maxLength`.
    */
   scan(termBuffer: AtomicBuffer, offset: number, maxLength: number): number {
     const capacity = termBuffer.capacity;
@@ -117,9 +119,11 @@ export class TermGapScanner {
   gapLength = 0;
 
   /**
+   * Finds the first gap, and stores its length in `gapLength`.
+   *
    * @param termOffset known end of the contiguous part.
    * @param limitOffset offset of the highest received byte, at most the term length.
-   * @returns the end of the contiguous part: the offset of the gap, or `limitOffset` or more if there is none.
+   * @returns the offset of the gap, or at least `limitOffset` if there is none.
    */
   scan(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
     const limit = Math.min(limitOffset, termBuffer.capacity);

@@ -171,7 +171,7 @@ export function unblockAbandonedLog(
   return true;
 }
 
-// Positions come from counters that other processes write, so they may be invalid.
+// Whether a position is valid. It must be checked, because it comes from a counter that another process writes.
 function isPossible(position: number, termLength: number): boolean {
   return position >= 0 && position < computeMaxPossiblePosition(termLength) && position % FRAME_ALIGNMENT === 0;
 }

@@ -29,7 +29,7 @@ export function closeWindow(log: PublicationLog): void {
 }
 
 /**
- * Opens the window for the term that `log.termId` and `log.partitionIndex` name.
+ * Caches the flow-control window for the current term (`log.termId`), which enables the fast path.
  *
  * @param limit an array whose element 0 holds the publisher limit. The limit must be greater than the tail.
  */

@@ -27,7 +27,7 @@ export interface CustomMetric {
 export interface CounterFamily {
   /** The words of the name, such as `['sender', 'position']`, which each metrics library joins in its own way. */
   readonly nameParts: readonly string[];
-  /** Replaces the prefix and the words of the name. */
+  /** The complete metric name, used instead of the prefix and `nameParts`. */
   readonly fullName?: string;
   readonly kind: CounterKind;
   readonly unit: MetricUnit | undefined;
@@ -55,7 +55,7 @@ interface FamilyInfo {
 
 function createFamily({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): CounterFamily {
   const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : FACTORS[unit];
-  // In the help of a metric, the bare word "label" would mean a label of that metric.
+  // Reword "the label" in the help text, because readers would take it for a Prometheus label.
   return {
     nameParts: name.toLowerCase().split('_'),
     kind,
@@ -66,7 +66,7 @@ function createFamily({ name, kind, unit, isHistogram = false, doc }: FamilyInfo
   };
 }
 
-/** 1 while the driver runs. The only metric that is always present. */
+/** The `up` metric: 1 while the driver runs. It is the only metric that is always present. */
 export const UP_FAMILY: CounterFamily = createFamily({
   name: 'UP',
   kind: 'gauge',
@@ -81,14 +81,14 @@ export const HEARTBEAT_AGE_FAMILY: CounterFamily = createFamily({
   doc: "Time since the driver's last heartbeat.",
 });
 
-/** Derived from the state of the consensus module. */
+/** The `cluster_up` metric, derived from the state of the consensus module. */
 export const CLUSTER_UP_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_UP',
   kind: 'gauge',
   doc: '1 if the member is running.',
 });
 
-/** Derived from the states of the consensus module and of the election, and from the member's problems. */
+/** The `cluster_ready` metric, derived from the consensus module state, the election state and the problem counters. */
 export const CLUSTER_READY_FAMILY: CounterFamily = createFamily({
   name: 'CLUSTER_READY',
   kind: 'gauge',
@@ -120,7 +120,7 @@ const NAMED_FAMILIES: readonly NamedFamily[] = [
   }),
 ].map(([name, row]) => ({ row, family: createFamily({ name, ...row }) }));
 
-/** The family for all counters that have no dedicated family. Each counter's label says what it counts. */
+/** The catch-all metric for counters that have no dedicated one. The counter's label identifies each sample. */
 const OTHER_FAMILY: CounterFamily = createFamily({
   name: 'COUNTER',
   kind: 'gauge',
@@ -151,7 +151,7 @@ export function customFamilies(metrics: Readonly<Record<number, CustomMetric>> =
   );
 }
 
-/** Whether a driver has only one counter of this family, which then needs no labels. */
+/** Whether this is a system counter's metric. A driver has one such counter, so its sample needs no labels. */
 export function isSystemFamily(family: CounterFamily): boolean {
   return SYSTEM_FAMILIES.includes(family);
 }

@@ -241,8 +241,8 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
       return { archive_id: String(archiveId), recording_id: String(recordingId), ...stream };
     }
     case 'cluster': {
-      // Both the module and the services have a problem counter. Only the label distinguishes the module from
-      // service 0.
+      // The consensus module and the services both have a problem counter. Only the label tells the module's from that
+      // of service 0.
       const serviceId = /^[^=]*clusterId=\S+ serviceId=(\d+)/.exec(label)?.[1];
       const service_id = row.owner === 'service' ? String(key.getInt32(4)) : serviceId;
       const follower_id = /^[^=]* followerId=(\d+)/.exec(label)?.[1];
