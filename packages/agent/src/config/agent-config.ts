@@ -27,7 +27,7 @@ export interface AgentSources {
   readonly properties: Readonly<Record<string, string | undefined>>;
 }
 
-/** @throws ConfigurationError listing every invalid setting. */
+/** Resolves the settings of event logging. @throws ConfigurationError listing every invalid setting. */
 export function resolveAgentConfig(sources: AgentSources): AgentConfig {
   return resolveSettings(agentSettings, { options: {}, ...sources });
 }
@@ -67,7 +67,7 @@ export function memoryFlags(config: AgentConfig): number {
   );
 }
 
-// The settings of event logging. The settings in the last of the following tables have no counterpart in Java Aeron.
+// The settings of event logging. Those in `extensionSettings` do not exist in Java Aeron.
 
 const isPowerOfTwo = (value: number): string | undefined =>
   Number.isInteger(Math.log2(value)) ? undefined : 'expected a power of two';

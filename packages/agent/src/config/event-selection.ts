@@ -21,7 +21,7 @@ const MASK_GROUPS: readonly { readonly bits: number; readonly pattern: RegExp }[
 ];
 const MASK_ALL = 0xffff;
 
-/** @param onUnknown called with each unknown token. */
+/** Parses a comma-separated selection of events into a mask. @param onUnknown called with each unknown token. */
 export function selectEvents(table: EventTable, text: string, onUnknown: (token: string) => void): EventMask {
   const ids = text.split(',').flatMap((token) => {
     const found = resolveEventIds(table, token);

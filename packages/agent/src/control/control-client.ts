@@ -61,7 +61,7 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
   }
 }
 
-/** @returns the generation of the request. */
+/** Writes a request into the control file once the file is free. @returns the request's generation number. */
 async function send(call: ControlCall, file: ControlFile, text: string): Promise<number> {
   const { clock } = call.platform;
   const deadlineMs = clock.epochMs() + call.timeoutMs;

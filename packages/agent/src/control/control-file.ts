@@ -25,7 +25,7 @@ const CONTROL_FILE_LENGTH = 64 * 1024;
 const MAX_REQUEST_LENGTH = 16 * 1024;
 const MAX_RESPONSE_LENGTH = 32 * 1024;
 
-const MAGIC = 0x43564541; // AEVC
+const MAGIC = 0x43564541; // "AEVC" in ASCII
 const VERSION = FORMATS.eventControl.version;
 const MAGIC_OFFSET = 0;
 const VERSION_OFFSET = 4;
@@ -71,9 +71,7 @@ export class ControlFile {
     return control;
   }
 
-  /**
-   * @throws AeronError FILE_ACCESS when there is no file; CONFIGURATION for an invalid file; FORMAT_TOO_NEW.
-   */
+  /** Opens the control file. @throws AeronError FILE_ACCESS if missing; CONFIGURATION if invalid; FORMAT_TOO_NEW. */
   static open({ mapper }: Pick<Platform, 'mapper'>, aeronDirectory: string): ControlFile {
     const file = mapper.map(controlFilePath(aeronDirectory), { access: 'read-write' });
     const head = new DataView(file.memory, file.memoryOffset, file.length);
@@ -113,7 +111,7 @@ export class ControlFile {
     return this.#buffer.getInt64Volatile(HEARTBEAT_OFFSET);
   }
 
-  /** Records that the process polls for requests. */
+  /** Updates the heartbeat timestamp, which shows that the process is polling for requests. */
   touch(epochMs: number): void {
     this.#buffer.putInt64Release(HEARTBEAT_OFFSET, epochMs);
   }
@@ -135,23 +133,23 @@ export class ControlFile {
     return this.#buffer.compareAndSetInt32(REQUEST_GENERATION_OFFSET, from, to);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT when the request is too long. */
+  /** Writes the response to a request. @throws AeronError INVALID_ARGUMENT if it is too long. */
   putRequest(text: string): void {
     this.#put(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH, text);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT if the request length that is stored in the file is invalid. */
+  /** Reads the request. @throws AeronError INVALID_ARGUMENT if its stored length is invalid. */
   request(): string {
     return this.#get(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT when the request is too long. */
+  /** Writes the response to a request. @throws AeronError INVALID_ARGUMENT if it is too long. */
   putResponse(text: string, generation: number): void {
     this.#put(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH, text);
     this.#buffer.putInt32Release(RESPONSE_GENERATION_OFFSET, generation);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT when the file has an invalid length. */
+  /** Reads the response. @throws AeronError INVALID_ARGUMENT if its stored length is invalid. */
   respond(): string {
     return this.#get(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH);
   }

@@ -34,7 +34,7 @@ export interface ControlResponse {
   readonly output: string;
 }
 
-/** @throws AeronError INVALID_ARGUMENT naming the invalid field. */
+/** Parses a JSON control response. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
 export function parseRequest(text: string): ControlRequest {
   const found = parseObject(text);
   const action = CONTROL_ACTIONS.find((each) => each === found['action']);
@@ -44,7 +44,7 @@ export function parseRequest(text: string): ControlRequest {
   return { action, component: requireString(found, 'component'), events: requireString(found, 'events') };
 }
 
-/** @throws AeronError INVALID_ARGUMENT naming the invalid field. */
+/** Parses a JSON control response. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
 export function parseResponse(text: string): ControlResponse {
   const found = parseObject(text);
   const { components, problem } = found;

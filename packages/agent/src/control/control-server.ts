@@ -30,7 +30,7 @@ export class ControlServer {
     this.#options = options;
   }
 
-  /** @returns number of requests handled. */
+  /** Polls all control files. @returns the number of requests handled. */
   doWork(): number {
     this.#syncDirectories();
     const nowMs = this.#options.platform.clock.epochMs();
@@ -158,7 +158,7 @@ export class ControlActions {
     return undefined;
   }
 
-  /** Logs the version of the component, as at the start of a process. */
+  /** Logs a START event with the component's version, as happens when a process starts. */
   #logStart(table: EventTable): void {
     if (table.rows['START'] !== undefined) {
       const source = new EventSource(table, this.#options.memory, this.#options.clock);

@@ -123,8 +123,7 @@ class CborInput {
   /**
    * Reads the value of a field.
    *
-   * @param kind the field's kind in the event table. A null value does not show its kind in the record, so it gets its
-   * kind from this parameter.
+   * @param kind the field's kind in the event table. It is needed for null values, which have no type in the record.
    */
   value(kind: string | undefined): LogValue {
     this.#head();

@@ -11,9 +11,9 @@ import { type Agent, type Clock, type ErrorHandler, type MessageHandler, toError
 import { decodeRecord } from '../decode/decode-record.ts';
 import type { EventWriter } from '../writers/event-writer.ts';
 
-/** Maximum events per pass. Writers flush after each pass. */
+/** Maximum number of events per duty cycle. Writers flush after each cycle. */
 const MAX_EVENTS_PER_PASS = 256;
-/** If a record is incomplete for this long, its producer has died. */
+/** If a record stays incomplete for this long, its producer is assumed to have died. */
 const UNBLOCK_TIMEOUT_NS = 2_000_000_000;
 
 export interface EventLogReaderOptions {
@@ -41,7 +41,7 @@ export class EventLogReader implements Agent {
     return this.#malformedCount;
   }
 
-  /** @returns number of events read. */
+  /** Reads one batch of events. @returns the number of events read. */
   doWork(): number {
     const count = this.#read();
     const hasDropped = this.#reportDropped();

@@ -19,7 +19,7 @@ export interface InstallDependencies {
   readonly load: LoadModule;
 }
 
-/** @throws ConfigurationError listing every invalid setting. */
+/** Installs event logging. @throws ConfigurationError listing every invalid setting. */
 export function install(sources: AgentSources, { platform, warn, readerModule, load }: InstallDependencies): EventLog {
   const config = resolveAgentConfig(sources);
   const tables = [...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, load)];

@@ -23,7 +23,7 @@ export function loadEventTables(specifiers: readonly string[], load: LoadModule)
 }
 
 /**
- * @returns undefined when the module has no such export.
+ * Loads a module, and returns one of its exports, or undefined if it has no such export.
  * @throws ConfigurationError for a module that can't be loaded.
  */
 export function findExport(load: LoadModule, property: string, specifier: string, name: string): unknown {

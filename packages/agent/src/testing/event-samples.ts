@@ -3,7 +3,7 @@
 import type { FieldKind, LogEventRow } from '@aeron/codecs/internal';
 import type { LogEvent } from '../decode/log-event.ts';
 
-/** Sample strings, with lengths on both sides of the points at which the header of a CBOR string grows. */
+/** Sample strings whose lengths straddle the thresholds at which a CBOR string header grows. */
 const TEXTS = [0, 1, 23, 24, 255, 256].map((length) => 'x'.repeat(length));
 
 const SAMPLES: Readonly<Record<FieldKind, readonly unknown[]>> = {

@@ -54,7 +54,7 @@ const LINES: Readonly<Record<string, string>> = {
   CMD_OUT_ON_CLIENT_TIMEOUT: 'clientId',
 };
 
-/** @param isContentShown whether to append hex dumps of a counter's key and label. */
+/** Formats a client or driver message. @param isContentShown whether to dump a counter's key and label in hex. */
 export function commandText(event: string, bytes: Uint8Array, isContentShown: boolean): string {
   const line = LINES[event];
   if (line === undefined) {

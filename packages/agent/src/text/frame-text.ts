@@ -37,7 +37,7 @@ const LINES: Readonly<Record<number, readonly [type: string, keys: string]>> = {
   [FrameType.RSP_SETUP]: ['RSP_SETUP', 'sessionId streamId responseSessionId'],
 };
 
-/** @param isContentShown whether to append a hex dump of the payload. */
+/** Formats the first frame of a datagram. @param isContentShown whether to append a hex dump of the payload. */
 export function frameText(bytes: Uint8Array, isContentShown: boolean): string {
   if (bytes.length < FRAME_HEADER_BLOCK_LENGTH) {
     return TRUNCATION_MARK;

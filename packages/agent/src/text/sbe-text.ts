@@ -71,7 +71,7 @@ export function sbeFields(bytes: Uint8Array): Fields {
     : { message: message.name, ...message.fields };
 }
 
-/** @returns undefined for a truncated message, and for one of another schema. */
+/** Decodes an archive control message. @returns undefined if it is truncated or belongs to another schema. */
 function archiveMessage(bytes: Uint8Array): { readonly name: string; readonly fields: Fields } | undefined {
   const { schemaId, templateId } = readHeaderFields(bytes);
   const kind = schemaId === ARCHIVE_SCHEMA.id ? MESSAGES.get(templateId) : undefined;

@@ -66,7 +66,7 @@ export class CollectingWriter implements EventWriter {
     this.#events.push(event);
     if (this.#events.length > this.#maxEvents) {
       const excess = Math.ceil(this.#maxEvents / 10);
-      this.#events.splice(0, excess); // in bulk, since each splice moves the whole array
+      this.#events.splice(0, excess); // remove many at once, because each splice moves the whole array
       this.#missingCount += excess;
     }
   }

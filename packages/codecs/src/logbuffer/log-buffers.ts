@@ -157,7 +157,7 @@ function preTouchPages(buffer: AtomicBuffer, filePageSize: number, isReadOnly: b
     if (isReadOnly) {
       Atomics.load(buffer.int32, offset >> 2); // the compiler could remove a plain load whose result is not used
     } else {
-      buffer.compareAndSetInt32(offset, 0, 0); // a compare-and-set of 0 to 0 changes nothing, so concurrent writers are safe
+      buffer.compareAndSetInt32(offset, 0, 0); // writes 0 only over 0, so concurrent writers are safe
     }
   }
 }

@@ -36,8 +36,8 @@ const READERS = {
  */
 const MAX_PLAIN_EXPONENT = 128;
 /**
- * A group may have this many elements, or as many as the buffer has bytes, whichever is more. The limit is needed
- * because the length of the message does not bound the number of elements of length 0.
+ * A group's element count is limited to the larger of this value and the buffer's length. The message length alone is
+ * no limit, because elements can be 0 bytes long.
  */
 const MAX_EMPTY_ELEMENTS = 0xffff;
 
@@ -190,7 +190,7 @@ function flagNames(flags: NonNullable<SbeFieldLayout['flags']>, bits: bigint): S
   return digits.flatMap((digit, bit) => (digit === '1' ? [names.get(1n << BigInt(bit)) ?? bit] : []));
 }
 
-/** The number with the fewest digits that is the same float: 0.1 for 0.10000000149011612. */
+/** Returns the shortest decimal that rounds to the same float32, such as 0.1 for 0.10000000149011612. */
 function shortestFloat(value: number, digits = 1): number {
   const short = Number(value.toPrecision(digits));
   return Math.fround(short) === value ? short : shortestFloat(value, digits + 1);

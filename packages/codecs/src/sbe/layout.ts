@@ -18,7 +18,7 @@ export interface SbeNumberLayout {
   /** Bytes from the start of the header. */
   readonly offset: number;
   readonly encoding: SbeEncoding;
-  /** The value, if it is not on the wire. */
+  /** The number's value if it is a constant, which is not encoded in the message. */
   readonly constant?: number;
 }
 
@@ -36,7 +36,7 @@ export interface SbeFieldLayout {
   readonly names?: Readonly<Record<string, number | bigint | string>>;
   /** The bits of a set. */
   readonly flags?: Readonly<Record<string, number | bigint>>;
-  /** The bits of the set that do not exist in earlier versions. */
+  /** The flags that later schema versions added, each with the version that introduced it. */
   readonly newerFlags?: readonly { readonly mask: bigint; readonly sinceVersion: number }[];
   readonly composite?: SbeLayout;
   readonly nullValue?: number | bigint;
@@ -48,7 +48,7 @@ export interface SbeFieldLayout {
 /** A repeating group. */
 export interface SbeGroupLayout {
   readonly name: string;
-  /** Length in bytes. */
+  /** The length of the group header in bytes. */
   readonly headerLength: number;
   readonly blockLength: SbeNumberLayout;
   readonly count: SbeNumberLayout;

@@ -15,8 +15,9 @@ export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: num
 }
 
 /**
- * Returns the reason why the fields of a mark file can't be trusted, or undefined. A file of a later major version is
- * rejected, because its fields may have moved.
+ * Validates the header of a mark file. A later major version is rejected, because its fields may have moved.
+ *
+ * @returns the problem, or undefined if the header is valid.
  */
 export function markHeaderProblem(
   message: SbeFlyweight & { readonly version: number },

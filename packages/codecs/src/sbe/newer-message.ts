@@ -31,7 +31,7 @@ export function newerMessageError(
     : formatTooNewError(withFields`schemaId=${id} templateId=${templateId}`);
 }
 
-/** @throws AeronError FORMAT_TOO_NEW. */
+/** Throws AeronError FORMAT_TOO_NEW if the message comes from a newer release of this project. */
 export function checkMessageNotNewer(schema: SbeSchema, buffer: AtomicBuffer, offset: number, length: number): void {
   const error = newerMessageError(schema, buffer, offset, length);
   if (error !== undefined) {

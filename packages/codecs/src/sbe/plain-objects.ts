@@ -20,12 +20,12 @@ export interface SbeEncodeOptions {
 /** What `encodeMessage` and `decodeMessage` need to know about a type of message. */
 export interface SbeMessageType {
   readonly name: string;
-  /** Length in bytes. */
+  /** The length of the message header in bytes. */
   readonly headerLength: number;
   /** Bytes of the fixed fields. */
   readonly blockLength: number;
   readonly isLittleEndian: boolean;
-  /** The numbers in the header that identify the message, each with its offset and its value. */
+  /** The header fields that identify this message type, each with its layout and its expected value. */
   readonly ids: Readonly<Record<'schemaId' | 'templateId', readonly [SbeNumberLayout, number]>>;
 }
 
@@ -53,7 +53,7 @@ export function encodeMessage<Values>(
     if (option !== 'version') {
       throwInvalidField(name, `encode option ${option}`, value, 'only the option version');
     }
-    // A version that a service failed to load must not default to the newest version.
+    // Reject an explicit `version: undefined`. It is probably a bug, and must not default to the newest version.
     if (value === undefined) {
       throwInvalidField(name, 'encode option version', value, 'a version of the schema');
     }
@@ -70,9 +70,8 @@ function asRecord(owner: string, field: string, value: unknown): Readonly<Record
 }
 
 /**
- * Rejects the properties that the layout does not have, at any depth. `set` then checks the values.
- *
- * @returns an upper bound for the bytes of the groups and data.
+ * Returns an upper bound for the encoded length of a message's groups and variable-length data. It also rejects
+ * properties that the layout does not have, at any depth. `set` checks the values later.
  */
 function measure(owner: string, field: string, path: string, layout: SbeLayout, given: unknown): number {
   const values = asRecord(owner, field, given);
@@ -142,7 +141,7 @@ export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessa
   return message;
 }
 
-/** Converts the error of a failed check of a received value to an AeronError with the code INVALID_MESSAGE. */
+/** Wraps a RangeError from a failed field check in an AeronError INVALID_MESSAGE. Other errors pass through. */
 export function invalidMessage(cause: unknown): unknown {
   return cause instanceof RangeError ? new AeronError('INVALID_MESSAGE', cause.message, { cause }) : cause;
 }
@@ -152,6 +151,6 @@ export function toAtomicBuffer(owner: string, argument: string, bytes: Uint8Arra
   if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
     throwInvalidField(owner, argument, bytes, 'a Uint8Array');
   }
-  // `toObject` copies with `slice`, which would not copy a Buffer of Node.
+  // Wrap a plain Uint8Array, because `toObject` copies with `slice`, and `Buffer.slice` does not copy.
   return new AtomicBuffer(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
 }

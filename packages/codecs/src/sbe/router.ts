@@ -11,7 +11,7 @@ export interface SbeMessageRow<F extends SbeFlyweight = SbeFlyweight> {
   readonly sinceVersion: number;
   /** The class, for `new row.Flyweight()`. */
   readonly Flyweight: {
-    /** A message that is not wrapped yet. */
+    /** Creates a flyweight that does not wrap a buffer yet. */
     new (): F;
   };
 }
@@ -44,9 +44,9 @@ export type SbeHandlers<M extends SbeMessages, Context, Result> = {
 };
 
 /**
- * The same as {@link SbeHandlers}. TypeScript infers nothing through that mapped type, so it gets the first branch to
- * infer `Context` from. That branch is never chosen. `Result` is not inferred, because handlers whose results are
- * unused may return different types.
+ * The same as {@link SbeHandlers}, but lets TypeScript infer `Context`, which it can't do through a mapped type. The
+ * first branch exists only for that inference, and is never chosen. `Result` is not inferred, because handlers whose
+ * results are unused may return different types.
  */
 export type SbeInferredHandlers<M extends SbeMessages, Context, Result> = [M] extends [never]
   ? Readonly<Record<string, ((message: never, context: Context) => unknown) | undefined>>

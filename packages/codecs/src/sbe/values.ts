@@ -41,7 +41,7 @@ export function exactValue(value: bigint): number | bigint {
   return Number.isSafeInteger(number) ? number : value;
 }
 
-/** Reads a little-endian 64-bit integer in the form of `exactValue`. It creates a bigint only beyond 2^53. */
+/** Reads a little-endian 64-bit integer as a number, or as a bigint if it is beyond 2^53. */
 export function getExactInt64(buffer: AtomicBuffer, offset: number): number | bigint {
   const number = getInt64Data(buffer, offset, true);
   return Number.isSafeInteger(number) ? number : buffer.view.getBigInt64(offset, true);

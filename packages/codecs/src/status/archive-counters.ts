@@ -228,7 +228,7 @@ export interface RecordingCounterKey {
   readonly archiveId: bigint;
 }
 
-/** @returns undefined for an invalid key. */
+/** Parses the key of a recording's counter. @returns undefined if the key is invalid. */
 export function readRecordingCounterKey(key: AtomicBuffer): RecordingCounterKey | undefined {
   const sourceIdentityLength = key.getInt32(RECORDING_KEY.sourceIdentityLength);
   const archiveIdOffset = RECORDING_KEY.sourceIdentity + sourceIdentityLength;

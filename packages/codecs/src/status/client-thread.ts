@@ -48,7 +48,7 @@ export function hasClientThreadExited(
 /**
  * Whether a client runs in its driver's process. It then needs no heartbeat: the driver sees when its thread exits.
  *
- * @param host of the driver.
+ * @param host the `Host` object of the driver.
  */
 export function isClientInProcess(
   counters: CountersReader,
@@ -59,7 +59,7 @@ export function isClientInProcess(
   return threadId !== 0 && host.isOwnThread(threadId);
 }
 
-/** @returns 0 if the thread is unknown, or in another PID namespace. */
+/** Returns the id of a client's thread, or 0 if it is unknown or in another PID namespace. */
 function clientThread(counters: CountersReader, heartbeatCounterId: number, host: Pick<Host, 'pidNamespace'>): number {
   const referenceId = counters.getCounterReferenceIdBigInt(heartbeatCounterId);
   return Number((referenceId >> 32n) & LOW_WORD) === host.pidNamespace ? Number(referenceId & LOW_WORD) : 0;

@@ -16,9 +16,9 @@ export interface ClusterCounterRow {
   readonly isHistogram?: true;
   /** The component that adds it: the consensus module, a service, or a backup. */
   readonly owner: 'module' | 'service' | 'backup';
-  /** The name of its metric after `cluster`, if that is not derived from the row's name. */
+  /** The metric's name after the prefix `cluster_`. By default, it is derived from the row's name. */
   readonly metric?: string;
-  /** `none` for a counter that a cluster id and a service id do not identify. */
+  /** `none` if the counter's key does not hold a cluster id and a service id. */
   readonly key?: 'none';
   readonly doc: string;
 }
@@ -433,13 +433,13 @@ export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;
 /** Precedes the reasons in the label of a PROBLEMS counter. */
 export const NOT_READY_MARK = ' not ready: ';
 
-/** The reasons in the label of a PROBLEMS counter. A label that is being rewritten may have none. */
+/** Extracts the reasons from the label of a PROBLEMS counter. While the label is rewritten, they may be missing. */
 export function problemInLabel(label: string): string {
   const index = label.indexOf(NOT_READY_MARK);
   return index < 0 ? 'its state is changing' : label.slice(index + NOT_READY_MARK.length);
 }
 
-// The names of the values of three counters. A test compares them with the states of the cluster package.
+// The names of the role, module state and election state values. A test checks them against the cluster package.
 export const ROLE_NAMES = ['FOLLOWER', 'CANDIDATE', 'LEADER'];
 export const MODULE_STATE_NAMES = ['INIT', 'ACTIVE', 'SUSPENDED', 'SNAPSHOT', 'QUITTING', 'TERMINATING', 'CLOSED'];
 export const ELECTION_STATE_NAMES = [

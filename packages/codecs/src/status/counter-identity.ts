@@ -46,7 +46,7 @@ type RowsWithKey<Kind extends DriverCounterRow['key']> = Extract<
 >;
 
 /**
- * For a counter of a publication, an image or a subscriber.
+ * Builds the key and label of a counter of a publication, an image or a subscriber.
  *
  * @param joinPosition stream position at which a subscriber joined; -1 for none.
  * @source aeron-driver/StreamCounter
@@ -72,7 +72,8 @@ export function streamCounter(
 }
 
 /**
- * For a counter of a channel. The label ends with a space, because the local address is appended later.
+ * Builds the key and label of a channel's counter. The label ends with a space, because the local address is appended
+ * later.
  *
  * @source aeron-client/ChannelEndpointStatus
  */
@@ -99,7 +100,7 @@ export function localSocketAddressCounter(
 }
 
 /**
- * For the heartbeat counter of a client. The client appends its name and version to the label: see
+ * Builds the key and label of a client's heartbeat counter. The client appends its name and version to the label: see
  * {@link heartbeatLabelSuffix}.
  *
  * @source aeron-client/HeartbeatTimestamp

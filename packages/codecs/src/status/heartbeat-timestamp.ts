@@ -37,6 +37,6 @@ export function isHeartbeatActive(counters: CountersReader, counterId: number, c
   const isOfClient =
     counters.getCounterTypeId(counterId) === TYPE_ID &&
     readHeartbeatKey(counters.getCounterKey(counterId)) === clientId;
-  fenceBeforeAcquire(); // the key of a freed counter reads as client 0
+  fenceBeforeAcquire(); // check the state last: a freed counter's key would match client id 0
   return isOfClient && counters.getCounterState(counterId) === CounterState.ALLOCATED;
 }

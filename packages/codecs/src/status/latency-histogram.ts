@@ -12,12 +12,12 @@ export function histogramLabels(label: string): string[] {
   return [...BUCKET_BOUNDS.map((bound) => `${label}: bucket up to ${bound} s`), `${label}: sum in ns`];
 }
 
-/** @returns undefined for the label of the sum. */
+/** Extracts the bucket's upper bound from a histogram counter's label. Undefined for the sum counter. */
 export function boundInLabel(label: string): string | undefined {
   return /: bucket up to (\S+) s/.exec(label)?.[1];
 }
 
-/** The single writer of a histogram. A duration counts in only one bucket, and the reader adds the buckets up. */
+/** Writes a histogram, from one thread only. Buckets are not cumulative: the reader adds them up. */
 export class LatencyHistogram {
   readonly #counters: readonly AtomicCounter[];
 

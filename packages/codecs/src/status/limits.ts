@@ -34,7 +34,7 @@ export type LimitValue =
   | { readonly setting: string; readonly fallback?: string }
   | { readonly setting?: undefined; readonly fallback: string };
 
-/** See `quotaBoundsOf`. */
+/** Describes the default per-peer quota that `quotaBoundsOf` computes. */
 const DEFAULT_QUOTA = '90 % of the limit for all peers, or 100 % for 127.0.0.1 and ::1';
 
 /**

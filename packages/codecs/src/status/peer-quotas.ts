@@ -8,8 +8,8 @@ import { type MessageText, withFields } from '@aeron/core/internal';
 import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
 
 /**
- * The identities that are exempt from limits: members and local clients. They are trusted with actions that could do
- * far more harm than wasting memory, so limiting them gains nothing.
+ * Matches the identities that are exempt from limits: members and local clients. They can already do far more harm than
+ * waste memory, so limiting them gains nothing.
  */
 const TRUSTED = /^(member|local):/;
 /** Stricter than `isLoopback`: only these two addresses are exempt from the limit for one peer. */
@@ -76,7 +76,7 @@ export class PeerQuotas {
     return this.#held.get(identity) ?? 0;
   }
 
-  /** @returns undefined if the amount was acquired. Otherwise the reason, for the peer and the error log. */
+  /** Acquires an amount for a peer. @returns undefined on success, or the rejection message. */
   tryAcquire(identity: string, amount = 1): MessageText | undefined {
     const rejection = this.rejection(identity, this.usedBy(identity) + amount, this.#total + amount);
     if (rejection === undefined) {
@@ -95,9 +95,7 @@ export class PeerQuotas {
     return this.tryConsume(identity, nowMs) === undefined;
   }
 
-  /**
-   * Like `consume`. @returns undefined if the unit was consumed. Otherwise the reason, for the peer and the error log.
-   */
+  /** Like `consume`, but returns the rejection message, or undefined on success. */
   tryConsume(identity: string, nowMs: number): MessageText | undefined {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
@@ -111,7 +109,7 @@ export class PeerQuotas {
    * Checks amounts against the limits, for a caller that keeps track of the amounts itself. A rejection is counted. The
    * rejection message omits values that change, so that the error log stores it only once.
    *
-   * @param wanted the amount that the identity would hold afterwards.
+   * @param wanted the total amount that the identity would hold afterwards.
    * @returns the rejection message; undefined if the limit allows the amounts.
    */
   rejection(identity: string, wanted: number, requestedTotal = wanted): MessageText | undefined {

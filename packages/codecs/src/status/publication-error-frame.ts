@@ -19,18 +19,18 @@ export interface SourceAddress {
 export interface PublicationErrorFrame {
   /** Registration id of the publication. */
   readonly registrationId: number;
-  /** -1 unless the publication has manual destinations. */
+  /** The registration id of the destination that sent the error; -1 unless the publication has manual destinations. */
   readonly destinationRegistrationId: number;
   readonly sessionId: number;
   readonly streamId: number;
   readonly receiverId: bigint;
-  /** -1 if the receiver has none. */
+  /** The receiver's group tag, or -1 if it has none. */
   readonly groupTag: bigint;
   /** The number of the error code. */
   readonly errorCodeValue: number;
   readonly errorCode: ErrorCodeName;
   readonly errorMessage: string;
-  /** Undefined for an unknown type of address. */
+  /** The address that sent the error frame. Undefined for an unknown address type. */
   readonly sourceAddress: SourceAddress | undefined;
 }
 

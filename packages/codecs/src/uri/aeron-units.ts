@@ -21,7 +21,7 @@ function withAeronUnits(channel: string): string {
   });
 }
 
-/** An invalid duration stays as it is, so that the driver rejects it and reports why. */
+/** Rewrites a duration in units that Java Aeron accepts. An invalid one is left for the driver to reject. */
 function inAeronUnits(duration: string): string {
   const durationNs = LONG_DURATION.test(duration) ? parseDurationNs(duration) : undefined;
   return durationNs === undefined ? duration : formatDurationNs(durationNs);

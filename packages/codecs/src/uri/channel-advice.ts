@@ -4,7 +4,7 @@ import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
 const KNOWN_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
-/** Any two short names are similar, so a shorter name is never treated as a misspelling. */
+/** Shorter parameter names are never reported as misspelt, because any two short names look similar. */
 const MIN_MISSPELT_LENGTH = 6;
 const IPV4_GROUP = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
 const NO_SECOND_ADDRESS = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
@@ -12,7 +12,9 @@ const NO_SECOND_ADDRESS = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
 type Parameters = Readonly<Record<string, string | undefined>>;
 type Side = 'publication' | 'subscription';
 
-/** Each row describes one possible reason why a stream does not connect, if it applies to the channel. */
+/**
+ * Possible reasons why a stream does not connect. Each function returns a hint if its reason applies to the channel.
+ */
 const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false | undefined)[] = [
   ({ endpoint = '' }) =>
     isMulticastGroup(endpoint) &&
@@ -52,7 +54,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
 ];
 
 /**
- * Sentences to append to an error message, on what can prevent a stream from connecting. Each starts with a full stop.
+ * Returns hints on why a stream may not connect, to append to an error message. Each hint starts with `. `.
  *
  * @param side the side of the stream that the application added. Without it, only causes in the addresses are named.
  */
@@ -65,10 +67,9 @@ export function connectionAdvice(channel: string, side?: Side): string {
 }
 
 /**
- * A socket on 0.0.0.0 responds from the address that the route chooses, and a connected socket drops responses from any
- * address but the one that it sends to.
- *
- * @returns a sentence for a sender that gets no response from this endpoint, unless the endpoint rules that cause out.
+ * Returns a hint for a sender that gets no response from a possibly multi-homed receiver, or undefined if that can't be
+ * the cause. A socket bound to 0.0.0.0 may respond from a different address than the one that was contacted, and the
+ * sender's connected socket drops such responses.
  */
 export function secondAddressAdvice(endpoint: string): string | undefined {
   return endpoint === '' || isMulticastGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)
@@ -89,7 +90,7 @@ export function misspeltParameterNotices(channel: string): string[] {
   });
 }
 
-/** Unlike `ChannelUri.parse`, it never throws. */
+/** Parses the parameters of a channel URI. Unlike `ChannelUri.parse`, it never throws. */
 function parseParametersLeniently(channel: string): Parameters {
   return Object.fromEntries(Array.from(channel.matchAll(/[?|]([^=|?]+)=([^|]*)/g), ([, name, value]) => [name, value]));
 }

@@ -299,7 +299,7 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
   initialPosition(position: number, initialTermId: number, termLength: number): this;
   /** Removes everything. */
   clear(): this;
-  /** @throws AeronError INVALID_ARGUMENT if parameters contradict each other. */
+  /** Checks the parameters. @throws AeronError INVALID_ARGUMENT if they contradict each other. */
   validate(): this;
   /** Returns the URI. @throws AeronError INVALID_ARGUMENT if the media has not been set. */
   build(): string;
@@ -434,7 +434,7 @@ export function startPositionProblem(start: StartParams): MessageText | undefine
   if (initialTermId === undefined || termId === undefined || termOffset === undefined) {
     return 'params must be used as a complete set: init-term-id term-id term-offset';
   }
-  // Term ids wrap around, so only their distance counts.
+  // Term ids wrap around, so compare them by their int32 difference.
   if (((termId - initialTermId) | 0) < 0) {
     return withFields`term-id=${termId} must not be before init-term-id=${initialTermId}`;
   }

@@ -172,7 +172,7 @@ export class ChannelUri {
     return this.#prefix;
   }
 
-  /** @throws AeronError INVALID_URI unless it is `aeron-spy` or empty. */
+  /** Sets the prefix. @throws AeronError INVALID_URI unless it is `aeron-spy` or empty. */
   set prefix(prefix: string) {
     checkArgument('prefix', prefix, Expect.text);
     if (prefix !== '' && prefix !== SPY_QUALIFIER) {
@@ -186,12 +186,12 @@ export class ChannelUri {
     return SCHEME;
   }
 
-  /** `udp` or `ipc`. Can be unknown in a parsed URI. */
+  /** The media: `udp` or `ipc`. A parsed URI may have another value, see `parse`. */
   get media(): string {
     return this.#media;
   }
 
-  /** @throws AeronError INVALID_URI unless it is `udp` or `ipc`. */
+  /** Sets the media. @throws AeronError INVALID_URI unless it is `udp` or `ipc`. */
   set media(media: string) {
     checkArgument('media', media, Expect.text);
     checkMedia(this.toString(), media);
@@ -230,7 +230,7 @@ export class ChannelUri {
 
   /** The value of a parameter. @param key name in the URI, such as `term-length`. */
   get(key: string): string | undefined;
-  /** @returns the default value if the URI does not have the parameter. */
+  /** Returns the value of a parameter, or `defaultValue` if the URI does not have it. */
   get(key: string, defaultValue: string): string;
   get(key: string, defaultValue?: string): string | undefined {
     checkArgument('key', key, Expect.text);
@@ -394,7 +394,7 @@ function parseParameters(uri: string, start: number): Map<string, string> {
   }
 }
 
-/** @throws AeronError INVALID_ARGUMENT unless each is an integer in the range of its type. */
+/** Validates the arguments of `initialPosition`. @throws AeronError INVALID_ARGUMENT if one is out of range. */
 export function checkInitialPosition(position: number, initialTermId: number, termLength: number): void {
   checkArgument('position', position, Expect.integer(0, MAX_POSITION));
   checkArgument('initialTermId', initialTermId, Expect.int32);

@@ -27,7 +27,7 @@ export class ParameterProblem {
 export interface ParameterKind<V, G = V> {
   /** The name of the kind in the documentation. */
   readonly name: string;
-  /** Only kinds that are numbers have bounds. */
+  /** The allowed range, for numeric kinds only. */
   readonly bounds?: Bounds;
   /** Parses the text from a URI. */
   parse(text: string): V | ParameterProblem;

@@ -19,7 +19,7 @@ export function readIncludedFile(href: string, from: string): SchemaFile {
   return readSchemaFile(isAbsolute(href) ? href : join(dirname(from), href));
 }
 
-/** Returns no advice for a `SchemaError`, because its message already says where the mistake is and what to do. */
+/** Suppresses the generic advice for a `SchemaError`, whose message already gives the location and the fix. */
 export function advise(error: Error): readonly string[] | undefined {
   return error instanceof SchemaError ? [] : undefined;
 }
