@@ -24,7 +24,7 @@ const settings = settingsTable({
 
 const SWITCHING = { usage: '[events]', options: ['aeronDirectoryName', 'timeoutMs', 'component'] };
 const COMMANDS = {
-  on: { group: 'Switch', doc: 'Enables these events in addition.', ...SWITCHING },
+  on: { group: 'Switch', doc: 'Enables these events, and keeps those that are already enabled.', ...SWITCHING },
   set: { group: 'Switch', doc: 'Enables only these events.', ...SWITCHING },
   off: { group: 'Switch', doc: 'Disables these events.', ...SWITCHING },
   status: {

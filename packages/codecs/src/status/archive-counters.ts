@@ -175,7 +175,7 @@ export const ARCHIVE_COUNTERS = {
     kind: 'gauge',
     key: 'agent',
     unit: 'ms',
-    doc: 'Time at which an archive thread last ran with its disk syncs making progress. Java Aeron has no such counter.',
+    doc: 'Time at which an archive thread last ran while its disk syncs were not stalled. Java Aeron has no such counter.',
   },
   REQUESTS: {
     typeId: 192,

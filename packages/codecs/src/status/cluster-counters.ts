@@ -282,7 +282,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster throttled callers',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Number of callers whose messages waited for admission in the last second. The label names up to four callers with the most admitted work.',
+    doc: 'Number of callers whose messages were delayed by admission control in the last second. The label names up to four callers with the highest load.',
   },
   ADMITTED_WORK: {
     typeId: 10_221,
@@ -290,7 +290,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Estimated time to process the work that is admitted but not yet done. Near 100 ms, the services are saturated.',
+    doc: 'Estimated processing time of the requests that were admitted but not yet applied. Near 100 ms, the services are saturated.',
   },
   REJECTED_MESSAGES: {
     typeId: 10_222,
@@ -305,14 +305,14 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster member disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the member: 0 the storage reserve is free, 1 less than the reserve is free or a repair does not fit, 2 the disk is almost full.',
+    doc: 'Disk pressure of the member: 0 if the storage reserve is free; 1 if less than the reserve is free, or a repair does not fit; 2 if the disk is almost full.',
   },
   CLUSTER_DISK_LEVEL: {
     typeId: 10_226,
     label: 'Cluster disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the cluster, on the leader: 1 requests that need space are rejected, 2 only reads and deletions are accepted. The label names the members that are low on space.',
+    doc: 'Disk pressure of the cluster, on the leader: at 1, requests that need space are rejected; at 2, only reads and deletions are accepted. The label names the members that are low on space.',
   },
   PROBLEMS: {
     typeId: 10_230,

@@ -276,19 +276,19 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'path-id',
     kind: int64(),
     sides: 'PS',
-    doc: 'Random id of the paths that a subscription opens to its senders, through NAT and firewalls. A publication with this id uses such a path, and sends to its endpoint only while there is none. The subscription listens on all interfaces, unless its endpoint is a loopback address. A cluster client sets it.',
+    doc: 'Random id for NAT and firewall traversal. A subscription with this id opens a return path to its senders. A publication with the same id sends over that path, or to its endpoint while no path is open. The subscription listens on all interfaces, unless its endpoint is a loopback address. A cluster client sets it.',
   },
   pathTo: {
     name: 'path-to',
     kind: text(),
     sides: 'S',
-    doc: 'In a destination of a subscription with path-id: the host and port to which the driver keeps a path open.',
+    doc: 'Host and port to which the driver keeps a return path open through NAT. Only for a destination of a subscription with path-id.',
   },
   acceptsPaths: {
     name: 'accepts-paths',
     kind: boolean(),
     sides: 'P',
-    doc: "Whether the control address accepts paths from subscriptions with path-id, for all of the driver's publications. No subscriber can receive this publication itself. A cluster sets it for its reply endpoint.",
+    doc: "Whether the control address accepts return paths (NAT traversal) from subscriptions with path-id, for all of the driver's publications. No subscriber can receive this publication itself. A cluster sets it for its reply endpoint.",
   },
 } as const satisfies Record<string, ParameterRow>);
 
