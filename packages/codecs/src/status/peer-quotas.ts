@@ -109,7 +109,7 @@ export class PeerQuotas {
    * Checks amounts against the limits, for a caller that keeps track of the amounts itself. A rejection is counted. The
    * rejection message omits values that change, so that the error log stores it only once.
    *
-   * @param wanted the total amount that the identity would hold afterwards.
+   * @param peerTotal the total amount that the identity would hold afterwards.
    * @returns the rejection message; undefined if the limit allows the amounts.
    */
   rejection(identity: string, wanted: number, requestedTotal = wanted): MessageText | undefined {
