@@ -24,8 +24,8 @@ const PHASE_COLORS: Readonly<Record<Phase, string>> = {
 const spanClusterKey = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
 
 /**
- * Returns the keys of all clusters, including those that no longer run. A new member briefly has no incarnation id, and
- * so a shorter key. That key must not show up as a separate, stopped cluster.
+ * Returns the keys of all clusters, including stopped ones. It omits the temporary key of a new member that has no
+ * incarnation id yet, which would otherwise appear as a separate, stopped cluster.
  */
 export function clusterKeysOf({ clusters, timeline }: ViewModel): string[] {
   const present = clusters.map(({ key }) => key);
@@ -111,7 +111,7 @@ function degradationOf(leader: MemberState, downIds: readonly number[]): string 
   return missingCount === 0 ? undefined : `${missingCount} ${missingCount === 1 ? 'member is' : 'members are'} missing`;
 }
 
-/** A member that no driver of this view shows. */
+/** The card of a member that is not found on any driver in this view. */
 function MissingMember({ memberId, spans }: { memberId: number; spans: readonly Span[] }) {
   const last = spans.findLast((span) => span.memberId === memberId && span.phase !== 'down');
   return (

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The findings, above everything else. Notices and symptoms stay collapsed, so that the causes stand out. */
+/** The findings panel at the top of the page. Notices and symptoms are collapsed, so that root causes stand out. */
 import { describeDriver, describeUnobservedEnds, type Finding, formatCount } from '@aeron/driver/internal-findings';
 import { useState } from 'preact/hooks';
 import { useTruncatedList } from './parts.tsx';

@@ -21,7 +21,7 @@ const POWERS_OF_TWO = Array.from({ length: 90 }, (_, power) => 2 ** power);
 interface PlotProps {
   model: ViewModel;
   title: string;
-  /** Names of series, by their labels. */
+  /** Maps the label of each line to the name of its time series. */
   lines: Readonly<Record<string, string>>;
   format: (value: number) => string;
 }

@@ -15,13 +15,13 @@ export type Source = ReturnType<typeof useSource>;
 
 export function useSource(flowKey: string) {
   const [served, setServed] = useState<Snapshot>();
-  // A snapshot from a file has its own state, so that a late response from the server can't replace it.
+  // Keep a snapshot from a file in separate state, so that a late response from the server can't replace it.
   const [opened, setOpened] = useState<Snapshot>();
   const [mode, setMode] = useState<'live' | 'paused' | 'file'>('live');
   const [isOffline, setOffline] = useState(false);
   const [problem, setProblem] = useState('');
   const snapshot = mode === 'file' ? opened : served;
-  // A pause fetches once more, with the plots of all streams.
+  // On pause, fetch one full snapshot, which includes the plots of all streams.
   const path = { live: `live?stream=${encodeURIComponent(flowKey)}`, paused: 'snapshot', file: undefined }[mode];
 
   useEffect(() => {
@@ -77,7 +77,7 @@ export function useSource(flowKey: string) {
   };
 }
 
-/** @returns undefined if the server is unreachable. */
+/** Fetches a snapshot from the server. @returns undefined if the request fails. */
 function download(path: string): Promise<Snapshot | undefined> {
   return fetch(path)
     .then((response) => (response.ok ? response.json() : undefined))

@@ -23,7 +23,7 @@ import { blockLengthIn, byVersion, statementsByVersion } from './versions.ts';
 
 const GET_DATA = { ascii: 'getAscii', latin1: 'getAscii', utf8: 'getUtf8', bytes: 'subarray' } as const;
 
-/** The interface with the fields of a block as a plain object. */
+/** Emits the interface that describes a message or group element as a plain object. */
 export function fieldsInterface(block: Block, scope: Scope): string[] {
   const fields = [
     ...block.fields.map((field) => plainField(field, scope.schema)),
@@ -33,7 +33,7 @@ export function fieldsInterface(block: Block, scope: Scope): string[] {
   return plainInterface(scope.name, fields);
 }
 
-/** An interface of plain objects. */
+/** Emits the interface `<name>Fields` from the lines of its properties. */
 export function plainInterface(name: string, fields: readonly string[]): string[] {
   const doc = `The fields of ${name} as a plain object.`;
   return fields.length === 0
@@ -129,7 +129,7 @@ function checkedData({ name, encoding, maxLength }: Data, owner: string, value: 
 }
 
 /**
- * The methods that copy all fields into a plain object and back.
+ * Emits `toObject` and `set`, which copy all fields into a plain object and back.
  *
  * @param ownChecks further statements with which `toObject` checks the block.
  */
@@ -174,15 +174,15 @@ export function objectMethods(block: Block, scope: Scope, ownChecks: readonly st
   return plainMethods(scope.name, scope.schema, { read, checks, write });
 }
 
-/** The type of the plain object that `set` accepts. */
+/** Returns the name of the parameter type of the generated `set` method. */
 export function inputType(name: string, { isForUsers }: Schema): string {
   return isForUsers ? `SbeInput<${name}Fields>` : `${name}Fields`;
 }
 
 /**
  * Emits the methods `toObject` and `set`, from the lines that read, check and write each field. `toObject` applies the
- * checks of the setters, so that a service can always encode what it has accepted. The schemas of this repository's
- * own tables have no such checks.
+ * checks of the setters, so that a service can always encode what it has accepted. This repository's internal schemas
+ * have no such checks.
  */
 export function plainMethods(
   name: string,
@@ -243,7 +243,7 @@ export function fromPlain(field: Field, schema: Schema, owner: string): string {
   return absent === '' ? set : guardIfPresent(field, owner, setOrNull);
 }
 
-/** Guards the statement with which `set` writes a composite or a group, as `setterGuard` does for other members. */
+/** Wraps the statement that writes a composite or group in a version check, as `setterGuard` does for other members. */
 function guardIfPresent(member: Field | Group, owner: string, statement: string): string {
   const check = absentCheck(member, owner, `values.${member.name}`);
   return member.sinceVersion === 0

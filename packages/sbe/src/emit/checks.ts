@@ -42,9 +42,8 @@ export function checkedValue(
 }
 
 /**
- * Emits an expression that checks the variable `element` of an array, and evaluates to the value to write. An optional
- * array that was omitted is read as an array of null values, which may lie outside the allowed range. Such an array
- * must be accepted, so the null value skips the range check.
+ * Emits an expression that checks the variable `element` of an array, and evaluates to the value to write. The null
+ * value skips the range check, because an omitted optional array is read as an array of null values.
  */
 export function checkedElement(field: Field, owner: string): string {
   const { type, absent, range } = field;
@@ -79,7 +78,7 @@ export function receivedChecks(field: Field, owner: string): string[] {
   return absent === 'undefined' && checks.length > 0 ? [`if (${value} !== undefined) {`, ...checks, '}'] : checks;
 }
 
-/** Emits an expression for the bits of a set without the flags that are newer than the message. */
+/** Emits an expression that masks out the flags that the message's schema version does not have yet. */
 export function withoutNewerFlags({ type, flags, newerValues = [] }: Field, bits: string): string {
   if (flags === undefined || newerValues.length === 0) {
     return bits;
@@ -100,7 +99,7 @@ export function versionCheck({ name, sinceVersion }: Pick<Field, 'name' | 'since
   return sinceVersion === 0 ? [] : [`checkVersion(${owner}, '${name}', this.actingVersion, ${sinceVersion});`];
 }
 
-/** Emits the statement that throws if `value` holds something that a version without the member can't hold. */
+/** Emits the statement that throws if `value` is not empty, although the message's version does not have the member. */
 export function absentCheck(
   { name, sinceVersion, flags }: Pick<Field, 'name' | 'sinceVersion' | 'flags'>,
   owner: string,

@@ -13,7 +13,7 @@ import {
 import { nullIfEmpty } from './nulls.ts';
 import { body, getter, setter } from './source-text.ts';
 
-/** Whether a getter can return undefined, and undefined can be set. */
+/** Whether the field's getter can return undefined, and its setter accepts undefined. */
 function canBeUndefined(field: Field): boolean {
   return field.absent === 'undefined';
 }
@@ -23,7 +23,7 @@ export function isOmittable({ absent }: Field, { isForUsers }: Schema): boolean 
   return isForUsers && absent !== '';
 }
 
-/** The type of a field in a plain object. */
+/** Returns the TypeScript type of a field in a plain object. */
 function plainType(field: Field, schema: Schema): string {
   const { type } = field;
   switch (type.kind) {
@@ -163,7 +163,7 @@ function docOf({ doc, sinceVersion, absent }: Field): string {
   return `${text.trim()} Since version ${sinceVersion}; ${absent} from an older sender. ${deprecated}`.trim();
 }
 
-/** The property of a constant. */
+/** Emits the getter of a constant. */
 export function constantAccessor({ name, value, type, doc }: Constant): string[] {
   return getter(name, type, value, doc);
 }
@@ -218,7 +218,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
 
 /** Expressions for one value. */
 export interface Value {
-  /** Type in the API. */
+  /** The TypeScript type that the generated accessors use. */
   readonly type: string;
   /** The expression that reads the encoded value. */
   readonly wire: string;
@@ -228,7 +228,7 @@ export interface Value {
   readonly encode: (value: string) => string;
   /** Builds the statement that writes the encoded value. */
   readonly write: (wire: string) => string;
-  /** The null value as source text, in one form to compare with after reading and in another form to write. */
+  /** The null value as source text: `read` is compared with a value that was read, and `written` is written. */
   readonly nullLiteral: { readonly read: string; readonly written: string };
 }
 

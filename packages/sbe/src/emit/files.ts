@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Puts emitted snippets into files, with the imports that their text needs. */
+/** Assembles emitted snippets into files, and adds the imports that they need. */
 import type { Definition, Message, Named, Schema } from '../model/model.ts';
 import { kebab } from '../model/names.ts';
 import { format } from './format.ts';
@@ -7,7 +7,7 @@ import { emitMessage } from './messages.ts';
 import { byModule } from './source-text.ts';
 import { emitComposite, emitEnumeration, emitFlagSet, emitSchema } from './types.ts';
 
-/** How generated code finds other code. */
+/** The file heading and the import paths of the generated code. */
 export interface Target {
   /** Returns the first lines of the generated file for the definition with this name. */
   readonly heading: (name: string) => string;
@@ -77,7 +77,7 @@ const COMMENT_OR_STRING = /\/\*[\s\S]*?(?:\*\/|$)|'[^'\n]*'|"(?:\\.|[^"\\\n])*"?
 /** Matches an identifier in generated code, except where it names a property in an access or a declaration. */
 const REFERENCE = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
 
-/** The file of an enumeration, set, composite or message. */
+/** Emits the file of an enumeration, set, composite or message. */
 export function emitDefinition(definition: Definition, others: readonly Definition[], target: Target): EmittedFile {
   return file(definition, snippetsOf(definition), others, target);
 }
@@ -95,12 +95,12 @@ function snippetsOf(definition: Definition): string[][] {
   }
 }
 
-/** The file with the table of messages. */
+/** Emits the file with the schema's table of messages. */
 export function emitSchemaFile(schema: Schema, messages: readonly Message[], target: Target): EmittedFile {
   return file({ name: `${schema.name}Schema` }, emitSchema(schema, messages), messages, target);
 }
 
-/** The file that exports all others. */
+/** Emits `index.ts`, which re-exports all other files. */
 export function emitIndex(files: readonly EmittedFile[], heading: string, extension: string): EmittedFile {
   const modules = byModule(files.map(({ name }) => name.replace(/\.ts$/, extension)));
   return { name: 'index.ts', text: `${heading}\n${modules.map((name) => `export * from './${name}';`).join('\n')}\n` };

@@ -213,8 +213,7 @@ function endFunction(group: Group, scope: Scope): string[] {
     '}',
     'return end > limit ? -1 : end;',
   ];
-  // Elements can have a length of 0, and then the message length does not limit their count. So the generated code also
-  // rejects a very large count.
+  // Reject an implausibly large count: elements can be 0 bytes long, so the message length does not bound it.
   const tooMany = ['if (count > 0xffff && count > limit - start) {', 'return -1;', '}'];
   const fixed = [`const end = start + ${header.length} + count * blockLength;`, 'return end > limit ? -1 : end;'];
   return body(

@@ -7,9 +7,7 @@ import { groupName, type Scope } from './parts.ts';
 import { body, withDocComment } from './source-text.ts';
 
 const DOC = 'For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings.';
-/**
- * Maps placeholder objects in a layout to the source text that replaces them, which is a name in the generated code.
- */
+/** Maps each placeholder object in a layout to the identifier that replaces it in the generated code. */
 const REFERENCES = new WeakMap<object, string>();
 
 function reference(source: string): Record<string, never> {

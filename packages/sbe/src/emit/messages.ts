@@ -24,7 +24,7 @@ import { blockLengthIn, byVersion, existenceCheck, layoutVersions, writableCheck
 
 const INSPECT = "[Symbol.for('nodejs.util.inspect.custom')](): string";
 
-/** The top-level snippets of a message. */
+/** Emits the top-level declarations of a message. */
 export function emitMessage(message: Message): string[][] {
   const { schema, name } = message;
   const scope: Scope = { schema, name, emptyTail: 'EMPTY_TAIL', outerTail: [], versions: layoutVersions(message) };

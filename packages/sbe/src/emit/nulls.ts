@@ -3,10 +3,7 @@
 import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model/model.ts';
 import { emitOffset, is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 
-/**
- * Describes a field as a sequence of numbers. `at` is an expression for the offset of the element whose number is in
- * the variable `index`.
- */
+/** Treats a field as an array of numbers. The returned `at` is an expression for the offset of element `index`. */
 function elementsOf({ type, offset, length, range }: Field): {
   encoding: Encoding;
   count: number;
@@ -19,7 +16,7 @@ function elementsOf({ type, offset, length, range }: Field): {
   return { encoding, count, at, value: `${range?.nullValue}${is64Bit(encoding) ? 'n' : ''}` };
 }
 
-/** The statement that writes the null value to a field, or to each of its elements. */
+/** Emits the statement that writes the null value to a field, or to each of its elements. */
 export function writeNull(field: Field, { isLittleEndian }: Schema): string {
   if (field.type.kind === 'composite') {
     return `this.${field.name}${field.sinceVersion > 0 ? '?' : ''}.setNull();`;
@@ -50,7 +47,7 @@ function holdsNull(field: Field, { isLittleEndian }: Schema): string {
   return count === 1 ? test : `Array.from({ length: ${count} }).every((_, index) => ${test})`;
 }
 
-/** Statements for the start of a setter: an optional array without elements is written as null values. */
+/** Emits the start of an optional array's setter, which writes null values if the given array is empty. */
 export function nullIfEmpty(field: Field, schema: Schema): string[] {
   return field.absent === '' ? [] : ['if (value.length === 0) {', writeNull(field, schema), 'return;', '}'];
 }

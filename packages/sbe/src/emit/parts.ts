@@ -14,9 +14,9 @@ export interface Scope {
   readonly schema: Schema;
   /** Name of the message or group without a suffix. */
   readonly name: string;
-  /** The name of the generated constant with the bytes that follow the block while all groups and data are empty. */
+  /** The name of the generated constant that holds the encoding of this block's empty groups and data. */
   readonly emptyTail: string;
-  /** The groups and data that follow in the enclosing message or group. `emptyTail` ends with their empty forms. */
+  /** The groups and data that follow this group in the enclosing blocks. `emptyTail` also encodes them as empty. */
   readonly outerTail: readonly Part[];
   /** The versions in which the layout of the whole message changed. */
   readonly versions: readonly number[];
@@ -43,7 +43,7 @@ export function prefixLength(data: Data): number {
   return ENCODING_LENGTH[data.lengthEncoding];
 }
 
-/** Reads the length of the data that starts at `start`. */
+/** Emits an expression that reads the length prefix of the data whose bytes begin at `start`. */
 export function dataLength(data: Data, { isLittleEndian }: Schema, start: string): string {
   // Lengths beyond 2^31 were already rejected, so a u32 length can be read with the signed method.
   const encoding = data.lengthEncoding === 'u32' ? 'i32' : data.lengthEncoding;
@@ -77,7 +77,7 @@ export function returnStart(scope: Scope, block: Block, index: number, change = 
     if (part.sinceVersion <= version) {
       return [...statements, ...result];
     }
-    // A message of an older version does not have this part. The wanted offset is then the end of an earlier part.
+    // Older versions do not have this part, so the generated code falls back to the end of an earlier part.
     statements.push(`if (this.actingVersion >= ${part.sinceVersion}) {`, ...result, '}');
   }
   return [...statements, `return this.offset + this.actingBlockLength${change};`];
@@ -96,7 +96,7 @@ function returnEnd(scope: Scope, part: Part, change: string): string[] {
   return change === '' ? [`return ${end};`] : [`const end = ${end};`, `return end${change};`];
 }
 
-/** The shortest block that has all fields of the sender's version, as an expression. */
+/** Emits an expression for the minimum block length that holds all fields of the sender's version. */
 export function requiredBlockLength(block: Block): string {
   const versions = [...new Set([0, ...block.fields.map((field) => field.sinceVersion)])].sort((a, b) => a - b);
   const ends = versions.map((version) =>
@@ -109,7 +109,7 @@ export function requiredBlockLength(block: Block): string {
   return `${older.join('')}${ends.at(-1)}`;
 }
 
-/** The bytes of the parts in a version while nothing is set: groups without elements, and data of length 0. */
+/** Returns the encoding of empty groups and zero-length data, for a schema version. */
 export function emptyParts(parts: readonly Part[], schema: Schema, version: number): number[] {
   return parts
     .filter(({ sinceVersion }) => sinceVersion <= version)

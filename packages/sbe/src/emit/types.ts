@@ -10,7 +10,7 @@ import { compositeJson } from './json.ts';
 import { isAbsentOrNull, writeNull } from './nulls.ts';
 import { body, getter, joinMembers, withDocComment } from './source-text.ts';
 
-/** An enumeration: its values as an object, and their type. */
+/** Emits an enumeration as an object of its values, and their union type. */
 export function emitEnumeration({ name, doc, values }: Enumeration): string[][] {
   const rows = values.flatMap((row) => withDocComment(row.doc, [`${row.name}: ${row.value},`]));
   return [
@@ -23,7 +23,7 @@ export function emitEnumeration({ name, doc, values }: Enumeration): string[][] 
   ];
 }
 
-/** A set: the bit of each flag, to combine with `|` and to test with `&`. */
+/** Emits an SBE set as an object with the bit mask of each flag. */
 export function emitFlagSet({ name, doc, encoding, bits }: FlagSet): string[][] {
   const suffix = is64Bit(encoding) ? 'n' : '';
   const rows = bits.flatMap((row) => withDocComment(row.doc, [`${row.name}: ${2n ** BigInt(row.bit)}${suffix},`]));
@@ -80,7 +80,7 @@ export function emitComposite(composite: Composite): string[][] {
   ];
 }
 
-/** The table of messages, by which received messages are routed. */
+/** Emits the schema's table of messages, which the router uses. */
 export function emitSchema(schema: Schema, messages: readonly Message[]): string[][] {
   const rows = messages.map(
     ({ name, templateId, sinceVersion }) =>

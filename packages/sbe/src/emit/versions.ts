@@ -27,7 +27,9 @@ interface Variant {
   readonly text: string;
 }
 
-/** The source texts of the earlier versions that differ from the text of the next version, and the current text. */
+/**
+ * Computes source text for each version. Returns the current text, and each earlier text that differs from the next.
+ */
 export function variantsOf(
   versions: readonly number[],
   textIn: (version: number) => string,
@@ -40,7 +42,7 @@ export function variantsOf(
   return { earlier, current: texts.at(-1) ?? '' };
 }
 
-/** Emits an expression that chooses by the version in `variable`. It has no condition if all versions agree. */
+/** Emits a conditional expression on the version in `variable`, or a plain expression if all versions agree. */
 export function byVersion(
   versions: readonly number[],
   expressionIn: (version: number) => string,
@@ -80,7 +82,7 @@ export function writableCheck(message: Message): string {
   return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldest});`;
 }
 
-/** Emits the statement that rejects a received message whose version does not have that message. */
+/** Emits the statement that rejects a received message whose header has a version in which it did not exist yet. */
 export function existenceCheck({ name, schema, sinceVersion }: Message): string[] {
   return sinceVersion === 0 || schema.header.version.constant !== undefined
     ? []

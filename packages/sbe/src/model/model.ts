@@ -107,7 +107,7 @@ export interface NewerValue {
 /** A field that is not on the wire, because it always has the same value. */
 export interface Constant {
   readonly name: string;
-  /** Source text. */
+  /** The value as source text. */
   readonly value: string;
   /** Type as source text. */
   readonly type: string;
@@ -146,7 +146,7 @@ export interface Block {
   readonly constants: readonly Constant[];
   readonly groups: readonly Group[];
   readonly data: readonly Data[];
-  /** Missing in the tables of this repository, whose messages are written only in their current version. */
+  /** Undefined for this repository's internal schemas, whose messages are written only in their current version. */
   readonly history?: BlockHistory;
 }
 
@@ -195,8 +195,8 @@ export interface Schema {
   readonly isLittleEndian: boolean;
   /**
    * Whether the generated messages have `toJSON`, `encode` and `decode`, can write earlier versions, and clear their
-   * unused bytes. This is false for the schemas in this repository's own tables. Their code must stay small, because
-   * every server loads it. Their unused bytes must not be cleared, because some files store other data there.
+   * unused bytes. This is false for this repository's internal schemas. Their code must stay small, because every
+   * server loads it. Their unused bytes must not be cleared, because some files store other data there.
    */
   readonly isForUsers: boolean;
   readonly header: MessageHeader;
@@ -218,7 +218,7 @@ export interface Enumeration extends Named {
   readonly values: readonly { readonly name: string; readonly value: string; readonly doc: string }[];
 }
 
-/** Flags that share a number. */
+/** An SBE set: flags that are stored as the bits of one number. */
 export interface FlagSet extends Named {
   readonly kind: 'sbe-set';
   readonly doc: string;
@@ -226,7 +226,7 @@ export interface FlagSet extends Named {
   readonly bits: readonly { readonly name: string; readonly bit: number; readonly doc: string }[];
 }
 
-/** Several fields as one type. */
+/** An SBE composite: a type that groups several fields. */
 export interface Composite extends Named {
   readonly kind: 'sbe-composite';
   readonly schema: Schema;
@@ -251,7 +251,7 @@ export interface Message extends Block, Named {
   readonly withOffsets: boolean;
 }
 
-/** Everything that gets its own file. */
+/** A definition that is generated into its own file. */
 export type Definition = Enumeration | FlagSet | Composite | Message;
 
 const u16At = (offset: number): HeaderNumber => ({ offset, encoding: 'u16' });

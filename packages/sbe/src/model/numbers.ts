@@ -50,14 +50,14 @@ function readByView(encoding: Encoding, isLittleEndian: boolean, at: string, buf
   return `${buffer}.view.get${VIEW_METHODS[encoding]}(${at}${order})`;
 }
 
-/** Reads a bigint with all 64 bits. */
+/** Emits an expression that reads all 64 bits as a bigint. */
 export function readBigint(encoding: 'i64' | 'u64', isLittleEndian: boolean, at: string): string {
   return encoding === 'i64' && isLittleEndian
     ? `this.buffer.getBigInt64(${at})`
     : `this.buffer.view.get${VIEW_METHODS[encoding]}(${at}${isLittleEndian ? ', true' : ''})`;
 }
 
-/** Writes a number. */
+/** Emits a statement that writes a number. */
 export function writeNumber(
   encoding: Encoding,
   isLittleEndian: boolean,
@@ -74,12 +74,12 @@ export function writeNumber(
     : `${buffer}.view.set${VIEW_METHODS[encoding]}(${at}, ${value}${isLittleEndian ? ', true' : ''});`;
 }
 
-/** Writes a number or a bigint as a 64-bit integer, signed or not. */
+/** Emits a statement that writes a number or a bigint as a 64-bit integer, signed or not. */
 export function writeInt64(isLittleEndian: boolean, at: string, value: string, buffer = 'this.buffer'): string {
   return `putInt64Data(${buffer}, ${at}, ${value}${isLittleEndian ? '' : ', false'});`;
 }
 
-/** The bytes of a small number. */
+/** Encodes a small non-negative number as `length` bytes. */
 export function numberToBytes(value: number, length: number, isLittleEndian: boolean): number[] {
   const bytes = Array.from({ length }, (_, index) => Math.floor(value / 256 ** index) % 256);
   return isLittleEndian ? bytes : bytes.reverse();

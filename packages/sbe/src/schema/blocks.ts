@@ -19,7 +19,7 @@ const ORDER = ['field', 'group', 'data'];
  *
  * @param owner the name of the message or group in the generated code.
  * @param sinceVersion the first schema version that has the message. Every sender has the fields of that version.
- * @param inHeader the number in the header that holds the length of the block.
+ * @param inHeader the header field that holds the block length.
  */
 export function readBlock(
   element: Element,

@@ -31,7 +31,7 @@ export type Warn = (warning: SchemaError) => void;
 
 /** One element of a schema file. */
 export class Element {
-  /** Without its namespace. */
+  /** The tag name without its namespace prefix. */
   readonly tag: string;
   readonly children: readonly Element[];
   /** Text directly inside the element, with its whitespace. */
@@ -149,14 +149,11 @@ function ownText({ children }: XmlElement): string {
   return children.map((child) => (child instanceof XmlText ? child.text : '')).join('');
 }
 
-/**
- * Turns the nodes of one file into elements. Nodes come in the order of the text, so their lines are counted along the
- * way.
- */
+/** Converts the XML nodes of one file to elements. It visits them in document order, and counts lines as it goes. */
 class FileReader {
   readonly #file: SchemaFile;
   readonly #readInclude: ReadInclude;
-  /** This file and those that include it. */
+  /** The paths of this file and of the files that include it, to detect include cycles. */
   readonly #including: readonly string[];
   #position = 0;
   #line = 1;

@@ -11,7 +11,7 @@ export interface ResolvedType {
   readonly length: number;
   readonly doc: string;
   readonly isOptional?: boolean;
-  /** Missing for a composite. */
+  /** The allowed values. Undefined for a composite. */
   readonly range?: Range;
   /** The null value that a <type> declares. As in sbe-tool, it applies only to optional fields. */
   readonly optionalNull?: string | undefined;
@@ -25,9 +25,7 @@ export interface ResolvedType {
   readonly extendedInVersion?: number;
 }
 
-/**
- * What the getter returns if the sender does not have the field, by kind of field. All other kinds return undefined.
- */
+/** The source text of the empty value that a getter returns for an absent field. Other kinds return undefined. */
 const EMPTY: Partial<Record<FieldType['kind'], string>> = { text: "''", bytes: 'new Uint8Array(0)', array: '[]' };
 
 /** Creates a field from its resolved type, and from its name, offset, description and first version. */

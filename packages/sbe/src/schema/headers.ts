@@ -24,7 +24,7 @@ export function headerNumber(
       `Add <type name="${name}" primitiveType="uint16"/>; other integers work, too.`,
     );
   }
-  // The number is read as unsigned, so that a negative value appears as one that is too large.
+  // Read the header field as unsigned, so that a negative value is rejected as too large.
   const encoding = type.encoding.replace('i', 'u') as Encoding;
   return {
     place: { offset, encoding, ...(constant !== undefined && { constant: Number(constant.json) }) },

@@ -62,7 +62,9 @@ export class Types {
     }
   }
 
-  /** Names the top-level types before those inside composites, and resolves all enumerations and sets. */
+  /**
+   * Reserves the names of top-level types, so that they win over nested types, and resolves all enumerations and sets.
+   */
   declare(): void {
     for (const element of this.#byName.values()) {
       if (element.tag === 'composite') {
@@ -81,7 +83,7 @@ export class Types {
     return named;
   }
 
-  /** The type of this name. `user` is the element that refers to it. */
+  /** Resolves a type by its name. `user` is the referring element, which errors point to. */
   named(name: string, user: Element): ResolvedType {
     const element = this.#byName.get(name);
     if (element !== undefined) {
@@ -337,7 +339,7 @@ const RESERVED =
   SbeJson SbeJsonReader SbeJsonValue SbeLayout SbeSchema SCHEMA_ID SCHEMA_VERSION String Symbol
   TEMPLATE_ID Uint8Array WeakMap WeakSet _`.split(/\s+/);
 
-/** The identifiers that the code declares for a name. */
+/** For each kind of definition, the identifiers that the generated code declares for a name. */
 const DECLARED = {
   values: (name: string) => [name],
   flyweight: (name: string) => [`${name}Flyweight`, `${name}Fields`],

@@ -98,8 +98,7 @@ export function declaredNull(element: Element, { encoding }: Primitive, warn: Wa
     return undefined;
   }
   if (encoding === 'char' && text === '0') {
-    // In the schemas of the CME exchange, "0" means the byte 0. sbe-tool reads it as the digit (its issues 917 and
-    // 958).
+    // Schemas of the CME exchange use "0" for the byte 0, but sbe-tool reads it as the digit (its issues 917 and 958).
     warn(
       element.error(
         'has nullValue="0", which is taken as the byte 0; sbe-tool takes it as the digit',

@@ -20,10 +20,10 @@ export interface PositionedField {
 }
 
 /**
- * Lays the fields out again for each earlier version, without those that came later. A schema does not record the
- * earlier values of a `blockLength` attribute, so the attribute counts for all versions.
+ * Computes the block's layout in each earlier schema version, by leaving out the fields that were added later. A schema
+ * does not record earlier values of a `blockLength` attribute, so that attribute applies to all versions.
  *
- * @param inHeader the number in the header that holds the length of the block.
+ * @param inHeader the header field that holds the block length.
  */
 export function historyOf(
   block: Element,

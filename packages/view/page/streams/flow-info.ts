@@ -24,7 +24,7 @@ const STATE_LABELS: Readonly<Record<string, string>> = {
   GAP_OPEN: 'stuck at a gap',
   LOSS: 'losing packets',
 };
-/** The colours of a stream's state that are problems, the least urgent first. */
+/** The state colours that indicate a problem, least urgent first. */
 const PROBLEM_COLORS = ['warning', 'critical'];
 
 export function stateOf({ findingByFlow }: ViewModel, { key, source }: Flow): { tone: string; word: string } {
@@ -51,9 +51,9 @@ export function titleOf(flow: Flow): string {
 }
 
 /**
- * Returns the streams that match the filter. The user's streams come first, because one member that is down gives many
- * of the cluster's streams a problem. Within each group, problems come first, and then the most traffic. Rates are
- * rounded to a power of two, because exact rates would shuffle the rows every second.
+ * Returns the streams that match the filter, sorted for display. Application streams precede cluster streams, because
+ * one failed member causes problems on many cluster streams. Within each group, streams are sorted by problems, then by
+ * traffic. Rates are rounded to a power of two, so that the rows do not reorder every second.
  */
 export function rankedFlows(model: ViewModel, filter: string): Flow[] {
   const words = filter.toLowerCase().split(' ').filter(Boolean);
@@ -85,10 +85,7 @@ function searchText(flow: Flow): string {
     .toLowerCase();
 }
 
-/**
- * The least advanced position of each stage. Undefined for a stage that the stream does not have, or that is on an
- * unknown machine.
- */
+/** Returns the lowest position at each stage of a stream. A stage is undefined if it is absent or not observed. */
 export function stagesOf({ publication, images, readers }: Flow) {
   const least = (values: number[]) => (values.length === 0 ? undefined : values.reduce((a, b) => Math.min(a, b)));
   return {

@@ -90,10 +90,7 @@ function link(column: Map<string, ProcessNode>, identity: Identity, added: Link)
   column.set(identity.key, program);
 }
 
-/**
- * If there are too many processes, merges the surplus into one box. Subscribers with problems are the first to keep
- * their own boxes.
- */
+/** If there are too many processes, merges the surplus into one box. Those with problems are merged last. */
 function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
   if (processes.length <= MAX_PROCESSES) {
     return processes;

@@ -102,7 +102,7 @@ export function Streams({
   );
 }
 
-/** A position, and its distance from the previous stage. */
+/** Shows a stream's position at one stage, and how far it lags behind the previous stage. */
 function Stage({ flow, stage }: { flow: Flow; stage: 'sent' | 'received' | 'consumed' }) {
   const stages = stagesOf(flow);
   const position = stages[stage];

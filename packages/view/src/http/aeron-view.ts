@@ -68,7 +68,7 @@ export class AeronView implements AsyncDisposable {
     const logger = new ComponentLogger('view', target);
     const remotes = connect.map((target, index) => new RemoteView(`r${index}`, target));
     const monitor = new Monitor(platform, new MachineObserver(platform, directories), remotes);
-    // By default the library would replace Request and Response for the whole process.
+    // Keep Hono from replacing the global Request and Response classes of the process.
     const server = createServer(
       getRequestListener(createRoutes(monitor, token, logger).fetch, { overrideGlobalObjects: false }),
     );

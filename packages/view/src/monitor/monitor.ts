@@ -21,7 +21,7 @@ import type { RemoteView } from './remote-view.ts';
 /** A sample is reused for this long. Each page polls once a second, so several pages share one sample. */
 const SAMPLE_TTL_MS = 800;
 const WATCHED_MS = 5000;
-/** While no page is watching, the monitor idles 300 times as long as a sample takes, within these limits. */
+/** Without an open page, the delay between samples is 300 times the duration of a sample, within these limits. */
 const IDLE_BACKOFF = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
 type MonitorPlatform = Pick<Platform, 'clock' | 'scheduler'>;
@@ -58,7 +58,7 @@ export class Monitor {
     return this.#local;
   }
 
-  /** @param flowKeys the streams whose plots are requested. */
+  /** Returns the current snapshot. @param flowKeys the streams whose plots to include. */
   snapshot(flowKeys: readonly string[] | 'all'): Snapshot {
     this.#watchedMs = this.#nowMs();
     this.refresh();
@@ -82,7 +82,7 @@ export class Monitor {
       return;
     }
     this.#local = this.#observer.sample();
-    this.#timeMs = Math.max(this.#platform.clock.epochMs(), this.#timeMs + 1); // plots need times in order
+    this.#timeMs = Math.max(this.#platform.clock.epochMs(), this.#timeMs + 1); // plots need strictly increasing times
     const drivers = this.#drivers();
     if (Number.isFinite(this.#sampledMs)) {
       this.#timeSeries.add(this.#timeMs, measure(drivers)); // the first sample has no rates
@@ -104,8 +104,7 @@ export class Monitor {
 
   #rest(costMs: number): void {
     const { scheduler } = this.#platform;
-    // Use the cheaper of the last two samples. A single slow sample says little, because the process may have waited
-    // for a core.
+    // Use the shorter of the last two sample durations, because one sample may have been slowed by waiting for a CPU.
     const idleDelayMs = Math.min(costMs, this.#lastCostMs) * IDLE_BACKOFF.factor;
     this.#lastCostMs = costMs;
     this.#cancelTimer();
@@ -134,7 +133,7 @@ const SERIES_MAX = 12_000;
 
 interface Row {
   readonly timeMs: number;
-  /** By column. NaN where a series has no value. */
+  /** The value of each series, indexed by its column. NaN where a series has no value. */
   readonly values: Float32Array;
 }
 
@@ -226,8 +225,8 @@ export class TimeSeries {
 
 const SPANS_MAX = 5000;
 /**
- * If a member changed between two samples that are this far apart, the timeline shows a blank, because the time of the
- * change is unknown. Samples are that rare only while no page is open.
+ * If a member's phase changed between samples that are further apart than this, the timeline shows a gap, because the
+ * time of the change is unknown. Samples are that rare only while no page is open.
  */
 const UNOBSERVED_MS = 10_000;
 

@@ -7,7 +7,7 @@ import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
 /** A bounded number. The range is wide enough for the rate of any int64, and narrow enough that sums stay finite. */
 const number = v.pipe(v.number(), v.minValue(-1e24), v.maxValue(1e24));
 const maybeNumber = v.nullable(number);
-/** Within the range of `Date`. */
+/** A timestamp in epoch ms, within the range of `Date`. */
 const timeMs = v.pipe(v.number(), v.minValue(0), v.maxValue(1e14));
 const text = v.pipe(
   v.string(),
@@ -141,12 +141,12 @@ const snapshot = v.object({
   ),
 });
 
-/** @throws Error that names the first invalid field. */
+/** Parses and validates the drivers that another view sent. @throws Error that names the first invalid field. */
 export function parseSnapshot(json: string): Snapshot {
   return parse(snapshot, json);
 }
 
-/** @throws Error that names the first invalid field. */
+/** Parses and validates the drivers that another view sent. @throws Error that names the first invalid field. */
 export function parseDrivers(json: string): DriverState[] {
   return parse(drivers, json);
 }

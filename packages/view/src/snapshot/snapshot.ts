@@ -9,7 +9,7 @@ import {
 
 export const SNAPSHOT_FORMAT = 'aeron-view/1';
 
-/** The two ranges of the plots. */
+/** The two selectable time ranges of the plots: five minutes and one hour. */
 export const MINUTES_MS = 300_000;
 export const HOUR_MS = 3_600_000;
 
@@ -55,8 +55,8 @@ export function phaseOf({ status }: DriverState, { moduleState, electionState, r
 /**
  * The ids of the members that are down, including those that left no files on any machine of this view.
  *
- * A leader knows which members exist and which are reachable. Without such a leader, a member counts as down if it ran
- * within the timeline, and does not run now.
+ * If a leader is visible, these are its unreachable followers. Otherwise they are the members that appear in the
+ * timeline. Members that are running now are excluded.
  *
  * @param cluster undefined if all its members are gone.
  * @param spans the timeline of that cluster.
