@@ -25,7 +25,7 @@ const MAX_COUNT = 2 ** 31 - 1;
 /**
  * Emits the top-level snippets of a group: first those of its nested groups, then its own.
  *
- * @param around the scope of the message or group that contains this group.
+ * @param outer the scope of the message or group that contains this group.
  * @param index the position of the group among the groups of `block`, which contains it.
  */
 export function emitGroup(around: Scope, block: Block, group: Group, index: number): string[][] {

@@ -66,7 +66,7 @@ export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
  * Emits statements that return the start offset of the part at `index`. Data starts with its length, and a group with
  * its header. An index after the last part gives the end of the whole block.
  *
- * @param change source text that is added to the result, such as ` + 4`.
+ * @param addend source text that is added to the result, such as ` + 4`.
  */
 export function returnStart(scope: Scope, block: Block, index: number, change = ''): string[] {
   const parts = partsOf(block);

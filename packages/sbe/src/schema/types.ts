@@ -83,7 +83,7 @@ export class Types {
     return named;
   }
 
-  /** Resolves a type by its name. `user` is the referring element, which errors point to. */
+  /** Resolves a type by its name. `referrer` is the referring element, which errors point to. */
   named(name: string, user: Element): ResolvedType {
     const element = this.#byName.get(name);
     if (element !== undefined) {
