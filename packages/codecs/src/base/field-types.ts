@@ -28,7 +28,7 @@ export type FieldTypes = Readonly<Record<string, FieldType>>;
 /**
  * Checks each field of a request.
  *
- * @param ownNames the fields that the client fills in, and that are therefore skipped.
+ * @param skippedNames the fields that the client fills in, and that are therefore skipped.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkFields(types: FieldTypes, fields: object, ownNames: readonly string[] = []): void {

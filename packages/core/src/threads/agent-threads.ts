@@ -47,7 +47,7 @@ export class AgentThreads {
   /**
    * Starts the threads, and resolves when all agents run.
    *
-   * @param plans one entry for each thread, in the order in which the threads are to be closed.
+   * @param specs one entry for each thread, in the order in which the threads are to be closed.
    * @param onError receives the errors of the agents.
    * @param logger receives the log messages of the agents.
    * @throws Error of the first agent that failed to start. In that case the threads are closed.

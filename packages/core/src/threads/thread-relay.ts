@@ -21,7 +21,7 @@ export class RelayedThreads implements Threads {
   readonly #request: (request: ThreadRequest) => void;
   readonly #threads: RelayedThread[] = [];
 
-  /** @param own the threads API of the server's own thread. It is used to park that thread. */
+  /** @param localThreads the threads API of the server's own thread. It is used to park that thread. */
   constructor(own: Threads, request: (request: ThreadRequest) => void) {
     this.mayBlock = own.mayBlock;
     this.#own = own;

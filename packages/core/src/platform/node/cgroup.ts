@@ -35,7 +35,7 @@ export function cgroupMemory(): CgroupMemory | undefined {
 /**
  * Finds the lowest limit among the process's cgroup and those above it. A container sees its own cgroup at the root.
  *
- * @param textOf returns the content of a file, or an empty string if it can't be read.
+ * @param readFile returns the content of a file, or an empty string if it can't be read.
  * @returns a function that reads the current values, because a limit can change while the process runs.
  */
 export function cgroupReader(textOf: (path: string) => string, machineBytes: number): CgroupReader {
