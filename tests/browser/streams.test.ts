@@ -107,7 +107,7 @@ describe.each(drivers)('with the driver %s', (kind) => {
       await viewer.sees(/trader .* on london/);
       await viewer.page.getByRole('button', { name: 'Stream 20 · quotes', exact: true }).click();
       await viewer.sees(/Stream 20 is losing packets/);
-      await viewer.sees(/NAKs [1-9][\d,]* Went missing [1-9]/);
+      await viewer.sees(/NAKs [1-9][\d,]* Detected loss [1-9]/);
       await viewer.screenshot(`${kind}-loss`, 6000);
     } finally {
       await farTraffic.close();

@@ -70,7 +70,7 @@ export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: F
             'Send window left': sender && formatBytes(Math.max(0, sender.limit - sender.sent.value)),
             'Flow control stops': sender?.backPressure.value,
             NAKs: publication?.sender === null ? undefined : source.naks.value,
-            'Went missing':
+            'Detected loss':
               images.length === 0
                 ? undefined
                 : formatBytes(images.reduce((sum, image) => sum + image.lostBytes.value, 0)),
@@ -87,7 +87,7 @@ function stepsOf(flow: Flow, problemColor: string) {
   const step = (name: string, who: string, value: number | undefined, tone = 'accent') =>
     value === undefined ? [] : [{ name, who, value, tone }];
   return [
-    ...step('Limit', 'where offers stop', publication?.limit, 'idle'),
+    ...step('Limit', 'publisher limit', publication?.limit, 'idle'),
     ...step('Published', publication ? `by ${describeClient(publication.client)}` : '', publication?.position.value),
     ...step('Sent', 'to the network', publication?.sender?.sent.value),
     ...images.flatMap(({ position, highWaterMark }) =>
