@@ -2,6 +2,7 @@
 /** Old code never replays log entries that were applied with a feature flag that it does not know. */
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { runTool } from './operator/machine.ts';
 
 const ACCEPT = 'aeron.cluster.accept.snapshot.version';
 const PATH = '/data/cluster/min-reader-version-0.dat';
@@ -174,6 +175,26 @@ it('rejects the rollback if the feature flag was turned on again, unless the ope
     expect(lines.filter((line) => line.includes('[SNAPSHOT_VERSION_OVERRIDDEN]'))).toHaveLength(1);
   });
 });
+
+it.each([
+  ['off', ['on', 'add', 'off']],
+  ['on', ['on', 'add']],
+])('only the snapshot decides after a new log is seeded from it, with the feature flag %s', (flag, texts) =>
+  simulate({ ...options, nodes: 1, checksDeterminism: false, observesServices: false }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    await send(await cluster.connect(), ...texts);
+    await cluster.shutdown();
+    expect(await runTool(cluster, 'node0', ['/data/cluster', 'reconfigure'])).toMatchObject({ isDone: true });
+    restartAll(cluster, older);
+    await cluster.until(() => node.isReady || !node.isRunning);
+    if (flag === 'on') {
+      expect(node.failure?.message).toContain('the snapshot requires a newer version');
+      restartAll(cluster, newer);
+    }
+    expect(node.failure).toBeUndefined();
+    expect(await send(await cluster.connect(), 'get')).toBe(10);
+  }),
+);
 
 it('does not respond if the record cannot be written', () =>
   simulate({ ...options, nodes: 1 }, async (cluster) => {

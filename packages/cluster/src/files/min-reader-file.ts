@@ -74,6 +74,16 @@ export class MinReaderFile {
   }
 }
 
+/**
+ * Deletes the records of all services. Call it when the log restarts at 0, which invalidates their positions. It does
+ * not sync, because a record that survives a power failure only rejects an older version, and loses no data.
+ */
+export function deleteMinReaderFiles(files: Files, directory: string): void {
+  for (const name of files.list(directory).filter((each) => FORMATS.minReader.fileName.test(each))) {
+    files.deleteFile(`${directory}/${name}`);
+  }
+}
+
 /** Whether `rise` makes `other` redundant: it rejects every start that `other` rejects. */
 function covers(rise: VersionRise, other: VersionRise): boolean {
   return rise.minReaderVersion >= other.minReaderVersion && rise.logPosition >= other.logPosition;

@@ -10,6 +10,7 @@ import {
 import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile, withFields } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
+import { RECORDING_LOG_NAME } from '../files/recording-log.ts';
 import { type ClusterToolContext, limitMs, waitFor } from './tool-context.ts';
 
 /** A running node updates the time in its mark file each second. */
@@ -75,6 +76,18 @@ export function readServiceMarks(call: ClusterToolContext, module: Mark | undefi
     .list(directory)
     .flatMap((name) => /^cluster-mark-service-(\d+)\.(?:dat|lnk)$/.exec(name)?.[1] ?? []);
   return [...new Set(ids)].map((id) => readMark(call, markPath({ ...call, directory }, 'CONTAINER', Number(id))));
+}
+
+/**
+ * Returns the services' directory from the mark file, unless that is another cluster directory. In that case the tool
+ * runs on a copy, and must not modify the original.
+ */
+export async function servicesDirectory(call: ClusterToolContext): Promise<string> {
+  const { files } = call.platform;
+  const named = (await awaitMark(call)) ? readMark(call).header.servicesClusterDir : '';
+  const isSeparate =
+    named !== '' && files.kind(named) === 'directory' && files.kind(`${named}/${RECORDING_LOG_NAME}`) === 'none';
+  return isSeparate ? named : call.directory;
 }
 
 /** Whether no node uses the directory. */

@@ -27,7 +27,7 @@ import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
 import { repairBlocks } from '../recordings/repair-blocks.ts';
 import { readStoredSnapshot } from '../recordings/snapshot-format.ts';
-import { awaitMark, readMark } from './mark-files.ts';
+import { servicesDirectory } from './mark-files.ts';
 import { recordingsOf } from './stored-log.ts';
 import { type ClusterToolContext, fail, fieldsText, runDiskTask } from './tool-context.ts';
 
@@ -154,16 +154,4 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
     }
     return listed;
   });
-}
-
-/**
- * Returns the services' directory from the mark file, unless that is another cluster directory. In that case the tool
- * runs on a copy, and must not modify the original.
- */
-async function servicesDirectory(call: ClusterToolContext): Promise<string> {
-  const { files } = call.platform;
-  const named = (await awaitMark(call)) ? readMark(call).header.servicesClusterDir : '';
-  const isSeparate =
-    named !== '' && files.kind(named) === 'directory' && files.kind(`${named}/${RECORDING_LOG_NAME}`) === 'none';
-  return isSeparate ? named : call.directory;
 }

@@ -24,7 +24,7 @@ export interface ToolResult {
 
 /** @param killAfterMs kills the tool as kill -9 does. */
 export async function runTool(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'world' | 'note' | 'until' | 'nowMs'>,
   host: string,
   [directory = '', command = '', ...args]: readonly string[],
   killAfterMs = 40_000,
