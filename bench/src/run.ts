@@ -10,7 +10,7 @@ import { missingPeer, type PeerName, runPeer } from './contenders/peers.ts';
 import type { Values } from './contenders/program.ts';
 import type { Samples } from './report/samples.ts';
 import type { Scale } from './workloads/scale.ts';
-import { createStage } from './workloads/stage.ts';
+import { createFixture } from './workloads/stage.ts';
 import type { Variant, Workload } from './workloads/workload.ts';
 
 export interface RunPlan {
@@ -54,11 +54,11 @@ export async function runAll({ workloads, scale, java, withPeers }: RunPlan, sam
       for (const { name, properties, ourProgram } of variantsOf(workload)) {
         const contender = ourProgram === undefined ? ours : java && withOurProgram(java, ourProgram);
         if (contender !== undefined) {
-          await note(columnOf(OURS, name), () => workload.run(createStage(contender, scale, properties)));
+          await note(columnOf(OURS, name), () => workload.run(createFixture(contender, scale, properties)));
         }
       }
       if (java !== undefined && !workload.isOursOnly) {
-        await note(java.name, () => workload.run(createStage(java, scale, {})));
+        await note(java.name, () => workload.run(createFixture(java, scale, {})));
       }
       for (const run of withPeers ? (workload.peers ?? []) : []) {
         const reason = missing.has(run.peer) ? 'known' : missingPeer(run.peer);

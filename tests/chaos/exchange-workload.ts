@@ -23,7 +23,7 @@ const DEPOSITS = { [CASH]: 1e12, ACME: 1e9 };
 const CONCURRENT_ORDERS = 50;
 const CALL_TIMEOUT_MS = 4000;
 const FINAL_TIMEOUT_MS = 180_000;
-const PATIENT = { timeoutMs: FINAL_TIMEOUT_MS };
+const LONG_TIMEOUT = { timeoutMs: FINAL_TIMEOUT_MS };
 
 type Exchange = ClientOf<typeof v2>;
 
@@ -98,13 +98,17 @@ export class ExchangeWorkload implements Workload {
   async verify(): Promise<void> {
     const operator = this.#as('operator');
     await until(() => this.#absenceCount > 0, 'events on the disk', FINAL_TIMEOUT_MS);
-    await until(async () => (await operator.status(PATIENT)).version === 2, 'version 2', FINAL_TIMEOUT_MS);
+    await until(async () => (await operator.status(LONG_TIMEOUT)).version === 2, 'version 2', FINAL_TIMEOUT_MS);
     this.#isStopping = true;
     await Promise.all(this.#loops);
-    await until(async () => (await operator.book('ACME', PATIENT)).levels.length === 0, 'expiry', FINAL_TIMEOUT_MS);
+    await until(
+      async () => (await operator.book('ACME', LONG_TIMEOUT)).levels.length === 0,
+      'expiry',
+      FINAL_TIMEOUT_MS,
+    );
     for (const [asset, amount] of Object.entries(DEPOSITS)) {
       const balances = await Promise.all(
-        ACCOUNTS.map((account) => this.#as(account).balance({ account, asset }, PATIENT)),
+        ACCOUNTS.map((account) => this.#as(account).balance({ account, asset }, LONG_TIMEOUT)),
       );
       assert.equal(sum(balances), amount * ACCOUNTS.length, `the total of ${asset}`);
     }

@@ -36,7 +36,7 @@ export interface FaultContext {
   readonly linger: () => Promise<void>;
 }
 
-type Fault = (scene: FaultContext) => unknown;
+type Fault = (fixture: FaultContext) => unknown;
 
 /** These last until the end of the round, so they overlap with another fault. */
 export const NETWORK_FAULTS: Readonly<Record<string, Fault>> = {
@@ -83,16 +83,16 @@ export const MACHINE_FAULTS: Readonly<Record<string, Fault>> = {
     await victim.stop();
     rmSync(victim.dataDirectory, { recursive: true });
   },
-  flipBit: (scene) => corrupt(scene, flipBit),
-  cutFile: (scene) => corrupt(scene, (path, offset) => truncateSync(path, scene.random.pick([0, offset]))),
-  deleteFile: (scene) => corrupt(scene, (path) => rmSync(path)),
-  olderCopy: async (scene) => {
-    const copy = `${scene.victim.disk}.older`;
-    await corrupt(scene, async (path) => {
+  flipBit: (fixture) => corrupt(fixture, flipBit),
+  cutFile: (fixture) => corrupt(fixture, (path, offset) => truncateSync(path, fixture.random.pick([0, offset]))),
+  deleteFile: (fixture) => corrupt(fixture, (path) => rmSync(path)),
+  olderCopy: async (fixture) => {
+    const copy = `${fixture.victim.disk}.older`;
+    await corrupt(fixture, async (path) => {
       shell(`cp --sparse=always ${path} ${copy}`);
-      scene.victim.start();
-      await scene.linger();
-      await scene.victim.stop();
+      fixture.victim.start();
+      await fixture.linger();
+      await fixture.victim.stop();
       if (existsSync(path)) {
         shell(`cp --sparse=always ${copy} ${path}`);
       }

@@ -142,11 +142,11 @@ function faultContext(machines: readonly ChaosMachine[], leader: ChaosMachine, r
   return { machines, leader, victim, others, random, linger: () => delay(random.nextBetween(100, 7000)) };
 }
 
-async function strike(faults: typeof MACHINE_FAULTS, names: readonly string[], scene: FaultContext): Promise<void> {
-  const name = scene.random.pick(names);
-  console.log(timed(`${name}: victim=${scene.victim.name} leader=${scene.leader.name}`));
-  await faults[name]?.(scene);
-  await scene.linger();
+async function strike(faults: typeof MACHINE_FAULTS, names: readonly string[], fixture: FaultContext): Promise<void> {
+  const name = fixture.random.pick(names);
+  console.log(timed(`${name}: victim=${fixture.victim.name} leader=${fixture.leader.name}`));
+  await faults[name]?.(fixture);
+  await fixture.linger();
 }
 
 /** Ends all faults. @returns the leader. @throws Error unless all members are ready and serve within the limit. */

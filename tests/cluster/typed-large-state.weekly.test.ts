@@ -19,7 +19,7 @@ useShippedTimeouts();
 const ROOT = join(__dirname, '..', '..');
 const MEMBER = join(__dirname, 'programs', 'large-member.mjs');
 const LIMIT_MS = 600_000;
-const PATIENT = { timeoutMs: LIMIT_MS };
+const LONG_TIMEOUT = { timeoutMs: LIMIT_MS };
 const ORDER_COUNT = 1_000_000;
 const MAX_RESIDENT_MIB = 500;
 /** The size of the semi-space is the default of Node 20. */
@@ -87,11 +87,11 @@ itUnless(NOT_LINUX)(
       await using exchange = await newClient();
       await inParallel(accounts.length, async (index) => {
         const account = accounts[index] as string;
-        await exchange.open({ account, traders: ['operator'] }, PATIENT);
-        await exchange.deposit({ account, asset: CASH, amount: 1e9 }, PATIENT);
-        await exchange.deposit({ account, asset: 'ACME', amount: 1e9 }, PATIENT);
+        await exchange.open({ account, traders: ['operator'] }, LONG_TIMEOUT);
+        await exchange.deposit({ account, asset: CASH, amount: 1e9 }, LONG_TIMEOUT);
+        await exchange.deposit({ account, asset: 'ACME', amount: 1e9 }, LONG_TIMEOUT);
       });
-      await inParallel(ORDER_COUNT, (index) => exchange.place(orderOf(index + 1), PATIENT));
+      await inParallel(ORDER_COUNT, (index) => exchange.place(orderOf(index + 1), LONG_TIMEOUT));
     }
     await nodes.until(() => snapshot(nodes.directory(0)), 'a snapshot', LIMIT_MS);
     const filledMiB = peakMiB(first);
@@ -99,13 +99,13 @@ itUnless(NOT_LINUX)(
 
     const second = startMember();
     await using exchange = await newClient();
-    expect(await exchange.orders({ account: 'account-0', side: 'bids' }, PATIENT)).toHaveLength(500);
+    expect(await exchange.orders({ account: 'account-0', side: 'bids' }, LONG_TIMEOUT)).toHaveLength(500);
     const restartedMiB = peakMiB(second);
     // Each order that is replaced leaves garbage in the old generation.
     await inParallel(ORDER_COUNT / 4, async (index) => {
       const order = orderOf(index + 1);
-      await exchange.cancel({ side: order.side, id: index + 1 }, PATIENT);
-      await exchange.place(order, PATIENT);
+      await exchange.cancel({ side: order.side, id: index + 1 }, LONG_TIMEOUT);
+      await exchange.place(order, LONG_TIMEOUT);
     });
     const peaks = { filledMiB, restartedMiB, tradedMiB: peakMiB(second) };
     console.log(peaks);

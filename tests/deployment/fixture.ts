@@ -35,18 +35,18 @@ export class DeploymentFixture {
   }
 
   /** Runs `use` with a new server and subscriber, and stops all processes afterwards. */
-  static async run(use: (scene: DeploymentFixture) => Promise<void>): Promise<void> {
-    const scene = new DeploymentFixture(await freeAddress(), `aeron:udp?endpoint=127.0.0.1:${await freePort()}`);
+  static async run(use: (fixture: DeploymentFixture) => Promise<void>): Promise<void> {
+    const fixture = new DeploymentFixture(await freeAddress(), `aeron:udp?endpoint=127.0.0.1:${await freePort()}`);
     try {
-      await printed(scene.#peer, /^ready$/m);
-      await use(scene);
+      await printed(fixture.#peer, /^ready$/m);
+      await use(fixture);
     } finally {
-      for (const child of scene.#children.filter(({ isRunning }) => isRunning)) {
+      for (const child of fixture.#children.filter(({ isRunning }) => isRunning)) {
         process.kill(-child.pid, 'SIGKILL');
       }
-      scene.#peer.signal('SIGTERM');
-      await Promise.all([scene.#peer, ...scene.#children].map(({ ended }) => ended));
-      rmSync(scene.#directory, { recursive: true, force: true });
+      fixture.#peer.signal('SIGTERM');
+      await Promise.all([fixture.#peer, ...fixture.#children].map(({ ended }) => ended));
+      rmSync(fixture.#directory, { recursive: true, force: true });
     }
   }
 

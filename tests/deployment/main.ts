@@ -52,44 +52,44 @@ const environment = {
   YARN_NPM_REGISTRY_SERVER: execFileSync('npm', ['config', 'get', 'registry'], { encoding: 'utf8' }).trim(),
 };
 
-const TRIALS: Readonly<Record<string, (scene: DeploymentFixture) => Promise<void>>> = {
+const TRIALS: Readonly<Record<string, (fixture: DeploymentFixture) => Promise<void>>> = {
   yarn: tryYarn,
   pnpm: tryPnpm,
   nest: tryNest,
   ...Object.fromEntries(
     BUNDLERS.flatMap((bundler) => [
-      [`next-dev-${bundler}`, (scene: DeploymentFixture) => tryNextDev(scene, bundler)],
-      [`next-npm-${bundler}`, (scene: DeploymentFixture) => tryNextBuild(scene, 'npm', bundler, false)],
-      [`next-npm-${bundler}-external`, (scene: DeploymentFixture) => tryNextBuild(scene, 'npm', bundler, true)],
-      [`next-pnpm-${bundler}`, (scene: DeploymentFixture) => tryNextBuild(scene, 'pnpm', bundler, false)],
-      [`next-pnpm-${bundler}-external`, (scene: DeploymentFixture) => tryNextBuild(scene, 'pnpm', bundler, true)],
+      [`next-dev-${bundler}`, (fixture: DeploymentFixture) => tryNextDev(fixture, bundler)],
+      [`next-npm-${bundler}`, (fixture: DeploymentFixture) => tryNextBuild(fixture, 'npm', bundler, false)],
+      [`next-npm-${bundler}-external`, (fixture: DeploymentFixture) => tryNextBuild(fixture, 'npm', bundler, true)],
+      [`next-pnpm-${bundler}`, (fixture: DeploymentFixture) => tryNextBuild(fixture, 'pnpm', bundler, false)],
+      [`next-pnpm-${bundler}-external`, (fixture: DeploymentFixture) => tryNextBuild(fixture, 'pnpm', bundler, true)],
     ]),
   ),
 };
 
-async function tryYarn(scene: DeploymentFixture): Promise<void> {
+async function tryYarn(fixture: DeploymentFixture): Promise<void> {
   const project = install('yarn', 'yarn', []);
   assert(existsSync(join(project, '.pnp.cjs')) && !existsSync(join(project, 'node_modules')), "Plug'n'Play is off");
   assert.match(shell(project, commandOf('yarn')), /\d+\.\d+\.\d+/);
-  await tryPrograms(scene, { directory: project, launcher: [join(managers, '.bin', 'yarn'), 'node'], environment });
+  await tryPrograms(fixture, { directory: project, launcher: [join(managers, '.bin', 'yarn'), 'node'], environment });
 }
 
-async function tryPnpm(scene: DeploymentFixture): Promise<void> {
+async function tryPnpm(fixture: DeploymentFixture): Promise<void> {
   const project = install('pnpm', 'pnpm', [NFT]);
   assert.match(shell(project, commandOf('pnpm')), /\d+\.\d+\.\d+/);
-  await tryPrograms(scene, { directory: project });
+  await tryPrograms(fixture, { directory: project });
   writeGuide(project, 'nft');
   shell(project, `${commandOf('nft')} use-everything.mjs`);
-  await shipped(project, 'out', (place) => scene.checkEverything(place));
+  await shipped(project, 'out', (place) => fixture.checkEverything(place));
 }
 
-async function tryPrograms(scene: DeploymentFixture, place: Place): Promise<void> {
-  await scene.checkEverything(place);
-  await scene.checkSender(place);
-  await scene.checkProducerAndConsumer(place);
+async function tryPrograms(fixture: DeploymentFixture, place: Place): Promise<void> {
+  await fixture.checkEverything(place);
+  await fixture.checkSender(place);
+  await fixture.checkProducerAndConsumer(place);
 }
 
-async function tryNest(scene: DeploymentFixture): Promise<void> {
+async function tryNest(fixture: DeploymentFixture): Promise<void> {
   const project = install('nest', 'npm', NEST);
   const compilerOptions = {
     module: 'nodenext',
@@ -103,12 +103,12 @@ async function tryNest(scene: DeploymentFixture): Promise<void> {
   };
   writeFile(project, 'tsconfig.json', JSON.stringify({ compilerOptions, include: ['src'] }));
   shell(project, 'npx --no-install tsc');
-  const start = () => serve(scene, { directory: project }, /successfully started/, 'dist/main.js');
+  const start = () => serve(fixture, { directory: project }, /successfully started/, 'dist/main.js');
   const first = await start();
   const ids = await callUntilTerminated(first.server, (id) => post(`${first.url}/orders/${id}`));
   assert.equal((await first.server.ended).stderr, '');
   const orders = ids.map((id) => `order ${id}`);
-  await scene.arrived('stored', orders);
+  await fixture.arrived('stored', orders);
   // The second run bills what the first has left, and nothing twice.
   const second = await start();
   const billed = () => [first, second].flatMap(({ server }) => linesAfter('billed', server));
@@ -118,7 +118,7 @@ async function tryNest(scene: DeploymentFixture): Promise<void> {
 }
 
 async function tryNextBuild(
-  scene: DeploymentFixture,
+  fixture: DeploymentFixture,
   manager: Manager,
   bundler: Bundler,
   isExternal: boolean,
@@ -130,20 +130,20 @@ async function tryNextBuild(
   assert.doesNotMatch(shell(project, `${commandOf('next')} ${flagsOf(bundler)} 2>&1`), /warning|critical/i);
   const hasNoLinks = manager === 'pnpm' && bundler === 'turbopack';
   const outcome = hasNoLinks ? (isExternal ? 'slowChecksums' : 'noThreads') : 'complete';
-  await shipped(project, '.next/standalone', (place) => tryNextServer(scene, place, outcome, 'server.js'));
+  await shipped(project, '.next/standalone', (place) => tryNextServer(fixture, place, outcome, 'server.js'));
   if (manager === 'npm') {
-    await tryNextServer(scene, { directory: project, environment }, 'complete', NEXT_PROGRAM, 'start');
+    await tryNextServer(fixture, { directory: project, environment }, 'complete', NEXT_PROGRAM, 'start');
   }
 }
 
 async function tryNextServer(
-  scene: DeploymentFixture,
+  fixture: DeploymentFixture,
   place: Place,
   outcome: Outcome,
   ...words: string[]
 ): Promise<void> {
-  const { server, url } = await serve(scene, place, /Ready/, ...words);
-  assert.match(await post(`${url}/everything`, JSON.stringify(await scene.everything())), OUTCOMES[outcome]);
+  const { server, url } = await serve(fixture, place, /Ready/, ...words);
+  assert.match(await post(`${url}/everything`, JSON.stringify(await fixture.everything())), OUTCOMES[outcome]);
   const isPrice = (id: number): boolean => id % 2 === 0;
   const textOf = (id: number): string => `${server.pid}-${id}`;
   const ids = await callUntilTerminated(server, (id) =>
@@ -151,11 +151,11 @@ async function tryNextServer(
   );
   assert.doesNotMatch(server.stderr, /Error/);
   assert.equal(server.stderr.includes('runs in this event loop'), outcome === 'noThreads', server.stderr);
-  await scene.arrived('received', ids.filter(isPrice).map(textOf));
-  await scene.arrived('stored', ids.filter((id) => !isPrice(id)).map(textOf));
+  await fixture.arrived('received', ids.filter(isPrice).map(textOf));
+  await fixture.arrived('stored', ids.filter((id) => !isPrice(id)).map(textOf));
 }
 
-async function tryNextDev(scene: DeploymentFixture, bundler: Bundler): Promise<void> {
+async function tryNextDev(fixture: DeploymentFixture, bundler: Bundler): Promise<void> {
   const project = nextProject('npm');
   // Without externals, a reload can evaluate our packages again, too.
   writeFile(project, 'next.config.mjs', 'export default {};');
@@ -174,7 +174,7 @@ async function tryNextDev(scene: DeploymentFixture, bundler: Bundler): Promise<v
   };
   save(0);
   const words = [NEXT_PROGRAM, 'dev', `--${bundler}`];
-  const { server, url } = await serve(scene, { directory: project, environment }, /Ready/, ...words);
+  const { server, url } = await serve(fixture, { directory: project, environment }, /Ready/, ...words);
   const usages = [];
   for (let edit = 0; edit <= RELOADS; edit++) {
     const afterReload = async () => {
@@ -244,9 +244,9 @@ async function shipped(project: string, output: string, use: (place: Place) => P
   rmSync(target, { recursive: true });
 }
 
-async function serve(scene: DeploymentFixture, place: Place, ready: RegExp, ...words: string[]) {
+async function serve(fixture: DeploymentFixture, place: Place, ready: RegExp, ...words: string[]) {
   const PORT = String(await freePort());
-  const server = scene.start(
+  const server = fixture.start(
     { ...place, environment: { ...place.environment, PORT, HOSTNAME: '127.0.0.1' } },
     ...words,
   );

@@ -123,7 +123,7 @@ describe('segment files of Java Aeron', () => {
     ['checksums', 'CRC-32C'],
   ] as const)('are written byte for byte: %s', (name, recordChecksum) => {
     const platform = new SimulatedWorld(1).platform('archive');
-    const stage = new StorageFixture(platform, '/var/archive', { recordChecksum });
+    const fixture = new StorageFixture(platform, '/var/archive', { recordChecksum });
     const info = {
       segmentFileLength: 2 * TERM_LENGTH,
       termBufferLength: TERM_LENGTH,
@@ -135,11 +135,11 @@ describe('segment files of Java Aeron', () => {
       [1, 2 * TERM_LENGTH + 4096, 102, 28],
     ] as const) {
       const logFile = `/dev/shm/${sessionId}`;
-      const stream = stage.newStream({ logFile, sessionId, position: startPosition, mtuLength: 8192 });
-      stage.record(stream, { ...info, recordingId, startPosition });
+      const stream = fixture.newStream({ logFile, sessionId, position: startPosition, mtuLength: 8192 });
+      fixture.record(stream, { ...info, recordingId, startPosition });
       for (let n = 0; n < messageCount; n++) {
         stream.offerBytes(message(n));
-        stage.settle();
+        fixture.settle();
         stream.doDriverWork();
       }
     }
@@ -151,23 +151,23 @@ describe('segment files of Java Aeron', () => {
 
   it('are replayed, with their checksums verified', () => {
     const platform = new SimulatedWorld(1).platform('archive');
-    const stage = new StorageFixture(platform, restore(platform, 'checksums'), { replayChecksum: 'CRC-32C' });
-    const catalog = openCatalog(platform, stage.archiveDirectory);
+    const fixture = new StorageFixture(platform, restore(platform, 'checksums'), { replayChecksum: 'CRC-32C' });
+    const catalog = openCatalog(platform, fixture.archiveDirectory);
     const recordings = [...catalog.matching()];
     expect(recordings).toHaveLength(2);
     for (const each of recordings) {
       const { recordingId, startPosition, stopPosition } = each;
       const replaySessionId = BigInt(recordingId);
-      const replay = stage.replay(each, { replaySessionId, position: startPosition, limit: stopPosition });
+      const replay = fixture.replay(each, { replaySessionId, position: startPosition, limit: stopPosition });
       const payloads: string[] = [];
       for (let isNew = true; isNew; ) {
-        stage.settle();
+        fixture.settle();
         const frames = replay.consume();
         payloads.push(...frames.filter(({ isPadding }) => !isPadding).map(({ payload }) => payload));
         isNew = frames.length > 0;
       }
       expect(payloads).toEqual(payloads.map((_, n) => Buffer.from(message(n)).toString('latin1')));
-      expect(stage.replayerReplies.at(-1)).toMatchObject({ position: stopPosition, isComplete: true });
+      expect(fixture.replayerReplies.at(-1)).toMatchObject({ position: stopPosition, isComplete: true });
     }
   });
 });

@@ -6,10 +6,10 @@ const LINE_LENGTH = 16;
 
 /** @param golden rows by name; the row is "<length> <offset>:<hex> …". */
 export function goldenRow(golden: Readonly<Record<string, string>>, name: string): AtomicBuffer {
-  const [length, ...stretches] = (golden[name] ?? '0').split(' ');
+  const [length, ...ranges] = (golden[name] ?? '0').split(' ');
   const buffer = AtomicBuffer.allocate(Number(length));
-  for (const stretch of stretches) {
-    const [offset, hex] = stretch.split(':');
+  for (const range of ranges) {
+    const [offset, hex] = range.split(':');
     buffer.putUint8Array(Number(offset), Buffer.from(hex ?? '', 'hex'));
   }
   return buffer;

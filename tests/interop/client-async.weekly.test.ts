@@ -11,7 +11,7 @@ import type { DriverKind } from './support/drivers.ts';
 import { InteropFixture } from './support/fixture.ts';
 import type { AsyncKind } from './support/interop-client.ts';
 import { isKnown, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { rejectionOf } from './support/refusal.ts';
+import { rejectionOf } from './support/rejection.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;

@@ -6,7 +6,7 @@ import type { InteropClient } from './support/clients.ts';
 import type { InteropDriver } from './support/drivers.ts';
 import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
-import { rejectionOf } from './support/refusal.ts';
+import { rejectionOf } from './support/rejection.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;

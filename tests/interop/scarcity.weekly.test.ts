@@ -12,7 +12,7 @@ import type { DriverKind } from './support/drivers.ts';
 import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS, NOT_NEWEST } from './support/java-versions.ts';
 import { RawClient } from './support/raw-client.ts';
-import { rejectionOf } from './support/refusal.ts';
+import { rejectionOf } from './support/rejection.ts';
 import { LIMIT_MS } from './support/wait.ts';
 
 const SECONDS = 1000;

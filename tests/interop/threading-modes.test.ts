@@ -10,7 +10,7 @@ import { eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
 import { InteropFixture } from './support/fixture.ts';
 import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
-import { rejectionOf } from './support/refusal.ts';
+import { rejectionOf } from './support/rejection.ts';
 
 const SECONDS = 1000;
 const IPC = 'aeron:ipc?term-length=64k';

@@ -133,10 +133,10 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       await subscriber.awaitImages('s', 1);
       expect((await subscriber.images('s'))[0]?.joinPosition).toBe(position);
       // Until the sender receives from the receiver, it follows the spy and sends nothing.
-      const heard = await systemCounter(publisher, 'STATUS_MESSAGES_RECEIVED');
+      const received = await systemCounter(publisher, 'STATUS_MESSAGES_RECEIVED');
       await eventually(
         'the sender knows the receiver',
-        async () => (await systemCounter(publisher, 'STATUS_MESSAGES_RECEIVED')) >= heard + 2,
+        async () => (await systemCounter(publisher, 'STATUS_MESSAGES_RECEIVED')) >= received + 2,
       );
       await Promise.all([
         publisher.publish('p', run(200, 200)),

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { shell, timed } from '../chaos/machine.ts';
-import { environmentOf, parseDockerfile, type Stage } from '../packaging/support/dockerfile.ts';
+import { environmentOf, type Fixture, parseDockerfile } from '../packaging/support/dockerfile.ts';
 import { Subprocess } from '../support/child.ts';
 import { API_ADDRESS, API_PORT, type ControlPlane, ignoreIfGone } from './control-plane.ts';
 
@@ -74,7 +74,7 @@ export const OBJECTS = `/api/v1/namespaces/${NAMESPACE}`;
 const ROOT = join(import.meta.dirname, '..', '..');
 const IMAGE = parseDockerfile(readFileSync(join(ROOT, 'container', 'Dockerfile'), 'utf8')).find(
   ({ name }) => name === 'cluster',
-) as Stage;
+) as Fixture;
 const HOSTS_LENGTH = 4096;
 /** The test itself stands for a pod with these labels, and for the machine that sends the probes. */
 const HOST_LABELS = { 'bank-client': 'true', 'bank-monitor': 'true' };

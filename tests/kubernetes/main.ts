@@ -143,7 +143,7 @@ async function run(directory: string): Promise<void> {
     await until(isSettled, `${replicas} voters with ready pods`, LIMIT_MS);
     const before = count;
     await until(() => count > before, 'another answer', LIMIT_MS);
-    step(`  done: count=${count} longestWaitMs=${longestMs}`);
+    step(`  done: count=${count} maxWaitMs=${longestMs}`);
     longestMs = 0;
   };
   const uids = () => [0, 1, 2].map((index) => kubelet.pods.get(`bank-${index}`)?.pod.metadata.uid);

@@ -108,7 +108,7 @@ async function run(hasKeys: boolean): Promise<void> {
     const longestMs = clients.map((client) =>
       Math.max(...responsesOf(client).map(({ startMs, endMs }) => (endMs > beganMs ? endMs - startMs : 0))),
     );
-    console.log(`${name}: keys=${hasKeys} longestCallMs=${longestMs}`);
+    console.log(`${name}: keys=${hasKeys} maxCallMs=${longestMs}`);
   };
   const readdress = (name: string, address: string): string =>
     `ip -n ${name} addr flush dev eth0; ip -n ${name} addr add ${address}/24 dev eth0`;

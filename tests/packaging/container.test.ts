@@ -6,7 +6,7 @@ import { environmentNameOf } from '@aeron/core/internal';
 import { parse } from 'yaml';
 import { archiveSettings } from '../../packages/archive/src/config/archive-config.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
-import { environmentOf, type Instruction, parseDockerfile, type Stage, wordsOf } from './support/dockerfile.ts';
+import { environmentOf, type Fixture, type Instruction, parseDockerfile, wordsOf } from './support/dockerfile.ts';
 import { root } from './support/packages.ts';
 
 interface Service {
@@ -30,7 +30,7 @@ const stages = parseDockerfile(readFileSync(join(directory, 'Dockerfile'), 'utf8
 const SERVERS = ['driver', 'archive', 'cluster'];
 const COMPOSE_FILES = readdirSync(directory).filter((name) => name.startsWith('compose.'));
 
-function stage(name: string): Stage {
+function fixture(name: string): Fixture {
   const found = stages.find((each) => each.name === name);
   if (found === undefined) {
     throw new Error(`no such stage: ${name}`);
@@ -38,7 +38,7 @@ function stage(name: string): Stage {
   return found;
 }
 
-const named = (each: Stage, name: string): Instruction[] => each.instructions.filter((one) => one.name === name);
+const named = (each: Fixture, name: string): Instruction[] => each.instructions.filter((one) => one.name === name);
 
 describe('Dockerfile', () => {
   it('uses one version of Node for all stages', () => {
@@ -57,7 +57,7 @@ describe('Dockerfile', () => {
     for (const { name, instructions } of stages) {
       for (const { text } of instructions.filter((one) => one.name === 'COPY')) {
         const from = /^--from=(\S+) /.exec(text)?.[1];
-        expect([name, from ?? '.']).toEqual([name, from === undefined ? '.' : stage(from).name]);
+        expect([name, from ?? '.']).toEqual([name, from === undefined ? '.' : fixture(from).name]);
       }
     }
     const ignored = readFileSync(join(root, '.dockerignore'), 'utf8').split('\n');
@@ -67,7 +67,7 @@ describe('Dockerfile', () => {
   it.each([...SERVERS, 'samples'])(
     'creates an image %s that does not run as root, and whose process gets signals directly',
     (name) => {
-      const image = stage(name);
+      const image = fixture(name);
       expect(named(image, 'USER').map(({ text }) => text)).toEqual(['node']);
       expect(wordsOf(image, 'ENTRYPOINT').length).toBeGreaterThan(0);
       expect(named(image, 'RUN')).toEqual([]);
@@ -76,7 +76,7 @@ describe('Dockerfile', () => {
 
   it.each(SERVERS)('gives the health check of %s enough time for a slow machine', (name) => {
     const seconds = (option: string): number =>
-      Number(new RegExp(`--${option}=(\\d+)s`).exec(named(stage(name), 'HEALTHCHECK')[0]?.text ?? '')?.[1]);
+      Number(new RegExp(`--${option}=(\\d+)s`).exec(named(fixture(name), 'HEALTHCHECK')[0]?.text ?? '')?.[1]);
     expect(seconds('timeout')).toBeGreaterThanOrEqual(30);
     expect(seconds('start-period')).toBeGreaterThanOrEqual(120);
   });
@@ -89,7 +89,7 @@ describe.each(COMPOSE_FILES)('%s', (file) => {
   it.each(Object.entries(services))('%s uses a stage of the Dockerfile, and waits for health checks', (_, service) => {
     const { build, depends_on = {} } = service;
     expect(existsSync(join(directory, build.context, build.dockerfile))).toBe(true);
-    expect(environmentOf(stage(build.target))['AERON_DIR']).toBe('/dev/shm/aeron');
+    expect(environmentOf(fixture(build.target))['AERON_DIR']).toBe('/dev/shm/aeron');
     for (const [name, { condition }] of Object.entries(depends_on)) {
       expect(condition).toBe('service_healthy');
       expect(SERVERS).toContain(services[name]?.build.target);

@@ -41,16 +41,16 @@ describe('a deployed application', () => {
 
   it(
     'runs with only the files that nft finds',
-    () => DeploymentFixture.run((scene) => scene.checkEverything(shipped)),
+    () => DeploymentFixture.run((fixture) => fixture.checkEverything(shipped)),
     LIMIT_MS,
   );
 
   it(
     'loses nothing at SIGTERM',
     () =>
-      DeploymentFixture.run(async (scene) => {
-        await scene.checkSender(shipped);
-        await scene.checkProducerAndConsumer(shipped);
+      DeploymentFixture.run(async (fixture) => {
+        await fixture.checkSender(shipped);
+        await fixture.checkProducerAndConsumer(shipped);
       }),
     LIMIT_MS,
   );
@@ -83,15 +83,15 @@ describe('a deployed application', () => {
   it(
     'opens nothing more when its modules are evaluated again, and leaves nothing open',
     () =>
-      DeploymentFixture.run(async (scene) => {
-        const { code, stdout, stderr } = await scene.start({ directory: project.path }, 'reloads.mjs').ended;
+      DeploymentFixture.run(async (fixture) => {
+        const { code, stdout, stderr } = await fixture.start({ directory: project.path }, 'reloads.mjs').ended;
         expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
         const { before, usages, closed } = JSON.parse(stdout);
         expect(usages[0]).toMatchObject({ drivers: 2, threads: 2 });
         expect(usages).toEqual(Array(6).fill(usages[0]));
         expect(closed).toEqual(before);
-        await scene.arrived('stored', ['order 0', 'order 5']);
-        await scene.arrived('received', ['price 0', 'price 5']);
+        await fixture.arrived('stored', ['order 0', 'order 5']);
+        await fixture.arrived('received', ['price 0', 'price 5']);
       }),
     LIMIT_MS,
   );

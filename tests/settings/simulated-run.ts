@@ -105,11 +105,11 @@ export class SettingsRun {
     leader.start();
     await this.#ask(client);
     await cluster.snapshot();
-    const stage = new BackupFixture(cluster);
-    stage.turnMs = STEP_MS;
-    const backup = await this.#startBackup(stage);
+    const fixture = new BackupFixture(cluster);
+    fixture.turnMs = STEP_MS;
+    const backup = await this.#startBackup(fixture);
     await this.#ask(client);
-    await stage.untilCaughtUp(backup);
+    await fixture.untilCaughtUp(backup);
 
     if ('aeron.cluster.standby' in drawn) {
       const standby = cluster.addNode({ standby: true });
@@ -125,7 +125,7 @@ export class SettingsRun {
     await Promise.all(cluster.nodes.map((node) => (cluster.random.chance(0.5) ? node.stop() : node.kill())));
     await cluster.recover();
     await this.#ask(client);
-    await stage.untilCaughtUp(backup);
+    await fixture.untilCaughtUp(backup);
     await cluster.until(() => cluster.nodes.every(({ isReady }) => isReady));
     this.#expectNoError((error) => /(Assertion|Type|Range|Reference)Error|diverged/.test(`${error} ${error.cause}`));
   }
@@ -136,7 +136,7 @@ export class SettingsRun {
     return { host: host.name, port: STREAM_PORT, options: { platform, properties } };
   }
 
-  async #startBackup(stage: BackupFixture) {
+  async #startBackup(fixture: BackupFixture) {
     const properties: Properties = {
       ...PROPERTIES,
       'aeron.shared.idle.strategy.init.args': `${STEP_MS}ms`,
@@ -144,8 +144,8 @@ export class SettingsRun {
       ...this.#propertiesOf(VAULT),
     };
     const catchupEndpoint = properties['aeron.cluster.backup.catchup.endpoint'] ?? `${VAULT}:0`;
-    await stage.startArchive(properties);
-    return (await stage.startBackup({ properties, catchupEndpoint })).backup;
+    await fixture.startArchive(properties);
+    return (await fixture.startBackup({ properties, catchupEndpoint })).backup;
   }
 
   /** Sends requests, and waits until all running members have the same state, with all timers expired. */

@@ -40,9 +40,9 @@ it.each([undefined, '100', '5,106', '107'])(
 );
 
 it('an archive with retention for all streams rejects a backup of another process', () =>
-  withFixture({ nodes: 1, stepMs: 8 }, async (stage) => {
-    await stage.startArchive({ ...PROPERTIES, 'aeron.archive.retention.max.bytes': '1g' });
-    await expect(stage.startBackup()).rejects.toThrow('aeron.archive.retention.max.bytes=1g would delete');
+  withFixture({ nodes: 1, stepMs: 8 }, async (fixture) => {
+    await fixture.startArchive({ ...PROPERTIES, 'aeron.archive.retention.max.bytes': '1g' });
+    await expect(fixture.startBackup()).rejects.toThrow('aeron.archive.retention.max.bytes=1g would delete');
   }));
 
 it('a slow service stays on the log although subscriptions are untethered by default', () => {
@@ -51,14 +51,14 @@ it('a slow service stays on the log although subscriptions are untethered by def
     'aeron.untethered.window.limit.timeout': '100ms',
     'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
   };
-  return withFixture({ properties, stepMs: 4 }, async (stage) => {
-    const { cluster } = stage;
+  return withFixture({ properties, stepMs: 4 }, async (fixture) => {
+    const { cluster } = fixture;
     const follower = cluster.nodes.find(({ role }) => role === 'FOLLOWER');
     follower?.pause('service');
-    await stage.send(10);
+    await fixture.send(10);
     await cluster.advance(2500);
     follower?.resume();
-    await stage.send(1);
+    await fixture.send(1);
     await cluster.settle();
     expect(follower?.errors).toEqual([]);
   });

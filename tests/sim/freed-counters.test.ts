@@ -47,7 +47,7 @@ const READS = [
   'getUtf8',
 ] as const;
 const REGISTRATION_ID = 70;
-const STRANGER = { typeId: 5000, label: 'stranger version=0' };
+const UNKNOWN_PEER = { typeId: 5000, label: 'stranger version=0' };
 
 function add(counters: CountersManager, { typeId, label, key }: Details, registrationId: number, value: number): void {
   const id = counters.allocateFromBytes(typeId, key instanceof AtomicBuffer ? key.bytes : key, Buffer.from(label));
@@ -164,7 +164,7 @@ describe.each(['freed', 'reused', 'overwritten'])('a counter that is %s during a
         counters.free(0);
         if (fate !== 'freed') {
           const key = new Uint8Array(MAX_COUNTER_KEY_LENGTH).fill(fate === 'reused' ? 0 : 0x7f);
-          add(counters, { ...STRANGER, key }, REGISTRATION_ID + 1, 2);
+          add(counters, { ...UNKNOWN_PEER, key }, REGISTRATION_ID + 1, 2);
         }
       };
       const run = interrupted(index, interrupt, () => use(counters));

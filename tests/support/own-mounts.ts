@@ -17,11 +17,11 @@ export function withMounts(size: string, ...paths: string[]): string[] {
   return ['unshare', '-rm', 'sh', '-c', `${mounts.join('')}exec "$@"`, 'sh'];
 }
 
-export async function expectToSurviveRestarts(stage: SystemFixture, count: number): Promise<void> {
+export async function expectToSurviveRestarts(fixture: SystemFixture, count: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-restarts-'));
   try {
     const args = [directory, String(await freePort()), String(count)];
-    const program = stage.start(join(PROGRAMS, 'restarts.mjs'), args, { command: withMounts('64m', '/dev/shm') });
+    const program = fixture.start(join(PROGRAMS, 'restarts.mjs'), args, { command: withMounts('64m', '/dev/shm') });
     expect(await program.ended).toMatchObject({ code: 0, stdout: `starts=${count + 1} directories=1\n` });
   } finally {
     rmSync(directory, { recursive: true });

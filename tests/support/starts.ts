@@ -24,14 +24,14 @@ export const describeOnLinux = describeUnless(NOT_LINUX);
 
 /** Stops a program for `pauseMs`, then blocks its main thread as long. It must keep working. */
 export async function expectToSurvivePauses(
-  stage: SystemFixture,
+  fixture: SystemFixture,
   start: Start,
   pauseMs: number,
   properties = {},
 ): Promise<void> {
-  const args = [start, 'pause', stage.createDirectory(), String(await freePorts()), String(pauseMs)];
+  const args = [start, 'pause', fixture.createDirectory(), String(await freePorts()), String(pauseMs)];
   const env = { ...process.env, ...environmentOf(properties), START_PROPERTIES: JSON.stringify(properties) };
-  const program = stage.start(join(PROGRAMS, 'ending.mjs'), args, { env });
+  const program = fixture.start(join(PROGRAMS, 'ending.mjs'), args, { env });
   await until(
     () => !program.isRunning || isStopped(program.pid),
     () => `the stop: ${program.stderr}`,

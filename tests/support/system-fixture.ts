@@ -137,12 +137,12 @@ async function untilServing(driver: Child, directory: string): Promise<Child> {
 }
 
 /** Runs a test with a new fixture. */
-export async function withFixture(test: (stage: SystemFixture) => Promise<void>): Promise<void> {
-  const stage = new SystemFixture();
+export async function withFixture(test: (fixture: SystemFixture) => Promise<void>): Promise<void> {
+  const fixture = new SystemFixture();
   try {
-    await test(stage);
+    await test(fixture);
   } finally {
-    await stage.close();
+    await fixture.close();
   }
 }
 

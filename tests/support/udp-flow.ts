@@ -27,9 +27,9 @@ export class Flow {
   readonly #ends: End[] = [];
   #publishers = 0;
 
-  constructor(scene: UdpFixture) {
-    this.scene = scene;
-    this.streamId = scene.nextStreamId();
+  constructor(fixture: UdpFixture) {
+    this.scene = fixture;
+    this.streamId = fixture.nextStreamId();
   }
 
   async publication(

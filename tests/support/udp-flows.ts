@@ -341,12 +341,12 @@ export const FLOWS_OF_EACH_END_POINT: readonly string[] = [
 export const FLOWS: readonly string[] = Object.keys(ALL);
 
 /** Runs a flow on a fixture, also concurrently with others. @throws Error if anything fails. */
-export async function playFlow(name: string, scene: UdpFixture): Promise<void> {
+export async function playFlow(name: string, fixture: UdpFixture): Promise<void> {
   const play = ALL[name];
   if (play === undefined) {
     throw new RangeError(`no such flow: ${name}`);
   }
-  const flow = new Flow(scene);
+  const flow = new Flow(fixture);
   await play(flow);
   await flow.closeAll();
 }

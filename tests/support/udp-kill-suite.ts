@@ -23,8 +23,8 @@ async function disconnected({ client, handle }: PublishingEnd): Promise<void> {
 }
 
 /** A stream between two drivers that are not disturbed. */
-async function bystanders(scene: UdpFixture, from: Peer, to: Peer): Promise<{ goOn(): Promise<void> }> {
-  const flow = new Flow(scene);
+async function bystanders(fixture: UdpFixture, from: Peer, to: Peer): Promise<{ goOn(): Promise<void> }> {
+  const flow = new Flow(fixture);
   const channel = `aeron:udp?endpoint=${to.address}:${await freePort()}`;
   const subscription = await flow.subscription(to, channel);
   const publication = await flow.publication(from, channel);
@@ -33,20 +33,20 @@ async function bystanders(scene: UdpFixture, from: Peer, to: Peer): Promise<{ go
 }
 
 export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
-  let scene: UdpFixture;
+  let fixture: UdpFixture;
 
   beforeEach(async () => {
-    scene = new UdpFixture({ threadingMode, datagramTransport: 'auto', settings: TIMEOUTS });
-    await scene.open();
+    fixture = new UdpFixture({ threadingMode, datagramTransport: 'auto', settings: TIMEOUTS });
+    await fixture.open();
   });
 
-  afterEach(() => scene.close());
+  afterEach(() => fixture.close());
 
   it('a receiver that is killed and replaced joins the stream again; other receivers lose nothing', async () => {
-    const { near, far, third } = scene;
-    const flow = new Flow(scene);
-    const others = await bystanders(scene, third, near);
-    const group = await scene.nextGroup();
+    const { near, far, third } = fixture;
+    const flow = new Flow(fixture);
+    const others = await bystanders(fixture, third, near);
+    const group = await fixture.nextGroup();
     const [lost, kept] = [await flow.subscription(far, group), await flow.subscription(third, group)];
     const publication = await flow.publication(near, `${group}|fc=min`);
     await flow.connected([publication], [lost, kept]);
@@ -55,18 +55,18 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
     await flow.transfer([publication], [kept]); // waits until flow control has dropped the killed receiver
     await others.goOn();
     await far.client.child.kill();
-    const next = await scene.peer(1, REPLACEMENT, far.directory);
+    const next = await fixture.peer(1, REPLACEMENT, far.directory);
     const found = await flow.subscription(next, group, { isLate: true });
     await flow.images(found, 1);
     await flow.transfer([publication], [found, kept]);
     expect(await near.client.call('status')).toMatchObject({ isClosed: false, errors: [] });
-    expect(scene.stage.view(near.directory).system('ERRORS')).toBe(0);
+    expect(fixture.stage.view(near.directory).system('ERRORS')).toBe(0);
   });
 
   it('a sender that is killed and replaced creates a new image; the old one ends complete', async () => {
-    const { near, far, third } = scene;
-    const flow = new Flow(scene);
-    const others = await bystanders(scene, third, far);
+    const { near, far, third } = fixture;
+    const flow = new Flow(fixture);
+    const others = await bystanders(fixture, third, far);
     const channel = `aeron:udp?endpoint=${far.address}:${await freePort()}`;
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(near, channel);
@@ -76,7 +76,7 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
     await near.client.child.kill();
     await others.goOn();
     await flow.images(subscription, 0);
-    const next = await scene.peer(0, REPLACEMENT, near.directory);
+    const next = await fixture.peer(0, REPLACEMENT, near.directory);
     const successor = await flow.publication(next, channel);
     await flow.connected([successor], [subscription]);
     await flow.transfer([successor], [subscription]);
@@ -85,13 +85,13 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
       1: publication.count,
       2: successor.count,
     });
-    expect(scene.stage.view(far.directory).system('ERRORS')).toBe(0);
+    expect(fixture.stage.view(far.directory).system('ERRORS')).toBe(0);
   });
 
   it('a receiver that is suspended until its connection times out connects again, and gets all later messages', async () => {
-    const { near, far, third } = scene;
-    const flow = new Flow(scene);
-    const others = await bystanders(scene, third, near);
+    const { near, far, third } = fixture;
+    const flow = new Flow(fixture);
+    const others = await bystanders(fixture, third, near);
     const channel = `aeron:udp?endpoint=${far.address}:${await freePort()}`;
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(near, channel);

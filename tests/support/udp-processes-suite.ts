@@ -77,26 +77,26 @@ export function describeCells(...threadingModes: Cell['threadingMode'][]): void 
 }
 
 function testCell(cell: Cell): void {
-  let scene: UdpFixture;
+  let fixture: UdpFixture;
   const { flows } = cell;
   const running = new Map<string, Promise<void>>();
 
   beforeAll(async () => {
-    scene = new UdpFixture(cell);
-    await scene.open();
+    fixture = new UdpFixture(cell);
+    await fixture.open();
     for (const name of flows) {
-      const flow = playFlow(name, scene);
+      const flow = playFlow(name, fixture);
       flow.catch(() => undefined); // its test reports it
       running.set(name, flow);
     }
   });
 
-  afterAll(() => scene.close());
+  afterAll(() => fixture.close());
 
   it.each(flows)('%s', (name) => running.get(name));
 
   it('has repaired losses, if there were any', () => {
-    const counts = scene.peers.map(({ directory }) => scene.stage.view(directory));
+    const counts = fixture.peers.map(({ directory }) => fixture.stage.view(directory));
     const sum = (name: 'NAK_MESSAGES_SENT' | 'NAK_MESSAGES_RECEIVED' | 'RETRANSMITS_SENT'): number =>
       counts.reduce((total, view) => total + view.system(name), 0);
     const repairs = [sum('NAK_MESSAGES_SENT'), sum('NAK_MESSAGES_RECEIVED'), sum('RETRANSMITS_SENT')];
@@ -104,14 +104,14 @@ function testCell(cell: Cell): void {
   });
 
   it('releases all resources, counts errors correctly, and shuts down', async () => {
-    for (const { client, directory, driver } of scene.peers) {
-      const view = scene.stage.view(directory);
+    for (const { client, directory, driver } of fixture.peers) {
+      const view = fixture.stage.view(directory);
       await until(
         () => view.counters().every(({ typeId }) => typeId === CLIENT_HEARTBEAT_TYPE_ID),
         () => `counters are left: ${JSON.stringify(view.counters())}`,
       );
       expect(view.system('INVALID_PACKETS')).toBe(0);
-      const hasRejected = directory === scene.near.directory && flows.includes(REJECTION_FLOW);
+      const hasRejected = directory === fixture.near.directory && flows.includes(REJECTION_FLOW);
       expect(view.system('ERRORS')).toBe(hasRejected ? 1 : 0);
       expect(await client.call('status')).toMatchObject({ isClosed: false, errors: [] });
       await client.exit();

@@ -20,12 +20,12 @@ interface Place {
   readonly archiveDirectory: string;
 }
 
-function newPlace(stage: SystemFixture): Place {
-  return { aeronDirectory: stage.newDirectory(), archiveDirectory: stage.createDirectory() };
+function newPlace(fixture: SystemFixture): Place {
+  return { aeronDirectory: fixture.newDirectory(), archiveDirectory: fixture.createDirectory() };
 }
 
 async function startArchive(
-  stage: SystemFixture,
+  fixture: SystemFixture,
   { aeronDirectory, archiveDirectory }: Place,
   { settings = {}, args = [] }: { readonly settings?: DriverSettings; readonly args?: readonly string[] } = {},
 ): Promise<Child> {
@@ -36,7 +36,7 @@ async function startArchive(
     ...settings,
   };
   const defines = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
-  const archive = stage.start(AERON_ARCHIVE, [...defines, ...args], { execArgv: PROCESS_OPTIONS });
+  const archive = fixture.start(AERON_ARCHIVE, [...defines, ...args], { execArgv: PROCESS_OPTIONS });
   await until(
     () => archive.stdout.includes('Archive is ready') || !archive.isRunning,
     () => `the archive is ready: ${archive.stderr}`,
@@ -62,9 +62,9 @@ async function textsOf(archive: ArchiveClient, recordingId: number): Promise<str
 
 describe('aeron-archive', () => {
   it('keeps all recordings after kill -9, and shuts down on SIGTERM @weekly', () =>
-    withFixture(async (stage) => {
-      const place = newPlace(stage);
-      const first = await startArchive(stage, place);
+    withFixture(async (fixture) => {
+      const place = newPlace(fixture);
+      const first = await startArchive(fixture, place);
       const { aeronDirectory: aeronDirectoryName } = place;
       await using client = await ArchiveClient.connect({
         aeronDirectoryName,
@@ -77,7 +77,7 @@ describe('aeron-archive', () => {
       await until(() => !client.isConnected, 'the client has noticed');
       const after = record(client, 'aeron:ipc', 'after the crash'); // waits
 
-      const second = stage.start(AERON_ARCHIVE, [
+      const second = fixture.start(AERON_ARCHIVE, [
         `-Daeron.dir=${aeronDirectoryName}`,
         `-Daeron.archive.dir=${place.archiveDirectory}`,
         '-Daeron.archive.control.channel.enabled=false',
@@ -97,11 +97,11 @@ describe('aeron-archive', () => {
     }));
 
   it('works with a media driver that is already running', () =>
-    withFixture(async (stage) => {
-      const place = newPlace(stage);
+    withFixture(async (fixture) => {
+      const place = newPlace(fixture);
       const { aeronDirectory: aeronDirectoryName } = place;
-      const driver = await stage.startDriver(aeronDirectoryName);
-      const archive = await startArchive(stage, place, { args: ['--existing-driver'] });
+      const driver = await fixture.startDriver(aeronDirectoryName);
+      const archive = await startArchive(fixture, place, { args: ['--existing-driver'] });
       const client = await ArchiveClient.connect({ aeronDirectoryName });
       expect(await textsOf(client, await record(client, 'aeron:ipc', 'beside'))).toEqual(['beside']);
       await client.close();
@@ -112,19 +112,19 @@ describe('aeron-archive', () => {
     }));
 
   it('shuts down when a permitted client terminates the media driver @weekly', () =>
-    withFixture(async (stage) => {
-      const place = newPlace(stage);
+    withFixture(async (fixture) => {
+      const place = newPlace(fixture);
       const settings = { 'aeron.driver.termination.validator': 'allow', 'aeron.dir.delete.on.shutdown': 'true' };
-      const archive = await startArchive(stage, place, { settings });
+      const archive = await startArchive(fixture, place, { settings });
       const tool = join(ARCHIVE_PACKAGE, '..', 'driver', 'dist', 'bin', 'driver-tool.js');
-      await stage.start(tool, [`-Daeron.dir=${place.aeronDirectory}`, 'terminate']).ended;
+      await fixture.start(tool, [`-Daeron.dir=${place.aeronDirectory}`, 'terminate']).ended;
       expect(await archive.ended).toMatchObject({ code: 0, stderr: '' });
       expect(existsSync(place.aeronDirectory)).toBe(false);
     }));
 
   it.each(readdirSync(join(ARCHIVE_PACKAGE, 'presets')))('starts with the preset %s @weekly', (preset) =>
-    withFixture(async (stage) => {
-      const archive = await startArchive(stage, newPlace(stage), { args: [preset] });
+    withFixture(async (fixture) => {
+      const archive = await startArchive(fixture, newPlace(fixture), { args: [preset] });
       await stopDriver(archive);
       expect(await archive.ended).toMatchObject({ code: 0, stderr: '' });
     }),
@@ -138,9 +138,9 @@ describe('aeron-archive', () => {
     [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER requires an application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
   ] as const)('responds to %j @weekly', (args, code, response) =>
-    withFixture(async (stage) => {
-      const archiveDirectory = `-Daeron.archive.dir=${stage.createDirectory()}`;
-      const ended = await stage.start(AERON_ARCHIVE, [archiveDirectory, ...args]).ended;
+    withFixture(async (fixture) => {
+      const archiveDirectory = `-Daeron.archive.dir=${fixture.createDirectory()}`;
+      const ended = await fixture.start(AERON_ARCHIVE, [archiveDirectory, ...args]).ended;
       expect(ended.code).toBe(code);
       expect(ended.stdout + ended.stderr).toMatch(response);
     }),
@@ -148,9 +148,9 @@ describe('aeron-archive', () => {
 });
 
 it('archive-tool rejects --dry-run for a command that would ignore it', () =>
-  withFixture(async (stage) => {
+  withFixture(async (fixture) => {
     const tool = join(ARCHIVE_PACKAGE, 'dist', 'bin', 'archive-tool.js');
-    const ended = await stage.start(tool, [stage.createDirectory(), 'compact', '--dry-run', '--yes']).ended;
+    const ended = await fixture.start(tool, [fixture.createDirectory(), 'compact', '--dry-run', '--yes']).ended;
     expect(ended).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('unknown option for command compact: option=--dry-run'),

@@ -16,11 +16,11 @@ describe('aeronmd', () => {
     ...variants(CELLS, (_, index) => index === 0).map((cell) => ({ ...cell, way: 'throws' as const })),
     ...FEW_MODES.map((threadingMode) => ({ threadingMode, agent: 'conductor', way: 'forgets a rejection' }) as const),
   ])('with threading mode $threadingMode whose agent $agent $way', async ({ threadingMode, agent, way }) => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory, {
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory, {
         'aeron.threading.mode': threadingMode,
-        'aeron.driver.suppliers.module': suppliersModule(stage.directory, agent, way),
+        'aeron.driver.suppliers.module': suppliersModule(fixture.directory, agent, way),
         'aeron.term.buffer.length': '64k',
         'aeron.dir.delete.on.shutdown': 'false',
       });
@@ -39,17 +39,17 @@ describe('aeronmd', () => {
       });
       const { stdout } = await runTool('error-stat', directory);
       expect(stdout).toMatch(/\n1 observations from [^\n]*\nError: crashed on purpose\n/);
-      await stopDriver(await stage.startDriver(directory)); // the next driver can start
+      await stopDriver(await fixture.startDriver(directory)); // the next driver can start
     });
   });
 
   it.each(FEW_MODES)('with threading mode %s whose name resolver has no free port @weekly', async (threadingMode) => {
-    await withFixture(async (stage) => {
+    await withFixture(async (fixture) => {
       const port = await freePort();
       const holder = createSocket('udp4');
       await new Promise<void>((resolve) => holder.bind(port, '127.0.0.1', resolve));
-      const directory = stage.newDirectory();
-      const { code, stderr } = await stage.launchDriver(directory, {
+      const directory = fixture.newDirectory();
+      const { code, stderr } = await fixture.launchDriver(directory, {
         'aeron.threading.mode': threadingMode,
         'aeron.driver.resolver.name': 'mine',
         'aeron.driver.resolver.interface': `127.0.0.1:${port}`,

@@ -30,14 +30,14 @@ async function isPortFree(port: number): Promise<boolean> {
 }
 
 describe('an embedded driver', () => {
-  let stage: SystemFixture;
+  let fixture: SystemFixture;
   beforeAll(() => {
-    stage = new SystemFixture();
+    fixture = new SystemFixture();
   });
-  afterAll(() => stage.close());
+  afterAll(() => fixture.close());
 
-  const WAYS = ['ends its thread', 'throws'] as const satisfies readonly CrashMode[];
-  const crashes = CELLS.flatMap((cell) => WAYS.map((way) => ({ ...cell, way })));
+  const MODES = ['ends its thread', 'throws'] as const satisfies readonly CrashMode[];
+  const crashes = CELLS.flatMap((cell) => MODES.map((way) => ({ ...cell, way })));
   // Each cell once, and the crash kinds in rotation.
   it.each(variants(crashes, (_, index) => [0, 3].includes(index % 4)))(
     'with threading mode $threadingMode whose agent $agent $way',
@@ -45,9 +45,9 @@ describe('an embedded driver', () => {
       const errors: Error[] = [];
       const notices: string[] = [];
       const driver = await MediaDriver.launch({
-        aeronDirectoryName: stage.newDirectory(),
+        aeronDirectoryName: fixture.newDirectory(),
         threadingMode,
-        suppliersModule: suppliersModule(stage.directory, agent, way),
+        suppliersModule: suppliersModule(fixture.directory, agent, way),
         dirDeleteOnShutdown: true,
         publicationTermBufferLength: '64k',
         errorHandler: (error) => errors.push(error),
@@ -82,9 +82,9 @@ describe('an embedded driver', () => {
   it.each(variants(['SHARED_NETWORK', 'DEDICATED'] as const, (mode) => mode === 'DEDICATED'))(
     'with threading mode %s whose conductor hangs while the driver closes @weekly',
     async (threadingMode) => {
-      const path = suppliersModule(stage.createDirectory(), 'conductor', 'hangs');
+      const path = suppliersModule(fixture.createDirectory(), 'conductor', 'hangs');
       const driver = await MediaDriver.launch({
-        aeronDirectoryName: stage.newDirectory(),
+        aeronDirectoryName: fixture.newDirectory(),
         threadingMode,
         suppliersModule: path,
         dirDeleteOnShutdown: true,

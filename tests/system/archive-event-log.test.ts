@@ -18,12 +18,12 @@ const AERON_AGENT = join(PACKAGES, 'agent', 'dist', 'bin', 'aeron-agent.js');
 const SECRET = 'open-sesame-4711';
 
 it('an archive logs what it does, and can be switched while it runs', () =>
-  withFixture(async (stage) => {
-    const aeronDirectoryName = stage.newDirectory();
-    const archiveDirectory = stage.createDirectory();
-    const logFile = join(stage.directory, 'events.log');
-    await stage.startDriver(aeronDirectoryName);
-    const server = stage.start(
+  withFixture(async (fixture) => {
+    const aeronDirectoryName = fixture.newDirectory();
+    const archiveDirectory = fixture.createDirectory();
+    const logFile = join(fixture.directory, 'events.log');
+    await fixture.startDriver(aeronDirectoryName);
+    const server = fixture.start(
       AERON_ARCHIVE,
       [
         '--existing-driver',

@@ -18,18 +18,18 @@ jest.setTimeout(180_000);
 const textOf = (index: number): string => `${index} ${'x'.repeat(3000)}`;
 
 /** An archive in a separate process, and a client that outlives it. */
-async function openArchive(stage: SystemFixture) {
-  const aeronDirectoryName = stage.newDirectory();
+async function openArchive(fixture: SystemFixture) {
+  const aeronDirectoryName = fixture.newDirectory();
   const controlChannel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
   const args = [
     'lightweight-archive.properties',
     `-Daeron.dir=${aeronDirectoryName}`,
-    `-Daeron.archive.dir=${stage.createDirectory()}`,
+    `-Daeron.archive.dir=${fixture.createDirectory()}`,
     `-Daeron.archive.control.channel=${controlChannel}`,
     '-Daeron.archive.segment.file.length=128k',
   ];
   const start = async () => {
-    const started = stage.start(AERON_ARCHIVE, args);
+    const started = fixture.start(AERON_ARCHIVE, args);
     await until(
       () => started.stdout.includes('Archive is ready'),
       () => `the archive is ready: ${started.stderr}`,
@@ -51,9 +51,9 @@ async function openArchive(stage: SystemFixture) {
 }
 
 it('a replication and a replay continue after kill -9, with no message lost or duplicated', () =>
-  withFixture(async (stage) => {
-    await using source = await openArchive(stage);
-    await using copy = await openArchive(stage);
+  withFixture(async (fixture) => {
+    await using source = await openArchive(fixture);
+    await using copy = await openArchive(fixture);
     const { publication, recording } = await source.client.addRecordedPublication(CHANNEL, 1001);
     const { recordingId } = recording;
     const publish = async (from: number, to: number): Promise<number> => {

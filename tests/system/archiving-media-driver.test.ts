@@ -11,18 +11,18 @@ import { type SystemFixture, withFixture } from '../support/system-fixture.ts';
 
 jest.setTimeout(10 * 60_000);
 
-function optionsOn(stage: SystemFixture) {
+function optionsOn(fixture: SystemFixture) {
   return {
     errorHandler: () => undefined,
-    driver: { aeronDirectoryName: stage.newDirectory(), dirDeleteOnShutdown: true },
-    archive: { archiveDirectoryName: stage.createDirectory(), controlChannelEnabled: false, logger: testLogger() },
+    driver: { aeronDirectoryName: fixture.newDirectory(), dirDeleteOnShutdown: true },
+    archive: { archiveDirectoryName: fixture.createDirectory(), controlChannelEnabled: false, logger: testLogger() },
   };
 }
 
 describe('an archiving media driver', () => {
   it('can be invoked by the application', () =>
-    withFixture(async (stage) => {
-      const { driver, archive, ...others } = optionsOn(stage);
+    withFixture(async (fixture) => {
+      const { driver, archive, ...others } = optionsOn(fixture);
       const server = await ArchivingMediaDriver.launch({
         ...others,
         driver: { ...driver, threadingMode: 'INVOKER' },
@@ -43,8 +43,8 @@ describe('an archiving media driver', () => {
     }));
 
   it("loads the application's checksum in the threads of recorder and replayer", () =>
-    withFixture(async (stage) => {
-      const { archive, ...others } = optionsOn(stage);
+    withFixture(async (fixture) => {
+      const { archive, ...others } = optionsOn(fixture);
       const sumOfBytes = join(__dirname, '..', 'settings', 'plugins.mjs');
       await using server = await ArchivingMediaDriver.launch({
         ...others,
@@ -69,9 +69,9 @@ describe('an archiving media driver', () => {
     }));
 
   it('closes the media driver when the archive fails to start', () =>
-    withFixture(async (stage) => {
-      const first = await ArchivingMediaDriver.launch(optionsOn(stage));
-      const { driver, archive, ...others } = optionsOn(stage);
+    withFixture(async (fixture) => {
+      const first = await ArchivingMediaDriver.launch(optionsOn(fixture));
+      const { driver, archive, ...others } = optionsOn(fixture);
       const { archiveDirectoryName } = first.archive.config;
       const launching = ArchivingMediaDriver.launch({
         ...others,
@@ -84,18 +84,18 @@ describe('an archiving media driver', () => {
     }));
 
   it('shuts down completely when the archive or the media driver stops @weekly', () =>
-    withFixture(async (stage) => {
+    withFixture(async (fixture) => {
       for (const end of [
         (it: ArchivingMediaDriver) => it.archive.close(),
         (it: ArchivingMediaDriver) => it.driver.close(),
       ]) {
-        const server = await ArchivingMediaDriver.launch(optionsOn(stage));
+        const server = await ArchivingMediaDriver.launch(optionsOn(fixture));
         await end(server);
         await server.closed.catch(() => undefined); // the archive fails without its media driver
         expect([server.archive.isClosed, server.driver.isClosed]).toEqual([true, true]);
         const { archiveDirectoryName } = server.archive.config;
         await using again = await ArchivingMediaDriver.launch({
-          ...optionsOn(stage),
+          ...optionsOn(fixture),
           archive: { archiveDirectoryName, controlChannelEnabled: false, logger: testLogger() },
         });
         expect(again.archive).toBeInstanceOf(Archive);

@@ -31,14 +31,14 @@ const FIELDS = [
 const RANDOM_FILES = 40;
 
 /** A fixture with the CnC file of a driver that has just exited. Its heartbeat has expired. */
-let stage: SystemFixture;
+let fixture: SystemFixture;
 let sound: string;
 
 beforeAll(async () => {
-  stage = new SystemFixture();
-  const directory = stage.newDirectory();
-  const driver = await stage.startDriver(directory, { 'aeron.counters.buffer.length': '1m' });
-  sound = join(stage.directory, 'sound-cnc.dat');
+  fixture = new SystemFixture();
+  const directory = fixture.newDirectory();
+  const driver = await fixture.startDriver(directory, { 'aeron.counters.buffer.length': '1m' });
+  sound = join(fixture.directory, 'sound-cnc.dat');
   copyFileSync(join(directory, 'cnc.dat'), sound);
   await stopDriver(driver);
   const { directory: copy } = corrupt(() => undefined);
@@ -46,11 +46,11 @@ beforeAll(async () => {
   await until(() => Date.now() - heartbeatTimestampMs > WAIT_MS, 'the heartbeat to grow old');
 });
 
-afterAll(() => stage.close());
+afterAll(() => fixture.close());
 
 /** Creates a directory with a modified copy of the valid file. @returns both paths. */
 function corrupt(change: (file: string) => void): { directory: string; file: string } {
-  const directory = stage.newDirectory();
+  const directory = fixture.newDirectory();
   mkdirSync(directory);
   const file = join(directory, 'cnc.dat');
   copyFileSync(sound, file);
@@ -89,7 +89,7 @@ describe('a client', () => {
   });
 
   it('reports a missing file with its path', async () => {
-    const directory = stage.newDirectory();
+    const directory = fixture.newDirectory();
     expect(await connectError(directory)).toMatchObject({
       code: 'DRIVER_TIMEOUT',
       message: expect.stringContaining(`CnC file not found: path=${directory}/cnc.dat`),
@@ -177,13 +177,13 @@ describe('a driver', () => {
     async (_what, change, code, words) => {
       const { directory, file } = corrupt(change);
       const before = readFileSync(file);
-      const { code: status, stderr } = await stage.launchDriver(directory).ended;
+      const { code: status, stderr } = await fixture.launchDriver(directory).ended;
       expect(status).toBe(1);
       for (const word of [code, words, file, 'aeron.dir.delete.on.start']) {
         expect(stderr).toContain(word);
       }
       expect(readFileSync(file).equals(before)).toBe(true);
-      const next = await stage.startDriver(directory, { 'aeron.dir.delete.on.start': 'true' });
+      const next = await fixture.startDriver(directory, { 'aeron.dir.delete.on.start': 'true' });
       await stopDriver(next);
       expect(existsSync(directory)).toBe(false);
     },
@@ -208,13 +208,13 @@ describe('a driver', () => {
   });
 
   it('rejects a path that is a file, or a directory with other files', async () => {
-    const file = join(stage.createDirectory(), 'file');
+    const file = join(fixture.createDirectory(), 'file');
     writeFileSync(file, 'x');
-    expect(await stage.launchDriver(file).ended).toMatchObject({
+    expect(await fixture.launchDriver(file).ended).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(`FILE_ACCESS: aeron.dir must be a directory: aeron.dir=${file}`),
     });
-    expect(await stage.launchDriver(dirname(file), { 'aeron.dir.delete.on.start': 'true' }).ended).toMatchObject({
+    expect(await fixture.launchDriver(dirname(file), { 'aeron.dir.delete.on.start': 'true' }).ended).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(/FILE_ACCESS: refusing to delete .* contains file/),
     });

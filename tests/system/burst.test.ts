@@ -16,13 +16,17 @@ describe.each(['processor', 'atomics'])('in the memory order of %s', (order) => 
   it.each(variants(kinds, (kind) => (order === 'processor' ? /offer/ : /^claim/).test(kind)))(
     'a burst by %s arrives whole and in order',
     async (kind) => {
-      await withFixture(async (stage) => {
-        const aeronDirectoryName = stage.newDirectory();
-        await stage.startDriver(aeronDirectoryName);
+      await withFixture(async (fixture) => {
+        const aeronDirectoryName = fixture.newDirectory();
+        await fixture.startDriver(aeronDirectoryName);
         const [publisher, subscriber] = ['publish', 'subscribe'].map((role) =>
-          stage.start(join(PROGRAMS, 'burst.mjs'), [JSON.stringify({ aeronDirectoryName, role, kind, count: COUNT })], {
-            env: { ...process.env, AERON_MEMORY_ORDER: order },
-          }),
+          fixture.start(
+            join(PROGRAMS, 'burst.mjs'),
+            [JSON.stringify({ aeronDirectoryName, role, kind, count: COUNT })],
+            {
+              env: { ...process.env, AERON_MEMORY_ORDER: order },
+            },
+          ),
         );
         const received = await subscriber?.ended;
         expect({ ...received, stdout: JSON.parse(received?.stdout || '{}') }).toMatchObject({

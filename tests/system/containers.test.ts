@@ -19,8 +19,8 @@ jest.setTimeout(120_000);
 const ENDING = join(PROGRAMS, 'ending.mjs');
 
 /** Starts a program that stays. */
-async function started(stage: SystemFixture, start: Start, directory: string, command: string[] = []) {
-  const program = stage.start(ENDING, [start, 'stay', directory, String(await freePorts())], { command });
+async function started(fixture: SystemFixture, start: Start, directory: string, command: string[] = []) {
+  const program = fixture.start(ENDING, [start, 'stay', directory, String(await freePorts())], { command });
   await until(
     () => program.stdout.includes('\n') || !program.isRunning,
     () => `the start: ${program.stderr}`,
@@ -30,11 +30,11 @@ async function started(stage: SystemFixture, start: Start, directory: string, co
 
 describeOnLinux('a directory that is removed', () => {
   it('stops aeronmd with an error, which spares the files of a driver that has replaced it', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const first = await stage.startDriver(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const first = await fixture.startDriver(directory);
       first.signal('SIGSTOP');
-      const second = await stage.startDriver(directory, { 'aeron.dir.delete.on.start': 'true' });
+      const second = await fixture.startDriver(directory, { 'aeron.dir.delete.on.start': 'true' });
       first.signal('SIGCONT');
       expect(await first.ended).toMatchObject({
         code: 1,
@@ -47,9 +47,9 @@ describeOnLinux('a directory that is removed', () => {
   });
 
   it.each(['archive', 'cluster'])('stops a member with an error: %s @weekly', async (name) => {
-    await withFixture(async (stage) => {
-      const directory = stage.createDirectory();
-      const program = await started(stage, 'serve', directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.createDirectory();
+      const program = await started(fixture, 'serve', directory);
       rmSync(join(directory, name), { recursive: true, maxRetries: 3 });
       expect(await program.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('removed while in use') });
     });
@@ -60,8 +60,8 @@ describe('in a container', () => {
   itWithMounts(
     'the directories of driver, archive and cluster can be mount points, also after a kill @weekly',
     async () => {
-      await withFixture(async (stage) => {
-        const directory = stage.createDirectory();
+      await withFixture(async (fixture) => {
+        const directory = fixture.createDirectory();
         const paths = ['driver', 'archive', 'cluster'].map((name) => join(directory, name));
         const env = { ...process.env, START_PROPERTIES: JSON.stringify({ 'aeron.dir': paths[0] }) };
         const command = [
@@ -71,7 +71,7 @@ describe('in a container', () => {
           `mkdir ${paths.map((path) => `${path}/lost+found`).join(' ')}; ENDING=kill "$@"; exec "$@"`,
           'sh',
         ];
-        const { code, stdout, stderr } = await stage.start(
+        const { code, stdout, stderr } = await fixture.start(
           ENDING,
           ['serve', 'exit', directory, String(await freePorts())],
           {
@@ -91,26 +91,26 @@ describe('in a container', () => {
   itWithMounts(
     'a start leaves alone what a stopped process of another container uses, and takes it immediately after a kill',
     async () => {
-      await withFixture(async (stage) => {
-        const directory = stage.createDirectory();
+      await withFixture(async (fixture) => {
+        const directory = fixture.createDirectory();
         const container = ['unshare', '-rpf', '--kill-child', '--mount-proc'];
-        const embedded = await started(stage, 'MediaDriver.launchEmbedded', directory);
-        const named = await started(stage, 'MediaDriver.launch', directory);
+        const embedded = await started(fixture, 'MediaDriver.launchEmbedded', directory);
+        const named = await started(fixture, 'MediaDriver.launch', directory);
         const cnc = /[^"]*cnc\.dat/.exec(embedded.stdout)?.[0] ?? '';
         embedded.signal('SIGSTOP');
         named.signal('SIGSTOP');
-        const rejected = await started(stage, 'MediaDriver.launch', directory, container);
+        const rejected = await started(fixture, 'MediaDriver.launch', directory, container);
         expect((await rejected.ended).stderr).toContain('active media driver detected');
         expect(existsSync(cnc)).toBe(true);
         await Promise.all([embedded.kill(), named.kill()]);
-        expect((await started(stage, 'MediaDriver.launch', directory, container)).stderr).toBe('');
+        expect((await started(fixture, 'MediaDriver.launch', directory, container)).stderr).toBe('');
         expect(existsSync(cnc)).toBe(false);
       });
     },
   );
 
   itWithMounts('an embedded driver survives restarts by node --watch in 64 MiB @weekly', () =>
-    withFixture((stage) => expectToSurviveRestarts(stage, 4)),
+    withFixture((fixture) => expectToSurviveRestarts(fixture, 4)),
   );
 });
 
@@ -129,26 +129,26 @@ describe('options of Node', () => {
   it.each(variants(CASES, (row) => CASES.indexOf(row) < 2))(
     'do not keep a driver from starting: %j %s',
     async (execArgv, options) => {
-      await withFixture(async (stage) => {
-        const launch = `MediaDriver.launch({ aeronDirectoryName: ${JSON.stringify(stage.newDirectory())}, dirDeleteOnShutdown: true, threadingMode: 'DEDICATED' })`;
+      await withFixture(async (fixture) => {
+        const launch = `MediaDriver.launch({ aeronDirectoryName: ${JSON.stringify(fixture.newDirectory())}, dirDeleteOnShutdown: true, threadingMode: 'DEDICATED' })`;
         const code = `import('@aeron/driver').then(({ MediaDriver }) => ${launch}).then((driver) => driver.close())`;
-        const ended = await stage.start('-e', [code], { execArgv, env: { ...process.env, NODE_OPTIONS: options } })
+        const ended = await fixture.start('-e', [code], { execArgv, env: { ...process.env, NODE_OPTIONS: options } })
           .ended;
         expect(ended).toMatchObject({ code: 0 });
-        expect(readdirSync(stage.directory)).toEqual([]);
+        expect(readdirSync(fixture.directory)).toEqual([]);
       });
     },
   );
 
   it('--inspect lets aeron.debug.timeout replace the timeouts @weekly', async () => {
-    await withFixture(async (stage) => {
+    await withFixture(async (fixture) => {
       useShippedTimeouts();
       const launch = "MediaDriver.launchEmbedded({ properties: { 'aeron.debug.timeout': '600s' } })";
       const code = `import('@aeron/driver').then(({ MediaDriver }) => ${launch}).then(({ config }) => {
         console.log(config.clientLivenessTimeoutNs / 1e9 + ' ' + config.publicationUnblockTimeoutNs / 1e9);
         process.exit();
       })`;
-      const ends = [[], ['--inspect=127.0.0.1:0']].map((execArgv) => stage.start('-e', [code], { execArgv }).ended);
+      const ends = [[], ['--inspect=127.0.0.1:0']].map((execArgv) => fixture.start('-e', [code], { execArgv }).ended);
       expect((await Promise.all(ends)).map(({ stdout }) => stdout)).toEqual(['10 15\n', '600 900\n']);
     });
   });
@@ -163,9 +163,9 @@ itUnless(hasInterfaces ? undefined : 'the test needs network interfaces of its o
   ['dgram', 'IPv4'],
   ['dgram', 'IPv6'],
 ])('multicast comes back when its interface is recreated: %s, %s @weekly', (transport, family) =>
-  withFixture(async (stage) => {
-    const args = [stage.newDirectory(), transport, family];
-    const program = stage.start(join(PROGRAMS, 'interface-again.mjs'), args, { command: ['unshare', '-rn'] });
+  withFixture(async (fixture) => {
+    const args = [fixture.newDirectory(), transport, family];
+    const program = fixture.start(join(PROGRAMS, 'interface-again.mjs'), args, { command: ['unshare', '-rn'] });
     expect(await program.ended).toMatchObject({
       code: 0,
       stdout: 'first\nafter a short absence\nafter a long absence\n',

@@ -9,12 +9,12 @@ jest.setTimeout(90_000);
 const CLEAN = { code: 0, stderr: '' };
 
 it('an application with its own driver delivers its last messages however it exits, and a reader without its driver fails', async () => {
-  await withFixture(async (stage) => {
-    const directory = stage.newDirectory();
-    const driver = await stage.startDriver(directory);
+  await withFixture(async (fixture) => {
+    const directory = fixture.newDirectory();
+    const driver = await fixture.startDriver(directory);
     const startReader = async () => {
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=8m`;
-      const reader = stage.startProgram('endings.mjs', 'read', directory, channel);
+      const reader = fixture.startProgram('endings.mjs', 'read', directory, channel);
       await until(
         () => reader.stdout.includes('reading'),
         () => `the reader: ${reader.stderr}`,
@@ -23,7 +23,9 @@ it('an application with its own driver delivers its last messages however it exi
     };
     for (const role of ['close both', 'close the driver', 'reach the end']) {
       const { channel, reader } = await startReader();
-      expect(await stage.startProgram('endings.mjs', role, stage.newDirectory(), channel).ended).toMatchObject(CLEAN);
+      expect(await fixture.startProgram('endings.mjs', role, fixture.newDirectory(), channel).ended).toMatchObject(
+        CLEAN,
+      );
       await until(
         () => reader.stdout.includes('complete'),
         () => `all messages after "${role}": ${reader.stderr}`,
@@ -39,8 +41,8 @@ it('an application with its own driver delivers its last messages however it exi
 });
 
 it('an archive that closes with its driver has recorded the last messages', async () => {
-  await withFixture(async (stage) => {
-    const { ended } = stage.startProgram('endings.mjs', 'record', stage.newDirectory(), stage.createDirectory());
+  await withFixture(async (fixture) => {
+    const { ended } = fixture.startProgram('endings.mjs', 'record', fixture.newDirectory(), fixture.createDirectory());
     expect(await ended).toMatchObject({ ...CLEAN, stdout: 'missing=0\n' });
   });
 });

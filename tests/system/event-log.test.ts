@@ -28,13 +28,13 @@ type Settings = Readonly<Record<string, string>>;
 
 /** Starts a driver with event logging: aeronmd, or for INVOKER mode a program that embeds it. */
 async function startLogging(
-  stage: SystemFixture,
+  fixture: SystemFixture,
   directory: string,
   settings: Settings,
   env: Settings = {},
 ): Promise<Child> {
   const isInvoked = settings['aeron.threading.mode'] === 'INVOKER';
-  const driver = stage.launchDriver(directory, settings, {
+  const driver = fixture.launchDriver(directory, settings, {
     ...(isInvoked && { script: join(PROGRAMS, 'events-invoked.mjs') }),
     execArgv: REGISTER,
     env: { ...process.env, ...env },
@@ -54,13 +54,13 @@ function agent(directory: string, ...args: string[]) {
   });
 }
 
-async function run(stage: SystemFixture, program: string, directory: string, ...more: string[]): Promise<void> {
+async function run(fixture: SystemFixture, program: string, directory: string, ...more: string[]): Promise<void> {
   const ports = [String(await freePort()), String(await freePort())];
-  const child = stage.startProgram(program, directory, ...ports, ...more);
+  const child = fixture.startProgram(program, directory, ...ports, ...more);
   expect(await child.ended).toMatchObject({ code: 0, stderr: '', stdout: 'done\n' });
 }
 
-const runTraffic = (stage: SystemFixture, directory: string) => run(stage, 'events.mjs', directory, SECRET);
+const runTraffic = (fixture: SystemFixture, directory: string) => run(fixture, 'events.mjs', directory, SECRET);
 
 const linesOf = (path: string): string[] => readFileSync(path, 'utf8').trimEnd().split('\n');
 
@@ -78,9 +78,9 @@ function countsOf(lines: readonly string[]): Record<string, number> {
 
 describe('the log of a driver', () => {
   it('needs only its setting in aeronmd', () =>
-    withFixture(async (stage) => {
-      const driver = stage.launchDriver(
-        stage.newDirectory(),
+    withFixture(async (fixture) => {
+      const driver = fixture.launchDriver(
+        fixture.newDirectory(),
         {},
         { env: { ...process.env, AERON_EVENT_LOG: 'admin' } },
       );
@@ -101,9 +101,9 @@ describe('the log of a driver', () => {
   it.each(variants(['DEDICATED', 'SHARED_NETWORK', 'SHARED', 'INVOKER'], (mode) => mode === 'DEDICATED'))(
     'has all events and no secrets: %s',
     async (mode) => {
-      await withFixture(async (stage) => {
-        const directory = stage.newDirectory();
-        const path = join(stage.createDirectory(), 'events.log');
+      await withFixture(async (fixture) => {
+        const directory = fixture.newDirectory();
+        const path = join(fixture.createDirectory(), 'events.log');
         const [port, neighborPort] = [await freePort(), await freePort()];
         const gossip = (name: string, own: number, other: number) => ({
           'aeron.name.resolver.supplier': 'driver',
@@ -124,16 +124,16 @@ describe('the log of a driver', () => {
           ...SHORT_TIMEOUTS.sender,
           'aeron.publication.linger.timeout': '2s', // several heartbeats, because one may be lost
         };
-        const driver = await startLogging(stage, directory, settings, { AERON_EVENT_LOG: 'all,NOPE' });
+        const driver = await startLogging(fixture, directory, settings, { AERON_EVENT_LOG: 'all,NOPE' });
         const seen = (): Record<string, number> => (existsSync(path) ? countsOf(linesOf(path)) : {});
-        const neighbor = await stage.startDriver(stage.newDirectory(), gossip('neighbor', neighborPort, port));
+        const neighbor = await fixture.startDriver(fixture.newDirectory(), gossip('neighbor', neighborPort, port));
         await until(() => 'NAME_RESOLUTION_NEIGHBOR_ADDED' in seen(), 'the neighbour');
         await neighbor.kill();
-        const victim = await stage.startClient(directory);
+        const victim = await fixture.startClient(directory);
         await victim.publication(7); // the driver learns about a client with its first command
         await victim.child.kill();
-        await run(stage, 'events-of-commands.mjs', directory);
-        await runTraffic(stage, directory);
+        await run(fixture, 'events-of-commands.mjs', directory);
+        await runTraffic(fixture, directory);
         await until(
           () => EXPECTED.every((name) => name in seen()),
           () => `events: ${EXPECTED.filter((name) => !(name in seen()))}`,
@@ -156,16 +156,16 @@ describe('the log of a driver', () => {
   );
 
   it('is configured by the properties files of aeronmd @weekly', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const path = join(stage.createDirectory(), 'events.log');
-      const file = join(stage.createDirectory(), 'driver.properties');
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const path = join(fixture.createDirectory(), 'events.log');
+      const file = join(fixture.createDirectory(), 'driver.properties');
       writeFileSync(file, `aeron.event.log=all\naeron.event.log.filename=${path}\naeron.threading.mode=SHARED\n`);
       const args = [`-Daeron.dir=${directory}`, '-Daeron.event.log.disable=CMD_IN_KEEPALIVE_CLIENT', file];
       const env = { ...process.env, AERON_EVENT_LOG: 'FRAME_IN' }; // the file is the last argument
-      const driver = stage.start(AERONMD, args, { execArgv: REGISTER, env });
+      const driver = fixture.start(AERONMD, args, { execArgv: REGISTER, env });
       await until(() => servingPid(directory) === driver.pid, 'the driver');
-      const client = await stage.startClient(directory);
+      const client = await fixture.startClient(directory);
       await client.call('closeClient');
       await client.exit();
       await stopDriver(driver);
@@ -177,30 +177,30 @@ describe('the log of a driver', () => {
       });
 
       writeFileSync(file, 'aeron.event.buffer.length=1000\n');
-      const rejected = await stage.start(AERONMD, args, { execArgv: REGISTER }).ended;
+      const rejected = await fixture.start(AERONMD, args, { execArgv: REGISTER }).ended;
       expect(rejected).toMatchObject({ code: 2, stderr: expect.stringContaining('aeron.event.buffer.length=1000') });
     });
   });
 
   it('can be started, changed and stopped at run time', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const path = join(stage.createDirectory(), 'events.log');
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const path = join(fixture.createDirectory(), 'events.log');
       const settings = { 'aeron.threading.mode': 'DEDICATED', 'aeron.event.log.filename': path };
-      const driver = await startLogging(stage, directory, settings);
+      const driver = await startLogging(fixture, directory, settings);
       await until(() => existsSync(join(directory, 'events.dat')), 'the control file');
       expect(agent(directory, 'status')).toMatchObject({
         status: 0,
         stdout: expect.stringContaining('no events are logged'),
       });
-      await runTraffic(stage, directory);
+      await runTraffic(fixture, directory);
       expect(countsOf(linesOf(path))).toEqual({});
 
       const on = agent(directory, 'on', 'FRAME_OUT,CMD_IN_ADD_COUNTER');
       expect(on).toMatchObject({ status: 0, stderr: '' });
       expect(on.stdout).toContain(`pid=${driver.pid} output=${path} dropped=0`);
       expect(on.stdout).toContain('DRIVER: FRAME_OUT CMD_IN_ADD_COUNTER\n');
-      await runTraffic(stage, directory);
+      await runTraffic(fixture, directory);
       await until(() => countsOf(linesOf(path))['CMD_IN_ADD_COUNTER'] === 1, 'the event of the conductor');
       const first = countsOf(linesOf(path));
       expect(first['FRAME_OUT']).toBeGreaterThan(10);
@@ -211,13 +211,13 @@ describe('the log of a driver', () => {
         component: 'DRIVER',
         events: ['RECEIVE_CHANNEL_CREATION'],
       });
-      await runTraffic(stage, directory);
+      await runTraffic(fixture, directory);
       await until(() => countsOf(linesOf(path))['RECEIVE_CHANNEL_CREATION'] === 1, 'the other event');
       expect(countsOf(linesOf(path))['CMD_IN_ADD_COUNTER']).toBe(1);
 
       expect(agent(directory, 'off').stdout).toContain('no events are logged');
       const length = readFileSync(path).length;
-      await runTraffic(stage, directory);
+      await runTraffic(fixture, directory);
       expect(readFileSync(path).length).toBe(length);
 
       const unknown = agent(directory, 'on', 'RESEND,NOPE');
@@ -233,21 +233,21 @@ describe('the log of a driver', () => {
   });
 
   it('rolls its files, and can be JSON or classic text @weekly', async () => {
-    await withFixture(async (stage) => {
+    await withFixture(async (fixture) => {
       for (const [style, pattern] of [
         ['json', /^\{"time":"\d{4}-[^"]+Z","timeNs":\d+,/],
         ['1.52', /^\[\d+\.\d{9}\] (DRIVER: \w+ \[\d+\/\d+\]: |log started .*, enabled loggers: \{DRIVER: version=)/],
       ] as const) {
-        const directory = stage.newDirectory();
-        const dir = stage.createDirectory();
+        const directory = fixture.newDirectory();
+        const dir = fixture.createDirectory();
         const settings = {
           'aeron.event.log': 'all',
           'aeron.event.log.style': style,
           'aeron.event.log.filename': join(dir, 'events.log'),
           'aeron.event.log.file.max.length': '4k',
         };
-        const driver = await startLogging(stage, directory, settings);
-        await runTraffic(stage, directory);
+        const driver = await startLogging(fixture, directory, settings);
+        await runTraffic(fixture, directory);
         await stopDriver(driver);
         const names = readdirSync(dir).sort();
         expect(names).toEqual(expect.arrayContaining(['events.log', 'events.log.1', 'events.log.2']));
@@ -262,23 +262,23 @@ describe('the log of a driver', () => {
   });
 
   it('reports events that were lost because the ring was full @weekly', async () => {
-    await withFixture(async (stage) => {
+    await withFixture(async (fixture) => {
       const flood = `
         import { driverEvents, installEventLog } from '@aeron/agent';
         const log = installEventLog({ eventLog: 'TEXT_DATA', eventBufferLength: '64k' });
         const events = log.open(driverEvents);
         for (let i = 0; i < 20_000; i++) { events.log('TEXT_DATA', { value: 'x'.repeat(500) }); }
         process.stderr.write(String(log.droppedCount));`;
-      const child = stage.start('--input-type=module', ['--eval', flood]);
+      const child = fixture.start('--input-type=module', ['--eval', flood]);
       const { code, stdout, stderr } = await child.ended;
       const dropped = Number(stderr);
       expect([code, dropped > 0]).toEqual([0, true]);
       const lines = stdout.trimEnd().split('\n');
       expect(countsOf(lines)['TEXT_DATA']).toBe(20_000 - dropped);
-      const told = lines.flatMap(
+      const notified = lines.flatMap(
         (line) => / log dropped events: count=(\d+) total=(\d+)$/.exec(line)?.slice(1, 3) ?? [],
       );
-      expect(Number(told.at(-1))).toBe(dropped);
+      expect(Number(notified.at(-1))).toBe(dropped);
     });
   });
 });
@@ -287,7 +287,7 @@ describe('an application with an embedded driver', () => {
   it.each(variants(['SHARED', 'DEDICATED'], (mode) => mode === 'SHARED'))(
     'logs its own events, in CommonJS: %s',
     async (mode) => {
-      await withFixture(async (stage) => {
+      await withFixture(async (fixture) => {
         const program = join(PROGRAMS, 'events-embedded.cjs');
         const env = {
           ...process.env,
@@ -296,7 +296,7 @@ describe('an application with an embedded driver', () => {
           AERON_EVENT_OWN_LOG: 'all',
         };
         for (const execArgv of [REGISTER, ['--require', '@aeron/agent/register']]) {
-          const child = stage.start(program, [mode], { execArgv, env });
+          const child = fixture.start(program, [mode], { execArgv, env });
           const { code, stdout, stderr } = await child.ended;
           expect([code, stderr]).toEqual([0, '']);
           const lines = stdout.trimEnd().split('\n');
@@ -309,16 +309,16 @@ describe('an application with an embedded driver', () => {
   );
 
   it('can use its own reader module, and reports a missing one @weekly', async () => {
-    await withFixture(async (stage) => {
+    await withFixture(async (fixture) => {
       const program = join(PROGRAMS, 'events-embedded.cjs');
-      const file = join(stage.createDirectory(), 'own.log');
+      const file = join(fixture.createDirectory(), 'own.log');
       const env = (reader: string) => ({
         ...process.env,
         AERON_EVENT_LOG: 'CMD_IN_ADD_PUBLICATION',
         AERON_EVENT_LOG_READER_CLASSNAME: join(PROGRAMS, reader),
         OWN_READER_FILE: file,
       });
-      const good = stage.start(program, ['SHARED'], { execArgv: REGISTER, env: env('own-reader.mjs') });
+      const good = fixture.start(program, ['SHARED'], { execArgv: REGISTER, env: env('own-reader.mjs') });
       expect(await good.ended).toMatchObject({ code: 0, stdout: '' });
       expect(linesOf(file)).toEqual([
         `reader=${join(PROGRAMS, 'own-reader.mjs')}`,
@@ -326,7 +326,7 @@ describe('an application with an embedded driver', () => {
         expect.stringMatching(/^CMD_IN_ADD_PUBLICATION \[.* buffer=streamId=7 clientId=/),
         'closed',
       ]);
-      const bad = stage.start(program, ['SHARED'], { execArgv: REGISTER, env: env('no-reader.mjs') });
+      const bad = fixture.start(program, ['SHARED'], { execArgv: REGISTER, env: env('no-reader.mjs') });
       const { code, stderr } = await bad.ended;
       expect(code).toBe(0); // the driver runs without its log
       expect(stderr).toMatch(
@@ -336,9 +336,9 @@ describe('an application with an embedded driver', () => {
   });
 
   it('does not start with invalid settings @weekly', async () => {
-    await withFixture(async (stage) => {
+    await withFixture(async (fixture) => {
       const env = { ...process.env, AERON_EVENT_BUFFER_LENGTH: '1000' };
-      const child = stage.start(join(PROGRAMS, 'events-embedded.cjs'), ['SHARED'], { execArgv: REGISTER, env });
+      const child = fixture.start(join(PROGRAMS, 'events-embedded.cjs'), ['SHARED'], { execArgv: REGISTER, env });
       const { code, stderr } = await child.ended;
       expect(code).toBe(2);
       expect(stderr).toContain('event logging: invalid setting: aeron.event.buffer.length=1000: less than 64k');

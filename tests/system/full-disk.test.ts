@@ -16,9 +16,9 @@ const whereMountable = describeUnless(problem);
 whereMountable('on a disk without room', () => {
   it('a driver does not start, reports path and required size, and deletes its files', async () => {
     await onDisk(4 * MIB, async (disk) => {
-      await withFixture(async (stage) => {
+      await withFixture(async (fixture) => {
         const directory = join(disk, 'aeron');
-        const { code, stderr } = await stage.launchDriver(directory).ended;
+        const { code, stderr } = await fixture.launchDriver(directory).ended;
         expect(code).toBe(1);
         expect(stderr).toMatch(/STORAGE_SPACE: .*length=\d{7,}/);
         expect(stderr).toContain(`${directory}/cnc.dat`);
@@ -76,12 +76,12 @@ whereMountable('on a disk without room', () => {
 
   it('a rejected driver can start once there is space', async () => {
     await onDisk(64 * MIB, async (disk) => {
-      await withFixture(async (stage) => {
+      await withFixture(async (fixture) => {
         const directory = join(disk, 'aeron');
         writeFileSync(join(disk, 'ballast'), new Uint8Array(60 * MIB));
-        expect(await stage.launchDriver(directory).ended).toMatchObject({ code: 1 });
+        expect(await fixture.launchDriver(directory).ended).toMatchObject({ code: 1 });
         rmSync(join(disk, 'ballast'));
-        const driver = await stage.startDriver(directory);
+        const driver = await fixture.startDriver(directory);
         await stopDriver(driver);
       });
     });

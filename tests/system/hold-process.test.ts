@@ -25,9 +25,9 @@ describe.each(
   ),
 )('a driver in mode %s, calling thread %s', (threadingMode, callingThread) => {
   it('lets the process exit after unref, and keeps it alive after ref', async () => {
-    await withFixture(async (stage) => {
+    await withFixture(async (fixture) => {
       const start = (calls: string) =>
-        stage.startProgram('hold.mjs', stage.newDirectory(), threadingMode, callingThread, calls);
+        fixture.startProgram('hold.mjs', fixture.newDirectory(), threadingMode, callingThread, calls);
       const [released, held] = [start('ref,unref'), start('unref,ref')];
       expect(await released.ended).toEqual({ code: 0, signal: null, stdout: 'launched\n', stderr: '' });
       await until(() => held.stdout === 'launched\n', 'the program that stays');
@@ -42,10 +42,10 @@ describe.each(
 it.each(variants(['SHARED', 'DEDICATED'], (mode) => mode === 'DEDICATED'))(
   'the threads of a driver bind all native calls before they are ready: %s',
   async (mode) => {
-    await withFixture(async (stage) => {
-      const aeronDirectoryName = stage.newDirectory();
+    await withFixture(async (fixture) => {
+      const aeronDirectoryName = fixture.newDirectory();
       const env = { ...process.env, NODE_OPTIONS: `--require=${join(PROGRAMS, 'late-binding.cjs')}` };
-      const program = stage.start(join(PROGRAMS, 'hold.mjs'), [aeronDirectoryName, mode, '-', 'ref'], { env });
+      const program = fixture.start(join(PROGRAMS, 'hold.mjs'), [aeronDirectoryName, mode, '-', 'ref'], { env });
       await until(() => program.stdout === 'launched\n', 'the launch');
       await using aeron = await Aeron.connect({ aeronDirectoryName });
       const subscription = await aeron.addSubscription('aeron:ipc', 1);

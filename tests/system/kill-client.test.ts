@@ -38,7 +38,7 @@ async function publish(client: RemoteClient, handle: number, publisher: number, 
  * Checks that all resources of the killed client are released, and that the others close without having got an error.
  */
 async function expectOrderlyEnd(
-  stage: SystemFixture,
+  fixture: SystemFixture,
   directory: string,
   survivors: readonly RemoteClient[],
 ): Promise<void> {
@@ -47,7 +47,7 @@ async function expectOrderlyEnd(
     await survivor.call('closeClient');
     expect(await survivor.exit()).toMatchObject({ code: 0, stderr: '' });
   }
-  const view = stage.view(directory);
+  const view = fixture.view(directory);
   await until(
     () => view.counters().length === 0,
     () => `counters are left: ${JSON.stringify(view.counters())}`,
@@ -65,10 +65,10 @@ describe('a killed publisher', () => {
     ['between claim and commit', 'claim'],
     ['between moving the tail and writing the header', 'moveTail'],
   ])('%s blocks its stream only until the driver skips the claim', async (_when, operation) => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [subscriber, doomed, survivor] = await stage.startClients(directory, 3);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [subscriber, doomed, survivor] = await fixture.startClients(directory, 3);
       const images = await subscriber.subscription(STREAM, { maxLength: SHORT });
       const [first, second] = [await doomed.publication(STREAM), await survivor.publication(STREAM)];
       await Promise.all([publish(doomed, first, 1, 0, 40), publish(survivor, second, 2, 0, 40)]);
@@ -82,20 +82,20 @@ describe('a killed publisher', () => {
       await doomed.child.kill();
       await untilReceived(subscriber, images, { 1: 45, 2: 80 });
       expect(Date.now() - killedMs).toBeLessThan(10 * SHORT_UNBLOCK_TIMEOUT_MS);
-      expect(stage.view(directory).system('UNBLOCKED_PUBLICATIONS')).toBeGreaterThanOrEqual(1);
+      expect(fixture.view(directory).system('UNBLOCKED_PUBLICATIONS')).toBeGreaterThanOrEqual(1);
       await publish(survivor, second, 2, 80, 200);
       await untilReceived(subscriber, images, { 1: 45, 2: 280 });
-      await expectOrderlyEnd(stage, directory, [subscriber, survivor]);
+      await expectOrderlyEnd(fixture, directory, [subscriber, survivor]);
       await stopDriver(driver);
-      expect(stage.leftovers()).toEqual([]);
+      expect(fixture.leftovers()).toEqual([]);
     });
   });
 
   it.concurrent('with an exclusive log loses no committed message, not even behind an open claim', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [subscriber, doomed] = await stage.startClients(directory, 2);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [subscriber, doomed] = await fixture.startClients(directory, 2);
       const images = await subscriber.subscription(STREAM, { maxLength: SHORT });
       const handle = await doomed.publication(STREAM, { isExclusive: true });
       await publish(doomed, handle, 1, 0, 30);
@@ -104,23 +104,23 @@ describe('a killed publisher', () => {
       await doomed.child.kill();
       await untilReceived(subscriber, images, { 1: 60 });
       await until(async () => (await subscriber.received(images)).images === 0, 'the end of the stream');
-      expect(stage.view(directory).system('CLIENT_TIMEOUTS')).toBe(1);
-      await expectOrderlyEnd(stage, directory, [subscriber]);
+      expect(fixture.view(directory).system('CLIENT_TIMEOUTS')).toBe(1);
+      await expectOrderlyEnd(fixture, directory, [subscriber]);
       await stopDriver(driver);
     });
   });
 
   it.concurrent('loses no committed message, at several random moments @weekly', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [subscriber, survivor] = await stage.startClients(directory, 2);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [subscriber, survivor] = await fixture.startClients(directory, 2);
       const images = await subscriber.subscription(STREAM, { maxLength: LONG });
       const steady = await survivor.publication(STREAM);
       const published = survivor.call('publish', { handle: steady, publisher: 1, count: 1500, maxLength: LONG });
       const committed: Record<number, number> = {};
       for (const publisher of [2, 3, 4, 5]) {
-        committed[publisher] = await publishUntilKilled(stage, directory, publisher, 50 * publisher);
+        committed[publisher] = await publishUntilKilled(fixture, directory, publisher, 50 * publisher);
       }
       await published;
       await until(
@@ -136,7 +136,7 @@ describe('a killed publisher', () => {
         // The publisher may have been killed between committing a message and recording that.
         expect((counts[publisher] ?? 0) - (committed[publisher] ?? 0)).toBeLessThanOrEqual(1);
       }
-      await expectOrderlyEnd(stage, directory, [subscriber, survivor]);
+      await expectOrderlyEnd(fixture, directory, [subscriber, survivor]);
       await stopDriver(driver);
     });
   });
@@ -144,14 +144,14 @@ describe('a killed publisher', () => {
 
 /** @returns how many messages it had committed, from the file in which it records them. */
 async function publishUntilKilled(
-  stage: SystemFixture,
+  fixture: SystemFixture,
   directory: string,
   publisher: number,
   messages: number,
 ): Promise<number> {
-  const client = await stage.startClient(directory);
+  const client = await fixture.startClient(directory);
   const handle = await client.publication(STREAM);
-  const progressFile = join(stage.directory, `progress-${publisher}`);
+  const progressFile = join(fixture.directory, `progress-${publisher}`);
   // This call publishes until the test kills its client, so its rejection is expected.
   client.call('publish', { handle, publisher, count: 1e9, progressFile, maxLength: LONG }).catch(() => undefined);
   await until(() => existsSync(progressFile) && progressOf(progressFile) >= messages, 'the publisher in full flight');
@@ -166,10 +166,10 @@ function progressOf(file: string): number {
 
 describe('a killed subscriber', () => {
   it.concurrent('blocks the publisher only until its timeout', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [publisher, doomed, survivor] = await stage.startClients(directory, 3);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [publisher, doomed, survivor] = await fixture.startClients(directory, 3);
       const [slow, quick] = [
         await doomed.subscription(STREAM, { maxLength: SHORT }),
         await survivor.subscription(STREAM, { maxLength: SHORT }),
@@ -184,7 +184,7 @@ describe('a killed subscriber', () => {
       await doomed.child.kill();
       await published;
       await untilReceived(survivor, quick, { 1: 2000 });
-      await expectOrderlyEnd(stage, directory, [publisher, survivor]);
+      await expectOrderlyEnd(fixture, directory, [publisher, survivor]);
       await stopDriver(driver);
     });
   });
@@ -193,10 +193,10 @@ describe('a killed subscriber', () => {
 describe('a killed client with many resources', () => {
   it.concurrent('loses all of them, and other clients lose none @weekly', async () => {
     const count = 40;
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [doomed, survivor] = await stage.startClients(directory, 2);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [doomed, survivor] = await fixture.startClients(directory, 2);
       const mine = await survivor.publication(STREAM);
       const images = await survivor.subscription(STREAM, { maxLength: SHORT });
       for (let i = 0; i < count; i++) {
@@ -206,7 +206,7 @@ describe('a killed client with many resources', () => {
       }
       await doomed.publication(STREAM); // another one for the log of the surviving client
       await doomed.subscription(STREAM, { maxLength: SHORT });
-      const view = stage.view(directory);
+      const view = fixture.view(directory);
       expect(view.counters().filter(({ typeId }) => typeId === 1001)).toHaveLength(count);
       expect(logFiles(directory)).toHaveLength(count + 1);
 
@@ -230,7 +230,7 @@ describe('a killed client with many resources', () => {
       expect(view.system('CLIENT_TIMEOUTS')).toBe(1);
       await publish(survivor, mine, 1, 0, 500);
       await untilReceived(survivor, images, { 1: 500 });
-      await expectOrderlyEnd(stage, directory, [survivor]);
+      await expectOrderlyEnd(fixture, directory, [survivor]);
       await stopDriver(driver);
     });
   });
@@ -238,20 +238,20 @@ describe('a killed client with many resources', () => {
 
 describe('a client that was killed while it wrote a command', () => {
   it.concurrent('blocks the commands of others only until its timeout @weekly', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [doomed, survivor] = await stage.startClients(directory, 2);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [doomed, survivor] = await fixture.startClients(directory, 2);
       const images = await survivor.subscription(STREAM, { maxLength: SHORT });
       await doomed.call('claimCommand', { length: 100 });
       const blockedMs = Date.now();
       await doomed.child.kill();
       const handle = await survivor.publication(STREAM); // waits behind the incomplete command
       expect(Date.now() - blockedMs).toBeGreaterThan(SHORT_TIMEOUT_MS / 2);
-      expect(stage.view(directory).system('UNBLOCKED_COMMANDS')).toBe(1);
+      expect(fixture.view(directory).system('UNBLOCKED_COMMANDS')).toBe(1);
       await publish(survivor, handle, 1, 0, 100);
       await untilReceived(survivor, images, { 1: 100 });
-      await expectOrderlyEnd(stage, directory, [survivor]);
+      await expectOrderlyEnd(fixture, directory, [survivor]);
       await stopDriver(driver);
     });
   });
@@ -259,15 +259,15 @@ describe('a client that was killed while it wrote a command', () => {
 
 describe('a client that was suspended for longer than its liveness timeout', () => {
   it.concurrent('gets an error when it resumes, and all its resources are closed @weekly', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [sleeper, survivor] = await stage.startClients(directory, 2);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [sleeper, survivor] = await fixture.startClients(directory, 2);
       const images = await survivor.subscription(STREAM, { maxLength: SHORT });
       const [shared, other] = [await sleeper.publication(STREAM), await survivor.publication(STREAM)];
       await publish(sleeper, shared, 1, 0, 20);
       sleeper.child.signal('SIGSTOP');
-      const view = stage.view(directory);
+      const view = fixture.view(directory);
       await until(() => view.system('CLIENT_TIMEOUTS') === 1, 'the time-out of the sleeper');
       sleeper.child.signal('SIGCONT');
       const status = await until(async () => {
@@ -286,7 +286,7 @@ describe('a client that was suspended for longer than its liveness timeout', () 
       expect(await sleeper.exit()).toMatchObject({ code: 0, stderr: '' });
       await publish(survivor, other, 2, 0, 500);
       await untilReceived(survivor, images, { 1: 20, 2: 500 });
-      await expectOrderlyEnd(stage, directory, [survivor]);
+      await expectOrderlyEnd(fixture, directory, [survivor]);
       await stopDriver(driver);
     });
   });

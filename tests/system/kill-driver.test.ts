@@ -20,13 +20,13 @@ interface Status {
   readonly errors: readonly { readonly code: string; readonly message: string }[];
 }
 
-async function startPair(stage: SystemFixture, directory: string): Promise<[RemoteClient, RemoteClient]> {
-  return [await stage.startClient(directory, OPTIONS), await stage.startClient(directory, OPTIONS)];
+async function startPair(fixture: SystemFixture, directory: string): Promise<[RemoteClient, RemoteClient]> {
+  return [await fixture.startClient(directory, OPTIONS), await fixture.startClient(directory, OPTIONS)];
 }
 
 /** Exchanges messages between two new clients, which shows that the driver works. */
-async function expectServes(stage: SystemFixture, directory: string): Promise<void> {
-  const [publisher, subscriber] = await startPair(stage, directory);
+async function expectServes(fixture: SystemFixture, directory: string): Promise<void> {
+  const [publisher, subscriber] = await startPair(fixture, directory);
   const images = await subscriber.subscription(STREAM);
   const handle = await publisher.publication(STREAM);
   await publisher.call('publish', { handle, publisher: 1, count: 300 });
@@ -46,10 +46,10 @@ async function untilEnded(client: RemoteClient): Promise<Status> {
 
 describe('a killed driver', () => {
   it('is noticed by its clients immediately, and its successor works', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [publisher, subscriber] = await startPair(stage, directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [publisher, subscriber] = await startPair(fixture, directory);
       const images = await subscriber.subscription(STREAM);
       const handle = await publisher.publication(STREAM);
       const counter = await publisher.call('addCounter', { label: 'mine' });
@@ -68,23 +68,23 @@ describe('a killed driver', () => {
       await expect(publisher.publication(STREAM)).rejects.toMatchObject({ code: 'CLOSED' });
       expect(await publisher.exit()).toMatchObject({ code: 0, stderr: '' });
       expect(await subscriber.exit()).toMatchObject({ code: 0, stderr: '' });
-      await expect(stage.startClient(directory, { driverTimeoutMs: 200 })).rejects.toMatchObject({
+      await expect(fixture.startClient(directory, { driverTimeoutMs: 200 })).rejects.toMatchObject({
         code: 'DRIVER_TIMEOUT',
         message: expect.stringMatching(new RegExp(`${directory} driverTimeoutMs=200: `)),
       });
 
-      const successor = await stage.startDriver(directory);
-      await expectServes(stage, directory);
+      const successor = await fixture.startDriver(directory);
+      await expectServes(fixture, directory);
       await stopDriver(successor);
-      expect(stage.leftovers()).toEqual([]);
+      expect(fixture.leftovers()).toEqual([]);
     });
   });
 
   it('does not crash clients that continue until they notice @weekly', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
-      const [publisher, subscriber] = await startPair(stage, directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
+      const [publisher, subscriber] = await startPair(fixture, directory);
       await subscriber.subscription(STREAM);
       const handle = await publisher.publication(STREAM);
       const publishing = publisher.call('publish', { handle, publisher: 1, count: 1e9 });
@@ -97,8 +97,8 @@ describe('a killed driver', () => {
       const pending = subscriber.publication(STREAM);
       await expect(pending).rejects.toMatchObject({ code: expect.stringMatching(/^(CLOSED|DRIVER_TIMEOUT)$/) });
       await untilEnded(subscriber);
-      const successor = await stage.startDriver(directory);
-      await expectServes(stage, directory); // while the old clients still have their files mapped
+      const successor = await fixture.startDriver(directory);
+      await expectServes(fixture, directory); // while the old clients still have their files mapped
       expect(await publisher.exit()).toMatchObject({ code: 0, stderr: '' });
       expect(await subscriber.exit()).toMatchObject({ code: 0, stderr: '' });
       await stopDriver(successor);
@@ -108,24 +108,24 @@ describe('a killed driver', () => {
 
 describe('a stopped driver', () => {
   it('notifies its clients immediately @weekly', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory, { 'aeron.dir.delete.on.shutdown': 'false' });
-      const client = await stage.startClient(directory); // after a crash they would wait for ten seconds
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory, { 'aeron.dir.delete.on.shutdown': 'false' });
+      const client = await fixture.startClient(directory); // after a crash they would wait for ten seconds
       await client.publication(STREAM);
       await stopDriver(driver);
       const stoppedMs = Date.now();
       const { errors } = await untilEnded(client);
       expect(Date.now() - stoppedMs).toBeLessThan(8000);
       expect(errors).toEqual([{ code: 'DRIVER_TIMEOUT', message: `MediaDriver (${directory}) has been shutdown` }]);
-      await expect(stage.startClient(directory, { driverTimeoutMs: 200 })).rejects.toMatchObject({
+      await expect(fixture.startClient(directory, { driverTimeoutMs: 200 })).rejects.toMatchObject({
         code: 'DRIVER_TIMEOUT',
         message: expect.stringContaining('the driver was shut down'),
       });
-      const successor = await stage.startDriver(directory);
-      await expectServes(stage, directory);
+      const successor = await fixture.startDriver(directory);
+      await expectServes(fixture, directory);
       await stopDriver(successor);
-      expect(stage.leftovers()).toEqual([]);
+      expect(fixture.leftovers()).toEqual([]);
     });
   });
 });

@@ -17,12 +17,18 @@ const onLinux = itUnless(NOT_LINUX);
 onLinux.each(variants(['DEDICATED', 'SHARED'], (mode) => mode === 'DEDICATED'))(
   'streams that have filled their logs hold at most 1 MiB each when they rest, and then go on: %s',
   async (mode) => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      await stage.startDriver(directory, { ...DEFAULTS, 'aeron.threading.mode': mode });
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      await fixture.startDriver(directory, { ...DEFAULTS, 'aeron.threading.mode': mode });
       const programs = [
-        stage.startProgram('streams.mjs', directory, 'aeron:ipc', '1', '160000'),
-        stage.startProgram('streams.mjs', directory, `aeron:udp?endpoint=127.0.0.1:${await freePort()}`, '1', '40000'),
+        fixture.startProgram('streams.mjs', directory, 'aeron:ipc', '1', '160000'),
+        fixture.startProgram(
+          'streams.mjs',
+          directory,
+          `aeron:udp?endpoint=127.0.0.1:${await freePort()}`,
+          '1',
+          '40000',
+        ),
       ];
       const untilDone = (text: string) =>
         until(
@@ -30,7 +36,7 @@ onLinux.each(variants(['DEDICATED', 'SHARED'], (mode) => mode === 'DEDICATED'))(
           () => `the messages: ${programs.map(({ stderr }) => stderr)}`,
         );
       await untilDone('done\n');
-      const view = stage.view(directory);
+      const view = fixture.view(directory);
       const shown = () => view.counters().filter(({ typeId }) => typeId === DRIVER_COUNTERS.LOG_MEMORY.typeId);
       await until(
         () => Math.max(...heldByLogs(directory), ...shown().map(({ value }) => value)) <= MIB,

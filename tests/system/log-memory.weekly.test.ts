@@ -20,10 +20,10 @@ const DEFAULTS = {
 const FIXED_LENGTH = 48 * MIB;
 
 itUnless(NOT_LINUX)('2,000 IPC streams that have each carried 256 KiB fit into 256 MiB of shared memory', async () => {
-  await withFixture(async (stage) => {
-    const directory = stage.newDirectory();
-    await stage.startDriver(directory, DEFAULTS);
-    const program = stage.startProgram('streams.mjs', directory, 'aeron:ipc', '2000', '200');
+  await withFixture(async (fixture) => {
+    const directory = fixture.newDirectory();
+    await fixture.startDriver(directory, DEFAULTS);
+    const program = fixture.startProgram('streams.mjs', directory, 'aeron:ipc', '2000', '200');
     await new Promise((resolve) => program.process.stdout?.once('data', resolve).once('end', resolve));
     expect(program.stderr).toBe('');
     const total = () => heldByLogs(directory).reduce((sum, length) => sum + length, FIXED_LENGTH);

@@ -31,26 +31,26 @@ const NAKS_SENT_TYPE_ID = 20;
 const TURN_MS = 10;
 
 describe('a loss report that is full', () => {
-  const scene = new UdpFixture({ threadingMode: 'DEDICATED', datagramTransport: 'auto' });
+  const fixture = new UdpFixture({ threadingMode: 'DEDICATED', datagramTransport: 'auto' });
   let near: Peer;
   let far: Peer;
   let view: DriverView;
-  let stranger: RawPeer;
+  let unknownPeer: RawPeer;
 
   beforeAll(async () => {
-    near = await scene.peer(0);
-    far = await scene.peer(1, {
+    near = await fixture.peer(0);
+    far = await fixture.peer(1, {
       'aeron.loss.report.buffer.length': String(REPORT_LENGTH),
       'aeron.ReceiveChannelEndpoint.supplier': 'debug',
       'aeron.debug.receive.data.loss.rate': '0.1',
     });
-    view = scene.stage.view(far.directory);
-    stranger = await RawPeer.open();
+    view = fixture.stage.view(far.directory);
+    unknownPeer = await RawPeer.open();
   });
 
   afterAll(async () => {
-    stranger.close();
-    await scene.close();
+    unknownPeer.close();
+    await fixture.close();
   });
 
   const channelAtFar = async (): Promise<string> => `aeron:udp?endpoint=${far.address}:${await freePort()}|rcv-wnd=16k`;
@@ -71,7 +71,7 @@ describe('a loss report that is full', () => {
 
   /** A stream that has lost datagrams and delivered all messages. */
   async function lossyStream(lengthen: (channel: string) => string) {
-    const flow = new Flow(scene);
+    const flow = new Flow(fixture);
     const channel = await channelAtFar();
     const subscription = await flow.subscription(far, lengthen(channel));
     const publication = await flow.publication(near, channel);
@@ -91,8 +91,8 @@ describe('a loss report that is full', () => {
     await until(async () => {
       for (let sessionId = 0; sessionId < count; sessionId++) {
         const key = { sessionId, streamId: STREAM };
-        await stranger.send(setupFrame(key, TERM_ID), port);
-        await stranger.send(dataFrame(key, TERM_ID, GAP_LENGTH), port);
+        await unknownPeer.send(setupFrame(key, TERM_ID), port);
+        await unknownPeer.send(dataFrame(key, TERM_ID, GAP_LENGTH), port);
       }
       await new Promise((resolve) => setTimeout(resolve, TURN_MS));
       return naksSent(STREAM).filter((sent) => sent > 0).length === count;
@@ -115,7 +115,7 @@ describe('a loss report that is full', () => {
     expect(new Set(forged.map(({ sessionId }) => sessionId)).size).toBe(LONG_ENTRIES);
     for (const loss of forged) {
       expect(loss).toMatchObject({ observationCount: 1, totalBytesLost: GAP_LENGTH });
-      expect([loss.channel.length, loss.source]).toEqual([LONG_CHANNEL_LENGTH, `127.0.0.1:${stranger.port}`]);
+      expect([loss.channel.length, loss.source]).toEqual([LONG_CHANNEL_LENGTH, `127.0.0.1:${unknownPeer.port}`]);
     }
 
     const bytesLost = (all: readonly StreamLoss[]) => [all.at(0)?.totalBytesLost, all.at(-1)?.totalBytesLost];

@@ -43,17 +43,17 @@ describe('drivers', () => {
   const whereRestricted = whyNoPermissions === undefined ? mistake : itUnless(whyNoPermissions);
 
   whereRestricted('the driver runs as another user', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
       chmodSync(join(directory, 'cnc.dat'), 0o000);
-      const script = join(stage.directory, 'stranger.mjs');
+      const script = join(fixture.directory, 'stranger.mjs');
       writeFileSync(
         script,
         `import { Aeron } from '${ROOT}/packages/client/dist/index.js';
 await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHORT_MS} }).catch(({ code, message }) => console.log(code, message));`,
       );
-      const { stdout } = await stage.start(script, [], UNPRIVILEGED).ended;
+      const { stdout } = await fixture.start(script, [], UNPRIVILEGED).ended;
       expect(stdout).toMatch(
         /^DRIVER_TIMEOUT no media driver: .*EACCES.*the driver runs as another user.*Use the same user/,
       );
@@ -63,28 +63,28 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
   });
 
   mistake('the driver was killed and left its directory behind', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
       await driver.kill();
       await expect(Aeron.connect({ aeronDirectoryName: directory, driverTimeoutMs: SHORT_MS })).rejects.toThrow(
         /(the driver process exited: pid=|no driver heartbeat detected: ageMs=)\d+.*: start a driver \(npx --no-install aeronmd\)/,
       );
       const { stdout } = await runTool('driver-tool', directory, 'pid');
       expect(stdout.trim()).toBe(String(driver.pid)); // its process has exited
-      await stopDriver(await stage.startDriver(directory));
+      await stopDriver(await fixture.startDriver(directory));
     });
   });
 
   const whereMountable = whyNoMounts === undefined ? mistake : itUnless(whyNoMounts);
   whereMountable('a shared-memory file system that is too small', async () => {
-    await withFixture(async (stage) => {
-      const disk = stage.createDirectory();
+    await withFixture(async (fixture) => {
+      const disk = fixture.createDirectory();
       expect(spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=24m', 'tmpfs', disk]).status).toBe(0);
       try {
         const directory = join(disk, 'aeron');
         const settings = { 'aeron.ipc.term.buffer.length': '64m', 'aeron.counters.buffer.length': '1m' };
-        const driver = await stage.startDriver(directory, settings);
+        const driver = await fixture.startDriver(directory, settings);
         const aeron = await Aeron.connect({ aeronDirectoryName: directory });
         await expect(aeron.addPublication('aeron:ipc?sparse=false', 1)).rejects.toMatchObject({
           errorCode: 'STORAGE_SPACE',
@@ -93,7 +93,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
           ),
         });
         await aeron.close();
-        const tight = await stage.launchDriver(join(disk, 'second'), { 'aeron.counters.buffer.length': '64m' }).ended;
+        const tight = await fixture.launchDriver(join(disk, 'second'), { 'aeron.counters.buffer.length': '64m' }).ended;
         expect([tight.code, tight.stderr]).toEqual([
           1,
           expect.stringMatching(
@@ -110,9 +110,9 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
 
 describe('programs', () => {
   mistake('blocking the event loop', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory, SHORT_TIMEOUTS.client);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory, SHORT_TIMEOUTS.client);
       const text = `${connected(directory, "keepAliveIntervalNs: '200ms'")}
 const subscription = await aeron.addSubscription('aeron:ipc', 1);
 const counters = aeron.countersReader;
@@ -124,7 +124,7 @@ const isKnown = () => {
 while (isKnown());
 for await (const message of subscription);
 `;
-      const { stderr } = await program(stage.directory, text).ended;
+      const { stderr } = await program(fixture.directory, text).ended;
       expect(stderr).toMatch(/ConductorServiceTimeoutError: service interval exceeded: timeout=3s interval=\d+ms: /);
       expect(stderr).toMatch(/the event loop was blocked.*Split long work into short steps, run it in a worker thread/);
       await stopDriver(driver);
@@ -132,15 +132,15 @@ for await (const message of subscription);
   });
 
   mistake('nothing keeps the program alive', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
       const idle = `${connected(directory)}
 await aeron.addSubscription('aeron:ipc', 1, { availableImageHandler: (image) => console.log('never seen', image) });
 console.log('ends');
 `;
-      expect(await program(stage.directory, idle).ended).toMatchObject({ code: 0, stdout: 'ends\n' });
-      const held = program(stage.directory, `${connected(directory, 'keepProcessAlive: true')}console.log('stays');`);
+      expect(await program(fixture.directory, idle).ended).toMatchObject({ code: 0, stdout: 'ends\n' });
+      const held = program(fixture.directory, `${connected(directory, 'keepProcessAlive: true')}console.log('stays');`);
       await until(() => held.stdout === 'stays\n', 'the program that stays');
       await new Promise((resolve) => setTimeout(resolve, SHORT_MS));
       expect(held.isRunning).toBe(true);
@@ -150,9 +150,9 @@ console.log('ends');
   });
 
   it('a wait keeps a process alive that invokes its client, also after an image has arrived during another wait', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      await stage.startDriver(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      await fixture.startDriver(directory);
       const text = `${connected(directory, 'useConductorAgentInvoker: true')}
 const subscription = await aeron.addSubscription('aeron:ipc', 1);
 const waits = [subscription.waitForImage(), subscription.waitForImage()];
@@ -162,20 +162,20 @@ const lonely = await aeron.addPublication('aeron:ipc', 2);
 await lonely.waitForSubscriber({ timeoutMs: ${SHORT_MS} }).catch(({ code }) => console.log(code));
 await aeron.close();
 `;
-      expect(await program(stage.directory, text).ended).toMatchObject({ code: 0, stdout: 'TIMEOUT\n' });
+      expect(await program(fixture.directory, text).ended).toMatchObject({ code: 0, stdout: 'TIMEOUT\n' });
     });
   });
 
   mistake('ending without closing the client', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory, SHORT_TIMEOUTS.client);
-      const counters = stage.view(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory, SHORT_TIMEOUTS.client);
+      const counters = fixture.view(directory);
       const text = `${connected(directory, "keepAliveIntervalNs: '100ms'")}
 await aeron.addPublication('aeron:ipc', 1);
 process.kill(process.pid, 'SIGKILL');
 `;
-      expect((await program(stage.directory, text).ended).signal).toBe('SIGKILL');
+      expect((await program(fixture.directory, text).ended).signal).toBe('SIGKILL');
       await until(() => counters.system('CLIENT_TIMEOUTS') === 1, 'the driver to notice');
       const { stdout } = await runTool('aeron-stat', directory, 'watch=false', 'type=^0$');
       expect(stdout).toMatch(/24: +1 - Client liveness timeouts/);
@@ -184,9 +184,9 @@ process.kill(process.pid, 'SIGKILL');
   });
 
   mistake('closing before the message has been read', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
       const text = `${connected(directory)}
 const publication = await aeron.addPublication('aeron:ipc', 1);
 const subscription = await aeron.addSubscription('aeron:ipc', 1);
@@ -199,7 +199,7 @@ try {
   console.log(code, message);
 }
 `;
-      const { stdout, stderr } = await program(stage.directory, text).ended;
+      const { stdout, stderr } = await program(fixture.directory, text).ended;
       expect(stderr).toBe('');
       expect(stdout).toBe('nothing left\n');
       await stopDriver(driver);

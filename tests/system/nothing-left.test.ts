@@ -26,8 +26,8 @@ const ENDINGS = {
 type Ending = keyof typeof ENDINGS;
 
 /** @returns the directories of the drivers that the program has used. */
-async function run(stage: SystemFixture, start: Start, ending: Ending, place: readonly string[]): Promise<string[]> {
-  const program = stage.startProgram('ending.mjs', start, ending, ...place);
+async function run(fixture: SystemFixture, start: Start, ending: Ending, place: readonly string[]): Promise<string[]> {
+  const program = fixture.startProgram('ending.mjs', start, ending, ...place);
   await until(
     () => program.stdout.includes('\n') || !program.isRunning,
     () => `the start: ${program.stderr}`,
@@ -56,13 +56,13 @@ describeOnLinux('an application that does not close', () => {
         Object.keys(ENDINGS) as Ending[],
         (each) => ['SIGKILL', 'terminate'].includes(each) || (isCheap && each === 'exit'),
       );
-      await withFixture(async (stage) => {
+      await withFixture(async (fixture) => {
         // Each run is the next start of the one before, with the same directory and port.
-        const place = [stage.createDirectory(), String(await freePorts())];
+        const place = [fixture.createDirectory(), String(await freePorts())];
         let before: string[] = [];
         // Only a media driver has `unref`. The others keep their process alive.
         for (const ending of endings.filter((each) => each !== 'return' || start.startsWith('MediaDriver'))) {
-          const used = await run(stage, start, ending, place);
+          const used = await run(fixture, start, ending, place);
           const gone = [...before.filter((path) => !used.includes(path)), ...(ENDINGS[ending].deletes ? used : [])];
           expect(used).not.toEqual([]);
           expect({ ending, left: gone.filter((path) => existsSync(path)) }).toEqual({ ending, left: [] });

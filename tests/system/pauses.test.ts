@@ -13,8 +13,8 @@ const SHORT = { ...SHORT_TIMEOUTS.client, 'aeron.timer.interval': '100ms' };
 describeOnLinux('a pause beyond the liveness timeout', () => {
   it('terminates neither an archiving driver nor a member', async () => {
     const starts = ['ArchivingMediaDriver.launchEmbedded', 'serve and connect'] as const;
-    await withFixture(async (stage) => {
-      await Promise.all(starts.map((start) => expectToSurvivePauses(stage, start, SHORT_TIMEOUT_MS + 700, SHORT)));
+    await withFixture(async (fixture) => {
+      await Promise.all(starts.map((start) => expectToSurvivePauses(fixture, start, SHORT_TIMEOUT_MS + 700, SHORT)));
     });
   }, 120_000);
 });

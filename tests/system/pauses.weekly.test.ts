@@ -10,7 +10,7 @@ useShippedTimeouts();
 describeOnLinux('a pause of 20 s', () => {
   it.concurrent.each(STARTS)(
     'does not terminate %s',
-    (start) => withFixture((stage) => expectToSurvivePauses(stage, start, 20_000)),
+    (start) => withFixture((fixture) => expectToSurvivePauses(fixture, start, 20_000)),
     200_000,
   );
 });

@@ -22,12 +22,12 @@ describeUnless(NOT_LINUX)('new files', () => {
       ['660', '2770'],
     ],
   ])('of a member are for %s, and an existing directory keeps its mode', async (_, environment, modes) => {
-    await withFixture(async (stage) => {
-      const directory = stage.createDirectory();
+    await withFixture(async (fixture) => {
+      const directory = fixture.createDirectory();
       mkdirSync(join(directory, 'driver'));
       chmodSync(join(directory, 'driver'), 0o751);
       const args = [directory, await freeAddress()];
-      const { ended } = stage.start(join(PROGRAMS, 'write-files.mjs'), args, {
+      const { ended } = fixture.start(join(PROGRAMS, 'write-files.mjs'), args, {
         env: { ...process.env, ...environment },
       });
       expect(await ended).toMatchObject({ signal: 'SIGKILL' });
@@ -43,17 +43,17 @@ describeUnless(NOT_LINUX)('new files', () => {
   });
 
   it('of aeronmd follow the umask, unless it has keys', async () => {
-    await withFixture(async (stage) => {
-      const [open, secret, probe] = [stage.newDirectory(), stage.newDirectory(), join(stage.directory, 'probe')];
+    await withFixture(async (fixture) => {
+      const [open, secret, probe] = [fixture.newDirectory(), fixture.newDirectory(), join(fixture.directory, 'probe')];
       writeFileSync(probe, '');
       execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--role', 'member', '--peers', 'peers.txt'], {
-        cwd: stage.directory,
+        cwd: fixture.directory,
       });
       const keys = {
-        'aeron.security.key.file': join(stage.directory, 'a.key'),
-        'aeron.security.peers.file': join(stage.directory, 'peers.txt'),
+        'aeron.security.key.file': join(fixture.directory, 'a.key'),
+        'aeron.security.peers.file': join(fixture.directory, 'peers.txt'),
       };
-      await Promise.all([stage.startDriver(open), stage.startDriver(secret, keys)]);
+      await Promise.all([fixture.startDriver(open), fixture.startDriver(secret, keys)]);
       const paths = [join(open, 'cnc.dat'), secret, join(secret, 'cnc.dat')];
       expect(paths.map(modeOf)).toEqual([modeOf(probe), '700', '600']);
     });

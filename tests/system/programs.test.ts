@@ -109,14 +109,14 @@ const ROWS: Record<string, Row> = {
   'log-inspector': { badValue: 'MISSING soon', failures: ['DAMAGED/cnc.dat'], reports: 'tools.test.ts' },
 };
 
-const stage = new SystemFixture();
+const fixture = new SystemFixture();
 const PATHS = {
-  MISSING: join(stage.directory, 'missing'),
-  CORRUPT: join(stage.directory, 'damaged'),
-  BELOW_A_FILE: join(stage.directory, 'damaged', 'cnc.dat', 'below'),
-  NEW: join(stage.directory, 'new'),
-  DRIVER: stage.newDirectory(),
-  ARCHIVE: join(stage.directory, 'archive'),
+  MISSING: join(fixture.directory, 'missing'),
+  CORRUPT: join(fixture.directory, 'damaged'),
+  BELOW_A_FILE: join(fixture.directory, 'damaged', 'cnc.dat', 'below'),
+  NEW: join(fixture.directory, 'new'),
+  DRIVER: fixture.newDirectory(),
+  ARCHIVE: join(fixture.directory, 'archive'),
   SCHEMA: join(ROOT, 'tests', 'support', 'sbe', 'car.xml'),
 };
 let archive: Child;
@@ -124,7 +124,7 @@ let archive: Child;
 function start(name: string, line: string): Child {
   const paths = new RegExp(Object.keys(PATHS).join('|'));
   const args = line.split(' ').map((word) => word.replace(paths, (key) => PATHS[key as keyof typeof PATHS]));
-  return stage.start(PROGRAMS[name] as string, args);
+  return fixture.start(PROGRAMS[name] as string, args);
 }
 
 async function expectUsageError(name: string, line: string, word: string): Promise<void> {
@@ -151,7 +151,7 @@ beforeAll(async () => {
   await client.awaitRecorded(recording.recordingId, await publication.offerAsync('Hello'));
 });
 
-afterAll(() => stage.close());
+afterAll(() => fixture.close());
 
 it('every command has a row', () => {
   expect(Object.keys(ROWS).sort()).toEqual(Object.keys(PROGRAMS).sort());
@@ -187,7 +187,7 @@ describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
       for (const line of failures) {
         const { code, stderr } = await start(name, line).ended;
         // The error is a log message if a part of the server, such as its driver, has started.
-        const error = new RegExp(`^(\\S+ ERROR )?${name}(\\[0\\])?: .*${stage.directory}`, 'm');
+        const error = new RegExp(`^(\\S+ ERROR )?${name}(\\[0\\])?: .*${fixture.directory}`, 'm');
         expect([code, stderr]).toEqual([1, expect.stringMatching(error)]);
         expect(stderr).not.toMatch(STACK_FRAME);
       }
@@ -223,9 +223,9 @@ describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd'))('%
 
 // A controllable driver never sleeps, so only this test has one.
 it('set-controllable-idle-strategy prints one JSON object, and nothing else @weekly', async () => {
-  const directory = stage.newDirectory();
+  const directory = fixture.newDirectory();
   const settings = { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' };
-  const driver = await stage.startDriver(directory, settings);
+  const driver = await fixture.startDriver(directory, settings);
   const { code, stdout, stderr } = await start('set-controllable-idle-strategy', `-d ${directory} 1 --json`).ended;
   await driver.kill();
   expect([code, stdout, stderr]).toEqual([0, expect.stringMatching(/^\{.*\}\n$/), '']);

@@ -9,8 +9,8 @@ import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 jest.setTimeout(10 * 60_000);
 
 const LONG_LENGTH = 5000; // several fragments
-const PATIENT = { timeoutMs: LONG_TIMEOUT_MS };
-const PATIENT_RESPONDER = { sendTimeoutMs: LONG_TIMEOUT_MS };
+const LONG_TIMEOUT = { timeoutMs: LONG_TIMEOUT_MS };
+const LONG_TIMEOUT_RESPONDER = { sendTimeoutMs: LONG_TIMEOUT_MS };
 
 let loopback: Loopback;
 let left: LoopbackNode;
@@ -51,12 +51,12 @@ describeUnless(NOT_POSIX).each([
         await new Promise((resolve) => setTimeout(resolve, Number(index) % 3));
         return `${name} ${index} ${'x'.repeat(Number(length))}`;
       },
-      PATIENT_RESPONDER,
+      LONG_TIMEOUT_RESPONDER,
     );
     using first = await left.aeron.addRequester(channels);
     using second = await left.aeron.addRequester(channels);
     const ask = async (name: string, requester: typeof first, index: number, length: number): Promise<void> => {
-      const response = await requester.request(`${name} ${index} ${length}`, PATIENT);
+      const response = await requester.request(`${name} ${index} ${length}`, LONG_TIMEOUT);
       expect(response.text()).toBe(`${name} ${index} ${'x'.repeat(length)}`);
     };
     const lengths = [0, 100, LONG_LENGTH];
@@ -82,10 +82,10 @@ describeUnless(NOT_POSIX).each([
         }
         return new Promise((resolve) => signal.addEventListener('abort', () => resolve(undefined)));
       },
-      PATIENT_RESPONDER,
+      LONG_TIMEOUT_RESPONDER,
     );
     using requester = await left.aeron.addRequester(channels);
-    await expect(requester.request('fail', PATIENT)).rejects.toMatchObject({
+    await expect(requester.request('fail', LONG_TIMEOUT)).rejects.toMatchObject({
       code: 'REQUEST_FAILED',
       message: expect.stringContaining('no such price'),
     });
@@ -93,10 +93,10 @@ describeUnless(NOT_POSIX).each([
     responding().errors.length = 0; // expected by this test
     await expect(requester.request('wait', { timeoutMs: 100 })).rejects.toMatchObject({ code: 'TIMEOUT' });
     const controller = new AbortController();
-    const cancelled = requester.request('wait', { ...PATIENT, signal: controller.signal });
+    const cancelled = requester.request('wait', { ...LONG_TIMEOUT, signal: controller.signal });
     setTimeout(() => controller.abort(new Error('changed my mind')), 50);
     await expect(cancelled).rejects.toThrow('changed my mind');
-    const pending = requester.request('wait', PATIENT);
+    const pending = requester.request('wait', LONG_TIMEOUT);
     setTimeout(() => requester.close(), 50);
     await expect(pending).rejects.toMatchObject({ code: 'CLOSED' });
   });
@@ -107,8 +107,8 @@ describeUnless(NOT_POSIX)('a responder', () => {
     const channels = await ipc();
     using requester = await left.aeron.addRequester(channels);
     for (const name of ['first', 'second']) {
-      const response = requester.request('who?', PATIENT);
-      const responder = await left.aeron.addResponder(channels, () => name, PATIENT_RESPONDER);
+      const response = requester.request('who?', LONG_TIMEOUT);
+      const responder = await left.aeron.addResponder(channels, () => name, LONG_TIMEOUT_RESPONDER);
       expect((await response).text()).toBe(name);
       responder.close();
       await responder.finished;
@@ -127,11 +127,11 @@ describeUnless(NOT_POSIX)('a responder', () => {
       return undefined;
     };
     using _responder = await left.aeron.addResponder(channels, handler, {
-      ...PATIENT_RESPONDER,
+      ...LONG_TIMEOUT_RESPONDER,
       maxConcurrentRequests: 3,
     });
     using requester = await left.aeron.addRequester(channels);
-    await Promise.all(Array.from({ length: 20 }, () => requester.request('x', PATIENT)));
+    await Promise.all(Array.from({ length: 20 }, () => requester.request('x', LONG_TIMEOUT)));
     expect(maxActive).toBe(3);
   });
 

@@ -8,6 +8,6 @@ useShippedTimeouts();
 
 itWithMounts(
   'an embedded driver survives 50 restarts by node --watch in 64 MiB',
-  () => withFixture((stage) => expectToSurviveRestarts(stage, 50)),
+  () => withFixture((fixture) => expectToSurviveRestarts(fixture, 50)),
   400_000,
 );

@@ -175,12 +175,12 @@ it('aeron-key gives two keys one name on request, and loses no change of concurr
 });
 
 itWithMounts('a revocation reaches a peers file that is mounted alone, or the driver reports that it does not', () =>
-  withFixture(async (stage) => {
-    const mounted = join(stage.directory, 'peers.txt');
+  withFixture(async (fixture) => {
+    const mounted = join(fixture.directory, 'peers.txt');
     writeFileSync(mounted, '');
     const command = ['unshare', '-rm', 'sh', '-c', `mount --bind ${path('peers.txt')} ${mounted} && exec "$@"`, 'sh'];
     const keys = { 'aeron.security.key.file': path('a.key'), 'aeron.security.peers.file': mounted };
-    const driver = await stage.startDriver(stage.newDirectory(), keys, { command });
+    const driver = await fixture.startDriver(fixture.newDirectory(), keys, { command });
     const printed = (pattern: RegExp) =>
       until(
         () => pattern.test(driver.output),

@@ -17,7 +17,7 @@ const MESSAGES = 1500;
 /** Minimum payload of a publisher, in term lengths. */
 const TERMS_MIN = 20;
 const TERM_LENGTH = 64 * 1024;
-const WAYS = ['poll', 'controlled', 'messages'] as const;
+const MODES = ['poll', 'controlled', 'messages'] as const;
 
 interface Role {
   readonly client: RemoteClient;
@@ -29,8 +29,8 @@ interface PublisherRole extends Role {
   readonly streamId: number;
 }
 
-async function startPublishers(stage: SystemFixture, directory: string): Promise<PublisherRole[]> {
-  const wishes = [
+async function startPublishers(fixture: SystemFixture, directory: string): Promise<PublisherRole[]> {
+  const requirements = [
     { publisher: 1, isExclusive: false, streamId: STREAM },
     { publisher: 2, isExclusive: false, streamId: STREAM },
     { publisher: 3, isExclusive: false, streamId: STREAM },
@@ -39,17 +39,17 @@ async function startPublishers(stage: SystemFixture, directory: string): Promise
     { publisher: 6, isExclusive: false, streamId: OTHER_STREAM },
   ];
   return Promise.all(
-    wishes.map(async ({ publisher, isExclusive, streamId }) => {
-      const client = await stage.startClient(directory, { clientName: `publisher-${publisher}` });
+    requirements.map(async ({ publisher, isExclusive, streamId }) => {
+      const client = await fixture.startClient(directory, { clientName: `publisher-${publisher}` });
       return { client, publisher, streamId, handle: await client.publication(streamId, { isExclusive }) };
     }),
   );
 }
 
-async function startSubscribers(stage: SystemFixture, directory: string, streamId: number): Promise<Role[]> {
+async function startSubscribers(fixture: SystemFixture, directory: string, streamId: number): Promise<Role[]> {
   return Promise.all(
-    WAYS.map(async (way) => {
-      const client = await stage.startClient(directory, { clientName: `subscriber-${way}-${streamId}` });
+    MODES.map(async (way) => {
+      const client = await fixture.startClient(directory, { clientName: `subscriber-${way}-${streamId}` });
       return { client, handle: await client.subscription(streamId, { way }) };
     }),
   );
@@ -70,14 +70,14 @@ async function expectAll({ client, handle }: Role, publishers: readonly number[]
 
 describe('several publishers and subscribers in separate processes', () => {
   it('exchange messages of all lengths over many terms, complete and in order', async () => {
-    await withFixture(async (stage) => {
-      const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory);
+    await withFixture(async (fixture) => {
+      const directory = fixture.newDirectory();
+      const driver = await fixture.startDriver(directory);
       const [mine, others] = [
-        await startSubscribers(stage, directory, STREAM),
-        await startSubscribers(stage, directory, OTHER_STREAM),
+        await startSubscribers(fixture, directory, STREAM),
+        await startSubscribers(fixture, directory, OTHER_STREAM),
       ];
-      const publishers = await startPublishers(stage, directory);
+      const publishers = await startPublishers(fixture, directory);
       // The three publications that share a log form one image, so the first stream has three images.
       for (const { client, handle } of mine) {
         await until(async () => (await client.received(handle)).images === 3, 'three images');
@@ -91,24 +91,24 @@ describe('several publishers and subscribers in separate processes', () => {
       await Promise.all(others.map((role) => expectAll(role, [6])));
       expect(Math.min(...positions)).toBeGreaterThan(TERMS_MIN * TERM_LENGTH);
 
-      const view = stage.view(directory);
+      const view = fixture.view(directory);
       expect(view.system('ERRORS')).toBe(0);
       expect(view.system('UNBLOCKED_PUBLICATIONS')).toBe(0);
-      await expectNothingLeft(stage, directory, [...publishers, ...mine, ...others]);
+      await expectNothingLeft(fixture, directory, [...publishers, ...mine, ...others]);
       await stopDriver(driver);
-      expect(stage.leftovers()).toEqual([]);
+      expect(fixture.leftovers()).toEqual([]);
     });
   });
 });
 
 /** Closes all clients, and checks that the driver releases their resources. */
-async function expectNothingLeft(stage: SystemFixture, directory: string, roles: readonly Role[]): Promise<void> {
+async function expectNothingLeft(fixture: SystemFixture, directory: string, roles: readonly Role[]): Promise<void> {
   for (const { client } of roles) {
     await client.call('closeClient');
     const { code, signal, stderr } = await client.exit();
     expect({ code, signal, stderr }).toEqual({ code: 0, signal: null, stderr: '' });
   }
-  const view = stage.view(directory);
+  const view = fixture.view(directory);
   await until(
     () => view.counters().length === 0,
     () => `counters that are left: ${JSON.stringify(view.counters())}`,

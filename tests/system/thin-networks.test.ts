@@ -120,12 +120,12 @@ describe('an identity provider', () => {
   ])('may sign with a new key immediately: kid=%s,%s', async (first, second) => {
     const { provider, sign, statusOf } = await startWithProvider(first);
     // A busy machine may delay the fetch, which gives "not now", but never a rejection.
-    const verdictOn = (token: string) =>
+    const outcomeOf = (token: string) =>
       until(async () => [await statusOf(token)].find((each) => each !== 503), 'a verdict');
-    expect(await verdictOn(await sign())).toBe(200);
+    expect(await outcomeOf(await sign())).toBe(200);
     const next = await newSigner(second);
     provider.keys.push(next.key);
-    expect([await verdictOn(await next.sign()), await verdictOn(await sign())]).toEqual([200, 200]);
+    expect([await outcomeOf(await next.sign()), await outcomeOf(await sign())]).toEqual([200, 200]);
   });
 
   it('that hangs delays only the tokens with unknown keys @weekly', async () => {
@@ -133,10 +133,10 @@ describe('an identity provider', () => {
     await statusOf(await sign());
     provider.hangs = true;
     const token = await (await newSigner('two')).sign();
-    const strangers = Array.from({ length: 12 }, () => statusOf(token));
+    const unknownPeers = Array.from({ length: 12 }, () => statusOf(token));
     await until(() => provider.fetchCount === 2, 'the next fetch');
-    expect(await Promise.race([...strangers, statusOf(await sign())])).toBe(200);
-    expect([new Set(await Promise.all(strangers)), provider.fetchCount]).toEqual([new Set([503]), 2]);
+    expect(await Promise.race([...unknownPeers, statusOf(await sign())])).toBe(200);
+    expect([new Set(await Promise.all(unknownPeers)), provider.fetchCount]).toEqual([new Set([503]), 2]);
   });
 
   it('is asked for a new key even while forged tokens take all waiting slots', async () => {

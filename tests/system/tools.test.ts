@@ -445,9 +445,12 @@ describe('log-inspector @weekly', () => {
 describe('tools that control a driver', () => {
   // A controllable driver never sleeps, so only this test has one.
   it('change how it idles @weekly', () =>
-    withFixture(async (stage) => {
-      const own = stage.newDirectory();
-      await stage.startDriver(own, { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' });
+    withFixture(async (fixture) => {
+      const own = fixture.newDirectory();
+      await fixture.startDriver(own, {
+        'aeron.threading.mode': 'SHARED',
+        'aeron.shared.idle.strategy': 'controllable',
+      });
       const set = (...args: string[]) => runTool('set-controllable-idle-strategy', own, ...args);
       const status = async () =>
         (await json('aeron-stat', '-d', own, '-wfalse', 'type=^0$', 'identity=^22$')).counters[0].value;

@@ -90,14 +90,14 @@ class Attack {
   }
 
   static async begin(driver: Drivers, attackerPort = 0): Promise<Attack> {
-    const scene = new UdpFixture({ ...driver, settings: SETTINGS });
-    const peer = await scene.peer(0);
-    const flow = new Flow(scene);
+    const fixture = new UdpFixture({ ...driver, settings: SETTINGS });
+    const peer = await fixture.peer(0);
+    const flow = new Flow(fixture);
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
     const [subscription, publication] = [await flow.subscription(peer, channel), await flow.publication(peer, channel)];
     await flow.connected([publication], [subscription]);
-    const view = scene.stage.view(peer.directory);
-    const parts = { scene, peer, view, attacker: await RawPeer.open(attackerPort) };
+    const view = fixture.stage.view(peer.directory);
+    const parts = { scene: fixture, peer, view, attacker: await RawPeer.open(attackerPort) };
     return new Attack(parts, () => flow.transfer([publication], [subscription], 40));
   }
 
@@ -279,11 +279,11 @@ describe.each(variants(['SHARED', 'DEDICATED'] as const, (mode) => mode === 'SHA
         attack.carryUnrelatedStream(),
       ]);
       await attack.carryUnrelatedStream();
-      const asked = attack.attacker.receivedOf(Type.SM).map(fieldsOf.sessionId);
-      expect(asked.length).toBeGreaterThan(0);
-      expect(new Set(asked).size).toBe(asked.length); // each session once
+      const requested = attack.attacker.receivedOf(Type.SM).map(fieldsOf.sessionId);
+      expect(requested.length).toBeGreaterThan(0);
+      expect(new Set(requested).size).toBe(requested.length); // each session once
       const timeouts = 1 + Math.ceil((Date.now() - startMs) / PENDING_SETUP_TIMEOUT_MS);
-      expect(asked.length).toBeLessThanOrEqual(timeouts * MAX_PENDING_SETUPS);
+      expect(requested.length).toBeLessThanOrEqual(timeouts * MAX_PENDING_SETUPS);
       expect(attack.countersOf(RECEIVER_POSITION_TYPE_ID)).toEqual([]);
       expect(attack.view.system('ERRORS')).toBe(0);
       expect(attack.memoryLength - before).toBeLessThan(MEMORY_GROWTH_MAX);

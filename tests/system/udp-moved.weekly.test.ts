@@ -43,20 +43,20 @@ onLinux('a driver whose receiver moves to an unreachable address', () => {
   it.each(variants(drivers, ([transport]) => transport === 'batch'))(
     'reports the channel as errored with the reason, and later as active again: %s, %s',
     async (transport, mode) => {
-      await withFixture(async (stage) => {
-        const suppliers = join(stage.directory, 'suppliers.cjs');
+      await withFixture(async (fixture) => {
+        const suppliers = join(fixture.directory, 'suppliers.cjs');
         writeFileSync(suppliers, RESOLVER);
-        const directory = stage.newDirectory();
-        await stage.startDriver(directory, {
+        const directory = fixture.newDirectory();
+        await fixture.startDriver(directory, {
           'aeron.threading.mode': mode,
           'aeron.driver.datagram.transport': transport,
           'aeron.driver.suppliers.module': suppliers,
           'aeron.driver.reresolution.check.interval': '200ms',
         });
-        const client = await stage.startClient(directory);
+        const client = await fixture.startClient(directory);
         const channel = `aeron:udp?endpoint=moving:${await freePort()}|interface=127.0.0.1`; // stays on this machine
         await client.publication(STREAM, { channel });
-        const view = stage.view(directory);
+        const view = fixture.view(directory);
         const status = () => view.counters().find(({ typeId }) => typeId === SEND_CHANNEL_STATUS_TYPE_ID)?.value;
         expect(status()).toBe(ACTIVE);
         await until(() => status() === ERRORED, 'the channel to be errored');

@@ -27,36 +27,36 @@ const whereThereAreSome = describeUnless(problem);
 
 whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : ` (${problem})`}`, () => {
   let namespaces: Namespaces;
-  let scene: UdpFixture;
+  let fixture: UdpFixture;
 
   async function open(settings: DriverSettings = {}): Promise<void> {
     namespaces = Namespaces.open();
-    scene = new UdpFixture({
+    fixture = new UdpFixture({
       threadingMode: 'DEDICATED',
       datagramTransport: 'auto',
       settings,
       hosts: namespaces.hosts,
     });
-    await Promise.all([scene.open(), namespaces.untilRunning()]);
+    await Promise.all([fixture.open(), namespaces.untilRunning()]);
   }
 
   afterEach(async () => {
-    await scene.close();
+    await fixture.close();
     namespaces.close();
   });
 
   /** A unicast and a multicast channel. */
   async function channels(): Promise<readonly [string, string]> {
-    return [`aeron:udp?endpoint=${scene.far.address}:${await freePort()}`, `aeron:udp?${GROUP}`];
+    return [`aeron:udp?endpoint=${fixture.far.address}:${await freePort()}`, `aeron:udp?${GROUP}`];
   }
 
   /** Streams over all channels, after a first message on each. */
   async function openStreams() {
     return Promise.all(
       (await channels()).map(async (channel) => {
-        const flow = new Flow(scene);
-        const subscription = await flow.subscription(scene.far, channel);
-        const publication = await flow.publication(scene.near, channel);
+        const flow = new Flow(fixture);
+        const subscription = await flow.subscription(fixture.far, channel);
+        const publication = await flow.publication(fixture.near, channel);
         await flow.connected([publication], [subscription]);
         await flow.transfer([publication], [subscription]);
         return { flow, subscription, publication };
@@ -74,7 +74,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     await new Promise((resolve) => setTimeout(resolve, 300));
     namespaces.setLink('far', 'up');
     await Promise.all(carrying);
-    expect(scene.stage.view(scene.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
+    expect(fixture.stage.view(fixture.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
   });
 
   it.each(variants<Side>(['near', 'far'], (side) => side === 'near'))(
@@ -84,7 +84,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
       const streams = await openStreams();
       namespaces.setLink(side, 'down');
       for (const { flow, subscription, publication } of streams) {
-        await scene.near.client.call('untilConnected', { handle: publication.handle, isConnected: false });
+        await fixture.near.client.call('untilConnected', { handle: publication.handle, isConnected: false });
         await flow.images(subscription, 0);
       }
       namespaces.setLink(side, 'up');
@@ -94,8 +94,8 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
       }
       if (side === 'near') {
         // The missing interface made the address unreachable, which must be logged.
-        expect((await runTool('error-stat', scene.near.directory)).stdout).toMatch(
-          new RegExp(`failed to send datagram to ${scene.far.address}:\\d+: .*ENETUNREACH`),
+        expect((await runTool('error-stat', fixture.near.directory)).stdout).toMatch(
+          new RegExp(`failed to send datagram to ${fixture.far.address}:\\d+: .*ENETUNREACH`),
         );
       }
     },
@@ -103,7 +103,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
 
   it('report unreachable channels and destinations, and continue @weekly', async () => {
     await open();
-    const { near, far } = scene;
+    const { near, far } = fixture;
     const aeron = await Aeron.connect({ aeronDirectoryName: near.directory });
     await expect(aeron.addPublication(`aeron:udp?endpoint=${NO_WAY}:40123`, 1)).rejects.toMatchObject({
       errorCode: 'GENERIC_ERROR',
@@ -111,7 +111,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     });
     await aeron.close();
     const [channel] = await channels();
-    const flow = new Flow(scene);
+    const flow = new Flow(fixture);
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(near, 'aeron:udp?control-mode=manual');
     const { handle } = publication;
@@ -128,18 +128,18 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     // Until then flow control waits for it, as in Java Aeron.
     await near.client.call('removeDestination', unreachable);
     await flow.transfer([publication], [subscription]);
-    expect(scene.stage.view(far.directory).system('ERRORS')).toBe(0);
+    expect(fixture.stage.view(far.directory).system('ERRORS')).toBe(0);
   });
 
   it('deliver all data over a slow link whose queue drops datagrams @weekly', async () => {
     await open();
     namespaces.setQueue('near', 'tbf', 'rate', '40mbit', 'burst', '2kb', 'limit', '3kb');
     const channel = `${(await channels())[0]}|term-length=1m`;
-    const flow = new Flow(scene);
-    const subscription = await flow.subscription(scene.far, channel);
-    const publication = await flow.publication(scene.near, channel);
+    const flow = new Flow(fixture);
+    const subscription = await flow.subscription(fixture.far, channel);
+    const publication = await flow.publication(fixture.near, channel);
     await flow.connected([publication], [subscription]);
-    const view = scene.stage.view(scene.near.directory);
+    const view = fixture.stage.view(fixture.near.directory);
     // It drops all but three datagrams of what comes in a burst, so that frames arrive one by one while the conductor
     // looks for them; but a driver that has to wait for the CPU may send no more than that at first.
     await until(async () => {
@@ -157,14 +157,14 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
       namespaces.setQueue('near', ...NETEM);
       namespaces.setQueue('far', ...NETEM);
       for (const channel of await channels()) {
-        const flow = new Flow(scene);
-        const subscription = await flow.subscription(scene.far, channel);
-        const publication = await flow.publication(scene.near, channel);
+        const flow = new Flow(fixture);
+        const subscription = await flow.subscription(fixture.far, channel);
+        const publication = await flow.publication(fixture.near, channel);
         await flow.connected([publication], [subscription]);
         await flow.transfer([publication], [subscription], 500);
         await flow.closeAll();
       }
-      expect(scene.stage.view(scene.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
+      expect(fixture.stage.view(fixture.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
     },
   );
 });

@@ -23,22 +23,22 @@ const CONTROL_GROUP = '224.20.30.100';
 const LINGER = 'aeron.retransmit.unicast.linger';
 
 describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1)))('over %s', (datagramTransport) => {
-  let scene: UdpFixture;
+  let fixture: UdpFixture;
 
   beforeEach(() => {
-    scene = new UdpFixture({ threadingMode: 'DEDICATED', datagramTransport });
+    fixture = new UdpFixture({ threadingMode: 'DEDICATED', datagramTransport });
   });
 
-  afterEach(() => scene.close());
+  afterEach(() => fixture.close());
 
   it('each NAK without a free slot is counted', async () => {
-    const near = await scene.peer(0, { [LINGER]: '3s' });
-    const far = await scene.peer(1);
-    const view = scene.stage.view(near.directory);
+    const near = await fixture.peer(0, { [LINGER]: '3s' });
+    const far = await fixture.peer(1);
+    const view = fixture.stage.view(near.directory);
     const [slots, gaps] = [3, 10];
     const port = await freePort();
     const channel = `aeron:udp?endpoint=${DATA_GROUP}:${port}|interface=localhost`;
-    const flow = new Flow(scene);
+    const flow = new Flow(fixture);
     const subscription = await flow.subscription(far, channel);
     const publication = await flow.publication(
       near,
@@ -52,11 +52,11 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
 
     const { sessionId } = await near.client.call<{ sessionId: number }>('describe', { handle });
     const key = { sessionId, streamId: flow.streamId };
-    const stranger = await RawPeer.open();
+    const unknownPeer = await RawPeer.open();
     const ask = async (): Promise<void> => {
       for (let gap = 0; gap < gaps; gap++) {
         const nak = nakFrame(key, TERM_ID, gap * FRAME_ALIGNMENT, FRAME_ALIGNMENT);
-        await stranger.send(nak, port, CONTROL_GROUP);
+        await unknownPeer.send(nak, port, CONTROL_GROUP);
       }
     };
     for (const round of [1, 2]) {
@@ -64,17 +64,17 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
       await until(() => view.system('NAK_MESSAGES_RECEIVED') === round * gaps, 'the NAKs');
       expect(view.system('RETRANSMIT_OVERFLOW')).toBe(round * (gaps - slots));
     }
-    stranger.close();
+    unknownPeer.close();
     await flow.transferInSteps(publication, [subscription]);
     expect(view.system('ERRORS')).toBe(0);
   });
 
   it('receivers get all data although they lose more than can be resent at a time', async () => {
-    const near = await scene.peer(0);
+    const near = await fixture.peer(0);
     const losing = { 'aeron.ReceiveChannelEndpoint.supplier': 'debug', 'aeron.debug.receive.data.loss.rate': '0.2' };
-    const peers = [await scene.peer(1, losing), await scene.peer(2, losing)];
-    const view = scene.stage.view(near.directory);
-    const flow = new Flow(scene);
+    const peers = [await fixture.peer(1, losing), await fixture.peer(2, losing)];
+    const view = fixture.stage.view(near.directory);
+    const flow = new Flow(fixture);
     const channel = `aeron:udp?endpoint=${DATA_GROUP}:${await freePort()}|interface=localhost`;
     const subscriptions = await Promise.all(peers.map((peer) => flow.subscription(peer, `${channel}|rcv-wnd=16k`)));
     const publication = await flow.publication(near, `${channel}|fc=min,g:/2|max-resend=1`);

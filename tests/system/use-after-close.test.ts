@@ -37,9 +37,9 @@ describe.each(['koffi', 'mmap-io'] as const)('with %s', (provider) => {
   where(
     `everything that is closed answers, and nothing crashes${problem === undefined ? '' : ` (${problem})`}`,
     async () => {
-      await withFixture(async (stage) => {
+      await withFixture(async (fixture) => {
         await using driver = await MediaDriver.launchEmbedded({ timerIntervalNs: '20ms' });
-        const program = stage.start(join(PROGRAMS, 'use-after-close.mjs'), [driver.aeronDirectoryName, provider], {
+        const program = fixture.start(join(PROGRAMS, 'use-after-close.mjs'), [driver.aeronDirectoryName, provider], {
           execArgv: ['--expose-gc'],
         });
         const { code, signal, stdout, stderr } = await program.ended;

@@ -12,11 +12,11 @@ jest.setTimeout(120_000);
 
 const FIFO_CAPACITY = 64 * 1024;
 
-async function scene(stage: SystemFixture) {
-  const directory = stage.newDirectory();
-  await stage.startDriver(directory);
+async function fixture(harness: SystemFixture) {
+  const directory = harness.newDirectory();
+  await harness.startDriver(directory);
   const start = async (args: readonly string[], options?: ChildOptions): Promise<Child> => {
-    const child = stage.start(join(PROGRAMS, 'wake.mjs'), [directory, ...args], options);
+    const child = harness.start(join(PROGRAMS, 'wake.mjs'), [directory, ...args], options);
     await until(
       () => child.stdout.includes('ready'),
       () => `${args[0]}: ${child.stderr}`,
@@ -39,16 +39,16 @@ function fillWakePipe(path: string): number {
 
 describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   it('when messages race with a process that falls asleep', async () => {
-    await withFixture(async (stage) => {
-      const { start, ping } = await scene(stage);
+    await withFixture(async (harness) => {
+      const { start, ping } = await fixture(harness);
       await start(['echo']);
       await ping(2000, true);
     });
   });
 
   it('after a sleeper was killed, and the wake pipes have run full', async () => {
-    await withFixture(async (stage) => {
-      const { directory, start, ping } = await scene(stage);
+    await withFixture(async (harness) => {
+      const { directory, start, ping } = await fixture(harness);
       await (await start(['echo'])).kill();
       const descriptors = [0, 1, 2].map((slot) => fillWakePipe(join(directory, String(slot))));
       try {
@@ -61,8 +61,8 @@ describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   });
 
   it('when all wake pipes are in use, and they are free again after their owner was killed @weekly', async () => {
-    await withFixture(async (stage) => {
-      const { start, ping } = await scene(stage);
+    await withFixture(async (harness) => {
+      const { start, ping } = await fixture(harness);
       await start(['echo']);
       const hog = await start(['hog']);
       await ping(100, false);
@@ -72,8 +72,8 @@ describeUnless(NOT_LINUX)('no wake-up is lost', () => {
   });
 
   itUnless(whyNoPermissions)('with a client that may not use the wake pipes', async () => {
-    await withFixture(async (stage) => {
-      const { directory, start, ping } = await scene(stage);
+    await withFixture(async (harness) => {
+      const { directory, start, ping } = await fixture(harness);
       await start(['echo']);
       chmodSync(join(directory, 'wake.dat'), 0o400);
       await ping(100, false, UNPRIVILEGED);

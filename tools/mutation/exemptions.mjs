@@ -6,7 +6,7 @@
 
 const NO_ROW = 'At the index NONE, a typed array ignores a write and reads undefined, which has the same result.';
 const IS_OUT = 'It is only slower. takeOut does nothing to a row in the state BEHIND.';
-const IS_DYING = 'Each row in the state DYING has an entry.';
+const IS_DEAD_LETTERING = 'Each row in the state DYING has an entry.';
 const IS_COMMAND = 'Only a command is entitled without a row. The check narrows the type for the compiler.';
 
 const TOPICS = {
@@ -29,12 +29,12 @@ const TOPICS = {
     { within: 'done', from: 'next[row] !== NONE', to: 'true', reason: NO_ROW },
     { within: 'hold', from: 'state[row] !== BEHIND', to: 'true', reason: IS_OUT },
     { within: 'end', from: 'state[row] !== BEHIND', to: 'true', reason: IS_OUT },
-    { within: 'takeOut', from: "''", to: '"Stryker was here!"', reason: IS_DYING },
+    { within: 'takeOut', from: "''", to: '"Stryker was here!"', reason: IS_DEAD_LETTERING },
     {
       within: 'takeOut',
       from: 'this.dying.get(id[row])?.error',
       to: 'this.dying.get(id[row]).error',
-      reason: IS_DYING,
+      reason: IS_DEAD_LETTERING,
     },
     {
       within: 'takeOut',
@@ -55,7 +55,7 @@ const TOPICS = {
       to: 'mark[row] <= 0',
       reason: 'The mark is the number of a lease or its negation, and no lease has the number 0.',
     },
-    { within: '#allDone', from: 'at < ids.length', to: 'at <= ids.length', reason: 'No row has the id undefined.' },
+    { within: '#ackAll', from: 'at < ids.length', to: 'at <= ids.length', reason: 'No row has the id undefined.' },
     {
       within: '#extend',
       from: 'lease === undefined',
@@ -390,13 +390,13 @@ const IS_SAME_LIMIT = 'The same limit is set again, or a lower one, which only m
 const DATA = {
   'compare-end.ts': [
     {
-      within: 'isInSource',
+      within: 'matchesSource',
       from: 'span[1] - span[0]',
       to: 'span[1] + span[0]',
       reason: 'The comparison stops at the end of the span, and closes the longer replay.',
     },
     {
-      within: 'isInSource',
+      within: 'matchesSource',
       from: 'isWithinFrame(error)',
       to: 'true',
       reason: 'The replication fails in both cases, only with another error.',

@@ -156,7 +156,7 @@ const topics = {
     `${TYPED}/service/validation.test.ts`,
     `${TYPED}/service/sink-step.test.ts`,
     `${TYPED}/service/invalid-input.test.ts`,
-    `${TYPED}/service/rights-matrix.test.ts`,
+    `${TYPED}/service/permissions-matrix.test.ts`,
   ],
   tablePath: `${PROTOCOL}/wire/built-in-calls.ts`,
 };
@@ -240,7 +240,7 @@ const producing = withOwnTests({ path: `${SERVICES}/topics/producer.ts`, only: [
 
 /** Whether the source of a replication still has the end of the copy. */
 const replication = withOwnTests(
-  { path: 'packages/archive/src/server/replication/compare-end.ts', only: ['isInSource'] },
+  { path: 'packages/archive/src/server/replication/compare-end.ts', only: ['matchesSource'] },
   'slow.test.ts',
 );
 

@@ -7,7 +7,7 @@ import { touchMemory } from '../run.ts';
 import { WORKLOADS } from '../workloads/all.ts';
 import { syncedCluster } from '../workloads/cluster.ts';
 import { FULL, QUICK, type Scale } from '../workloads/scale.ts';
-import { createStage } from '../workloads/stage.ts';
+import { createFixture } from '../workloads/stage.ts';
 import type { Workload } from '../workloads/workload.ts';
 
 export interface Durations extends Scale {
@@ -57,7 +57,7 @@ const GROUPS: readonly (readonly Job[])[] = [
   // This workload also measures the delay of a recording. That figure is not published, so a few pings suffice.
   compareWithJava('archive', workloadOf('archive.288.record', { pings: 100 })),
   compareWithJava('cluster', (contender, durations) =>
-    syncedCluster(createStage(contender, durations, {}), {
+    syncedCluster(createFixture(contender, durations, {}), {
       warmUpMs: durations.replicatedWarmUpMs,
       windowMs: durations.replicatedWindowMs,
     }),
@@ -86,7 +86,7 @@ function workloadOf(metricId: string, changes: Partial<Scale> = {}): Measure {
   return (contender, durations) => {
     const scale = { ...durations, ...changes };
     touchMemory(scale.touchedBytes);
-    return workload.run(createStage(contender, scale, {}));
+    return workload.run(createFixture(contender, scale, {}));
   };
 }
 

@@ -19,14 +19,14 @@ const snapshots = new Snapshots(
 for (let first = 0; first < ACCOUNT_COUNT; first += ACCOUNTS_PER_CALL) {
   await client.open({ first, count: ACCOUNTS_PER_CALL });
 }
-await longestCallMs(sleep(integer('warmUpMs')));
+await maxCallMs(sleep(integer('warmUpMs')));
 const pauses: number[] = [];
 while (pauses.length < SNAPSHOT_COUNT) {
-  pauses.push(await longestCallMs(snapshots.take(await snapshots.findLeader())));
+  pauses.push(await maxCallMs(snapshots.take(await snapshots.findLeader())));
 }
 console.log(JSON.stringify({ pauseMs: Math.max(...pauses) }));
 
-async function longestCallMs(work: Promise<unknown>): Promise<number> {
+async function maxCallMs(work: Promise<unknown>): Promise<number> {
   let isOver = false;
   let longestMs = 0;
   const ended = work.finally(() => {

@@ -13,7 +13,7 @@ const SETTLING_MS = 200;
 const DRIVER_TIMEOUT_MS = 60_000;
 const POLL_MS = 50;
 
-export function createStage(contender: Contender, scale: Scale, properties: DriverProperties): Stage {
+export function createFixture(contender: Contender, scale: Scale, properties: DriverProperties): Stage {
   return {
     contender,
     scale,

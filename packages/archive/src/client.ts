@@ -49,5 +49,5 @@ export type { RecoveringPublication } from './client/recording/recovering-public
 export type { RecordOptions, SourceLocationName, StartedRecording } from './client/recording/start-recording.ts';
 export type { Replay } from './client/replay/replay.ts';
 export * from './common/archive-error.ts';
-export type { RecordingCorruption } from './common/recording-damage.ts';
+export type { RecordingCorruption } from './common/recording-corruption.ts';
 export type { StorageSpace } from './common/storage-space.ts';

@@ -13,7 +13,7 @@ export { findActiveRecording } from './client/recording/recording-pos.ts';
 export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
 export { losslessChannel } from './common/lossless-channel.ts';
-export type { RecordingCorruption } from './common/recording-damage.ts';
+export type { RecordingCorruption } from './common/recording-corruption.ts';
 export { segmentBasePosition } from './common/segment-files.ts';
 export { archiveSettings } from './config/archive-config.ts';
 export { clusterRetentionProblem } from './config/recording-settings.ts';

@@ -148,8 +148,8 @@ describeUnless(NOT_POSIX)('a recording', () => {
     stage.record(publisher, RECORDING);
     publish(publisher, 1000);
     stopRecording();
-    const stranger = stage.newStream({ logFile: join(directory, 'stranger.logbuffer'), sessionId: 103 });
-    stage.record(stranger, RECORDING);
+    const unknownPeer = stage.newStream({ logFile: join(directory, 'stranger.logbuffer'), sessionId: 103 });
+    stage.record(unknownPeer, RECORDING);
     stage.settle();
     expect(stage.recorderReplies.at(-1)).toMatchObject({
       position: 0,

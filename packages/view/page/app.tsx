@@ -19,7 +19,7 @@ const TABS: Readonly<Record<string, (model: ViewModel) => number>> = {
   Drivers: ({ drivers }) => drivers.length,
   Archives: ({ drivers }) => drivers.flatMap(({ archives }) => archives).length,
   Clusters: (model) => clusterKeysOf(model).length,
-  Topics: ({ clusters }) => clusters.flatMap(({ referenceMember: witness }) => witness?.member.topics ?? []).length,
+  Topics: ({ clusters }) => clusters.flatMap(({ referenceMember: reference }) => reference?.member.topics ?? []).length,
 };
 const TAB_OF_FINDING: Readonly<Record<string, string>> = {
   DISK_LOW: 'Archives',
@@ -45,8 +45,8 @@ export function App() {
     return <Empty title={source.isOffline ? 'aeron-view is not responding' : 'Loading'} />;
   }
   const { timeMs, plots } = model;
-  const knownMs = Math.max(timeMs - (plots.timesMs[0] ?? timeMs), MIN_RANGE_MS);
-  const range: Range = zoom ?? [timeMs - Math.min(lengthMs, knownMs), timeMs];
+  const historyMs = Math.max(timeMs - (plots.timesMs[0] ?? timeMs), MIN_RANGE_MS);
+  const range: Range = zoom ?? [timeMs - Math.min(lengthMs, historyMs), timeMs];
   const show = (finding: Finding): void => {
     setFlowKey(finding.flowKey ?? '');
     setTab(finding.flowKey === undefined ? (TAB_OF_FINDING[finding.code] ?? 'Drivers') : 'Streams');

@@ -28,10 +28,10 @@ const spanClusterKey = ({ clusterKey, clusterId }: Span): string => clusterKey ?
  * incarnation id yet, which would otherwise appear as a separate, stopped cluster.
  */
 export function clusterKeysOf({ clusters, timeline }: ViewModel): string[] {
-  const present = clusters.map(({ key }) => key);
-  const all = [...new Set([...present, ...timeline.map(spanClusterKey)])];
+  const currentKeys = clusters.map(({ key }) => key);
+  const all = [...new Set([...currentKeys, ...timeline.map(spanClusterKey)])];
   const hasGone = (key: string): boolean => !all.some((other) => other.startsWith(`${key}-`));
-  return all.filter((key) => present.includes(key) || hasGone(key)).sort();
+  return all.filter((key) => currentKeys.includes(key) || hasGone(key)).sort();
 }
 
 export function Clusters({ model }: { model: ViewModel }) {
@@ -63,7 +63,7 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
   const downIds = downMemberIds(cluster, spans);
   const missingIds = downIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
   const degradation = leader && degradationOf(leader, downIds);
-  const without = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
+  const noLeaderText = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
   const lines = Object.fromEntries(
     nodes.map(({ driver, member }) => [describeMember(member), `member ${driver.id}/${member.clusterId} commit`]),
   );
@@ -74,7 +74,7 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
         <span class={`badge ${leader && !degradation ? 'good' : 'warning'}`}>
           {leader
             ? `${describeMember(leader)} leads term ${leader.termId}${degradation ? `, but ${degradation}` : ''}`
-            : without}
+            : noLeaderText}
         </span>
       }
     >

@@ -15,9 +15,9 @@ export function Findings({
   const [hasNotices, setNotices] = useState(false);
   const problems = findings.filter(({ severity }) => severity !== 'notice');
   const noticeCount = findings.length - problems.length;
-  const [shown, more] = useTruncatedList(hasNotices ? findings : problems, 3);
-  const unseen = describeUnobservedEnds(flows);
-  const placeOf = ({ driverId }: Finding) => {
+  const [visible, more] = useTruncatedList(hasNotices ? findings : problems, 3);
+  const unobservedNote = describeUnobservedEnds(flows);
+  const driverLabel = ({ driverId }: Finding) => {
     const driver = drivers.length > 1 ? drivers.find(({ id }) => id === driverId) : undefined;
     return driver && <code>{describeDriver(driver)}</code>;
   };
@@ -36,14 +36,14 @@ export function Findings({
           </button>
         )}
       </header>
-      {shown.map((finding, index) => (
+      {visible.map((finding, index) => (
         <div class="finding" key={index}>
           <span class={`badge ${finding.severity}`}>{finding.severity}</span>
           <div>
             <p>
               <b>{finding.text}</b>
               <small>
-                {finding.advice} {placeOf(finding)}
+                {finding.advice} {driverLabel(finding)}
               </small>
             </p>
             {finding.symptoms && (
@@ -52,7 +52,7 @@ export function Findings({
                 <ul>
                   {finding.symptoms.map((symptom, at) => (
                     <li key={at}>
-                      {symptom.text} {placeOf(symptom)}
+                      {symptom.text} {driverLabel(symptom)}
                     </li>
                   ))}
                 </ul>
@@ -67,7 +67,7 @@ export function Findings({
         </div>
       ))}
       {more}
-      {unseen && <small>{unseen}</small>}
+      {unobservedNote && <small>{unobservedNote}</small>}
     </section>
   );
 }

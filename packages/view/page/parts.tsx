@@ -86,7 +86,7 @@ interface TableProps<T> {
 }
 
 export function Table<T>({ title, rows, columns, keyOf }: TableProps<T>) {
-  const [shown, more] = useTruncatedList(rows, 25);
+  const [visibleRows, more] = useTruncatedList(rows, 25);
   return (
     <div class="table">
       <table>
@@ -103,7 +103,7 @@ export function Table<T>({ title, rows, columns, keyOf }: TableProps<T>) {
           </tr>
         </thead>
         <tbody>
-          {shown.map((row) => (
+          {visibleRows.map((row) => (
             <tr key={keyOf?.(row)}>
               {Object.entries(columns).map(([name, cell]) => (
                 <td key={name}>{cell(row)}</td>

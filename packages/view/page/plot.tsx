@@ -28,7 +28,7 @@ interface PlotProps {
 
 export function Plot({ model: { plots }, title, lines, format }: PlotProps) {
   const { range, zoomTo } = useContext(TimeAxis);
-  const holder = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>();
   const [hovered, setHovered] = useState<number>();
   const labels = Object.keys(lines);
@@ -38,7 +38,7 @@ export function Plot({ model: { plots }, title, lines, format }: PlotProps) {
   });
 
   useLayoutEffect(() => {
-    const element = holder.current as HTMLDivElement;
+    const element = container.current as HTMLDivElement;
     const created = new uPlot(
       { ...optionsOf(labels.length, format, zoomTo, setHovered), width: element.clientWidth, height: HEIGHT },
       undefined,
@@ -81,7 +81,7 @@ export function Plot({ model: { plots }, title, lines, format }: PlotProps) {
           })}
         </div>
       </figcaption>
-      <div ref={holder} role="img" aria-label={`${title} over time, at most ${format(highest)}`} />
+      <div ref={container} role="img" aria-label={`${title} over time, at most ${format(highest)}`} />
     </figure>
   );
 }

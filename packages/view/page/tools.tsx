@@ -11,7 +11,7 @@ export function Tools({ source, timeMs, children }: { source: Source; timeMs: nu
   const { zoomTo } = useContext(TimeAxis);
   const dialog = useRef<HTMLDialogElement>(null);
   const picker = useRef<HTMLInputElement>(null);
-  const [isRemoving, setRemoving] = useState(true);
+  const [isRedacting, setRedacting] = useState(true);
   const { mode, isOffline } = source;
   const state = {
     live: isOffline ? 'Offline' : 'Live',
@@ -58,12 +58,12 @@ export function Tools({ source, timeMs, children }: { source: Source; timeMs: nu
             The file holds everything on this page, with the plots. Any aeron-view can open it. It contains no messages.
           </p>
           <label>
-            <input type="checkbox" checked={isRemoving} onChange={() => setRemoving(!isRemoving)} /> Remove addresses,
-            paths, names and error messages
+            <input type="checkbox" checked={isRedacting} onChange={() => setRedacting(!isRedacting)} /> Remove
+            addresses, paths, names and error messages
           </label>
           <div class="tools">
             <button type="submit">Cancel</button>
-            <button type="submit" class="primary" onClick={() => source.save(!isRemoving)}>
+            <button type="submit" class="primary" onClick={() => source.save(!isRedacting)}>
               Save file
             </button>
           </div>

@@ -28,18 +28,18 @@ const STATE_COLORS: Readonly<Record<ConsumerStatus['state'], string>> = {
 const LINES_MAX = 5;
 
 export function Topics({ model }: { model: ViewModel }) {
-  const [shown, more] = useTruncatedList(
-    model.clusters.flatMap(({ key, referenceMember: witness }) =>
-      witness?.member.topics.length ? { key, ...witness } : [],
+  const [visible, more] = useTruncatedList(
+    model.clusters.flatMap(({ key, referenceMember: reference }) =>
+      reference?.member.topics.length ? { key, ...reference } : [],
     ),
     8,
   );
   return (
     <>
-      {shown.length === 0 && (
+      {visible.length === 0 && (
         <Empty title="No topic is in use">A topic appears here while a member of its cluster is running.</Empty>
       )}
-      {shown.map(({ key, member }) => (
+      {visible.map(({ key, member }) => (
         <ClusterTopics key={key} model={model} clusterKey={key} member={member} />
       ))}
       {more}
@@ -48,19 +48,19 @@ export function Topics({ model }: { model: ViewModel }) {
 }
 
 function ClusterTopics({ model, clusterKey, member }: { model: ViewModel; clusterKey: string; member: MemberState }) {
-  const [chosen, choose] = useState<string>();
+  const [selectedTopic, choose] = useState<string>();
   const rankOf = ({ state }: ConsumerStatus): number => Object.keys(STATE_COLORS).indexOf(state);
   const consumers = member.consumers
     .map((consumer) => ({ ...consumer, ...consumerStatusOf(consumer) }))
     .sort((a, b) => rankOf(a) - rankOf(b) || `${a.topic} ${a.name}`.localeCompare(`${b.topic} ${b.name}`));
   const topics = member.topics.toSorted((a, b) => a.name.localeCompare(b.name));
-  const plotted = topics.find(({ name }) => name === chosen)?.name ?? consumers[0]?.topic ?? topics[0]?.name;
+  const plotTopic = topics.find(({ name }) => name === selectedTopic)?.name ?? consumers[0]?.topic ?? topics[0]?.name;
   const linesOf = (measure: string): Record<string, string> =>
     Object.fromEntries(
       consumers
-        .filter(({ topic }) => topic === plotted)
+        .filter(({ topic }) => topic === plotTopic)
         .slice(0, LINES_MAX)
-        .map(({ name }) => [name, `consumer ${clusterKey}/${plotted}/${name} ${measure}`] as const)
+        .map(({ name }) => [name, `consumer ${clusterKey}/${plotTopic}/${name} ${measure}`] as const)
         .sort(),
     );
   const topicButton = (name: string) => (
@@ -89,8 +89,8 @@ function ClusterTopics({ model, clusterKey, member }: { model: ViewModel; cluste
       <div class="columns">
         <Plot
           model={model}
-          title={`Published to ${plotted}`}
-          lines={{ published: `topic ${clusterKey}/${plotted} rate` }}
+          title={`Published to ${plotTopic}`}
+          lines={{ published: `topic ${clusterKey}/${plotTopic} rate` }}
           format={formatFrequency}
         />
         <Plot model={model} title="Done" lines={linesOf('rate')} format={formatFrequency} />

@@ -14,13 +14,13 @@ const FILE_LENGTH_MAX = 128 * 1024 * 1024;
 export type Source = ReturnType<typeof useSource>;
 
 export function useSource(flowKey: string) {
-  const [served, setServed] = useState<Snapshot>();
+  const [serverSnapshot, setServed] = useState<Snapshot>();
   // Keep a snapshot from a file in separate state, so that a late response from the server can't replace it.
-  const [opened, setOpened] = useState<Snapshot>();
+  const [fileSnapshot, setOpened] = useState<Snapshot>();
   const [mode, setMode] = useState<'live' | 'paused' | 'file'>('live');
   const [isOffline, setOffline] = useState(false);
   const [problem, setProblem] = useState('');
-  const snapshot = mode === 'file' ? opened : served;
+  const snapshot = mode === 'file' ? fileSnapshot : serverSnapshot;
   // On pause, fetch one full snapshot, which includes the plots of all streams.
   const path = { live: `live?stream=${encodeURIComponent(flowKey)}`, paused: 'snapshot', file: undefined }[mode];
 
@@ -69,9 +69,9 @@ export function useSource(flowKey: string) {
       }
     },
     async save(hasAddresses: boolean): Promise<void> {
-      const whole = (mode === 'live' ? await download('snapshot') : undefined) ?? snapshot;
-      if (whole !== undefined) {
-        saveFile(hasAddresses ? whole : removeAddresses(whole));
+      const fullSnapshot = (mode === 'live' ? await download('snapshot') : undefined) ?? snapshot;
+      if (fullSnapshot !== undefined) {
+        saveFile(hasAddresses ? fullSnapshot : removeAddresses(fullSnapshot));
       }
     },
   };

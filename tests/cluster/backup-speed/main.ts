@@ -21,7 +21,7 @@ import { ClusterNodes } from '../../support/cluster-nodes.ts';
 const PROGRAM = fileURLToPath(new URL('../../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
 const VALUE_LENGTH = 16 * 1024;
 const WINDOW_COUNT = 256;
-const WAYS = { local: [], network: ['-Daeron.cluster.tool.read.local.files=false'] };
+const MODES = { local: [], network: ['-Daeron.cluster.tool.read.local.files=false'] };
 
 const { values } = parseArgs({
   options: { size: { type: 'string', default: '1g' }, directory: { type: 'string', default: tmpdir() } },
@@ -75,11 +75,11 @@ try {
     run('sh', '-ec', 'cp -r --reflink=never "$0/service-files" copy; sync -f copy', nodes.directory(0, 'cluster')),
   );
   rmSync(join(nodes.rootDirectory, 'copy'), { recursive: true });
-  for (const [way, options] of Object.entries(WAYS)) {
+  for (const [way, options] of Object.entries(MODES)) {
     await timed(`first backup, ${way}`, () => tool('backup', way, ...options));
   }
   await publish(length / 100);
-  for (const [way, options] of Object.entries(WAYS)) {
+  for (const [way, options] of Object.entries(MODES)) {
     await timed(`second backup (+1%), ${way}`, () => tool('backup', way, ...options));
   }
   await timed('third backup, --quick', () => tool('backup', 'local', '--quick'));

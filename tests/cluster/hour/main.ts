@@ -63,7 +63,7 @@ for (const [role, names] of Object.entries({ member: ['m0', 'm1', 'm2'], client:
   await run('aeron-key', 'new', ...names.map(keyOf), `--role=${role}`, `--peers=${securityPeersFile}`);
 }
 const token = (await run('aeron-key', 'token', keyOf('shop'), '--expires=30d')).trim();
-const WAYS = {
+const MODES = {
   udp: { members: peers, securityKeyFile: keyOf('shop'), securityPeersFile },
   // The first gateway is one that gets restarted.
   thin: { url: peers.map((peer) => `http://${peer}`).reverse(), token },
@@ -136,9 +136,9 @@ async function serve(id: number): Promise<void> {
   await until(() => member.stdout.includes('is running'), `member ${id} runs`);
 }
 
-function startProgram(role: 'shop' | 'worker', way: keyof typeof WAYS): Child {
+function startProgram(role: 'shop' | 'worker', way: keyof typeof MODES): Child {
   const path = join(import.meta.dirname, 'shop-program.ts');
-  const child = new Child(path, [role, way, JSON.stringify(WAYS[way])], { execArgv: process.execArgv });
+  const child = new Child(path, [role, way, JSON.stringify(MODES[way])], { execArgv: process.execArgv });
   return soakRun.supervise(`${way} ${role}`, child);
 }
 

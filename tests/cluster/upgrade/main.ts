@@ -107,8 +107,8 @@ requireCorrect(workload.history);
 await Promise.all(peers.map((_, id) => stop(id, 'SIGTERM')));
 await nodes.close();
 for (const [role, longestMs] of Object.entries(plannedMs)) {
-  const verdict = longestMs <= TARGET_MS ? 'meets' : 'misses';
-  console.log(`a planned restart of a ${role} ${verdict} the target: longestCallMs=${longestMs} targetMs=${TARGET_MS}`);
+  const outcome = longestMs <= TARGET_MS ? 'meets' : 'misses';
+  console.log(`a planned restart of a ${role} ${outcome} the target: maxCallMs=${longestMs} targetMs=${TARGET_MS}`);
 }
 console.log(`publishes=${workload.confirmedCount} probes=${probes.stdout.split('\n').length - 1}\n1 passed, 0 failed`);
 process.exit(0);
@@ -135,7 +135,7 @@ async function connect({ build, way }: (typeof KINDS)[0]): Promise<WorkloadClien
 }
 
 /** Of the calls that the probes have printed from this offset on. */
-function longestCallMs(way: string, offset: number): number {
+function maxCallMs(way: string, offset: number): number {
   const calls = probes.stdout.slice(offset).matchAll(new RegExp(`${way} (\\d+)`, 'g'));
   return [...calls].reduce((longestMs, [, durationMs]) => Math.max(longestMs, Number(durationMs)), 0);
 }
@@ -160,11 +160,11 @@ async function restart(id: number, build: Build, signal: 'SIGTERM' | 'SIGKILL'):
     const all = await operator.cluster.members();
     return all.every(({ isInSync }) => isInSync) && all[id]?.build.split('+')[0] === version;
   }, `member ${id} has caught up, and reports the version ${version}`);
-  const longestMs = { udp: longestCallMs('udp', offset), thin: longestCallMs('thin', offset) };
+  const longestMs = { udp: maxCallMs('udp', offset), thin: maxCallMs('thin', offset) };
   if (signal === 'SIGTERM') {
     plannedMs[role] = Math.max(plannedMs[role], longestMs.udp, longestMs.thin);
   }
-  console.log(`${signal} of the ${role} ${id}, to version ${version}: longestCallMs=${JSON.stringify(longestMs)}`);
+  console.log(`${signal} of the ${role} ${id}, to version ${version}: maxCallMs=${JSON.stringify(longestMs)}`);
 }
 
 /** Turns a message into a dead letter, and checks which rule wrote it. */

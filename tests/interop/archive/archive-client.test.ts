@@ -38,12 +38,12 @@ describe('an ArchiveClient of a Java archive', () => {
     await first.publication.offerAsync('one');
     const position = await first.publication.offerAsync('two');
     expect(await archive.awaitRecorded(recordingId, position)).toBe(position);
-    const asked = [
+    const requested = [
       archive.getDurablePosition(recordingId),
       archive.getPositionAtTime(recordingId, new Date()),
       archive.applyRetention({ maxCount: 0 }),
     ];
-    for (const each of await Promise.allSettled(asked)) {
+    for (const each of await Promise.allSettled(requested)) {
       expect(each).toMatchObject({ status: 'rejected', reason: { code: 'ARCHIVE' } });
     }
     expect(await messagesOf(archive, recordingId)).toEqual(['one', 'two']);

@@ -19,7 +19,7 @@ const STREAM_ID = 1001;
 const REPLAY_CHANNEL = 'aeron:ipc';
 const REPLAY_STREAM_ID = 2000;
 
-const WAYS: readonly [from: ArchiveKind, to: ArchiveKind, tool: ArchiveTool, name: string][] = [
+const MODES: readonly [from: ArchiveKind, to: ArchiveKind, tool: ArchiveTool, name: string][] = [
   ['java', 'node', nodeTool, 'org.agrona.checksum.Crc32'],
   ['node', 'java', javaTool, 'org.agrona.checksum.Crc32'],
   ['java', 'node', nodeTool, 'org.agrona.checksum.Crc32c'],
@@ -29,7 +29,7 @@ const WAYS: readonly [from: ArchiveKind, to: ArchiveKind, tool: ArchiveTool, nam
 const setting = new ArchiveInteropFixture();
 afterEach(() => setting.close(), 60 * SECONDS);
 
-it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', async (from, to, tool, name) => {
+it.each(MODES)('recorded by an archive of kind %s, verified by one of kind %s', async (from, to, tool, name) => {
   const before = await setting.archive(from, { settings: { 'aeron.archive.record.checksum': name } });
   const recorded = await recordStream(await setting.user('node', localAddress(before)), STREAM_ID, SEGMENT_OF_MESSAGES);
   const { recordingId } = recorded;

@@ -37,7 +37,7 @@ interface Way {
 }
 
 /** Java Aeron waits for 10 s after the last heartbeat of an archive. So the one that it must wait for stops first. */
-const WAYS: readonly Way[] = [
+const MODES: readonly Way[] = [
   { from: 'node', to: 'java', end: 'kill' },
   { from: 'node', to: 'java', end: 'close' },
   { from: 'java', to: 'node', end: 'kill' },
@@ -45,7 +45,7 @@ const WAYS: readonly Way[] = [
 ];
 
 /** The test of protected recordings also closes an archive of each kind. */
-const ways = variants(WAYS, ({ end }) => end === 'kill');
+const ways = variants(MODES, ({ end }) => end === 'kill');
 
 interface Recorded {
   readonly archiveDirectory: string;

@@ -22,7 +22,7 @@ import {
   SEGMENT_OF_MESSAGES,
   TERM_LENGTH,
 } from './support/recorded-stream.ts';
-import { rejectionOf } from './support/refusal.ts';
+import { rejectionOf } from './support/rejection.ts';
 
 const SECONDS = 1000;
 const REPLAY_CHANNEL = 'aeron:ipc';

@@ -14,7 +14,7 @@ import {
   recordStream,
   SEGMENT_OF_MESSAGES,
 } from './support/recorded-stream.ts';
-import { rejectionOf } from './support/refusal.ts';
+import { rejectionOf } from './support/rejection.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;

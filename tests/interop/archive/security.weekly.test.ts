@@ -8,7 +8,7 @@ import { ArchiveInteropFixture } from './support/archive-fixture.ts';
 import { type ArchiveAddress, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
 import { CHANNEL, recordStream, SEGMENT_OF_MESSAGES } from './support/recorded-stream.ts';
-import { rejectionBy, rejectionOf } from './support/refusal.ts';
+import { rejectionBy, rejectionOf } from './support/rejection.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;

@@ -21,7 +21,7 @@ const HEARTBEAT_TYPE_ID = 11;
 const COUNTER_TYPE_ID = 1001;
 const PUBLISHER_POSITION_TYPE_ID = 12;
 
-const WAYS: readonly [PublishMethod, ConsumeMethod, number][] = [
+const MODES: readonly [PublishMethod, ConsumeMethod, number][] = [
   ['vector', 'controlled', 8192],
   ['claim', 'bounded', 1344],
   ['padded', 'block', 1344],
@@ -47,7 +47,7 @@ export function describeClientOperations(kind: DriverKind): void {
     it('transfers messages with all ways to publish and poll', async () => {
       const driver = await setting.driver(kind);
       const [publisher, subscriber] = [await setting.client(from, driver), await setting.client(to, driver)];
-      for (const [index, [publish, consume, maxLength]] of WAYS.entries()) {
+      for (const [index, [publish, consume, maxLength]] of MODES.entries()) {
         const run = { first: 0, count: 1000, minLength: 1, maxLength, seed: index };
         await publisher.addExclusivePublication('p', CHANNEL, index);
         await subscriber.addSubscription('s', CHANNEL, index);

@@ -23,51 +23,51 @@ const credentialsSupplier = {
   onChallenge: () => Buffer.from('answer'),
 };
 
-async function ask(stage: ToolFixture, text: string): Promise<string> {
-  await using client = await stage.connect({ credentialsSupplier });
+async function ask(fixture: ToolFixture, text: string): Promise<string> {
+  await using client = await fixture.connect({ credentialsSupplier });
   return (await client.request(text, (message) => message.text().endsWith(text))).text();
 }
 
 /** Gives the node one message and a snapshot. */
-async function prepare(stage: ToolFixture) {
-  await ask(stage, 'one');
-  expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
-  const { activeMembers } = await new ClusterTool(stage.directory, { timeoutNs: '60s' }).members();
+async function prepare(fixture: ToolFixture) {
+  await ask(fixture, 'one');
+  expect(await fixture.ours(fixture.directory, 'snapshot')).toMatch(/^0 /);
+  const { activeMembers } = await new ClusterTool(fixture.directory, { timeoutNs: '60s' }).members();
   return {
     endpoints: activeMembers.map(({ consensusEndpoint }) => consensusEndpoint).join(),
-    directory: join(stage.nodes.directory(0), 'backup'),
+    directory: join(fixture.nodes.directory(0), 'backup'),
   };
 }
 
 /** Lets a running backup fetch a second snapshot and the log after it. */
 async function follow(
-  stage: ToolFixture,
+  fixture: ToolFixture,
   directory: string,
 
   status: () => Promise<string>,
 ): Promise<void> {
   const untilCaughtUp = () =>
     until(
-      async () => (await status()) === `BACKING_UP:${stage.nodes.status(0)?.commitPosition}`,
+      async () => (await status()) === `BACKING_UP:${fixture.nodes.status(0)?.commitPosition}`,
       'the backup is level',
     );
   await untilCaughtUp();
-  await ask(stage, 'two');
-  expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
-  expect(await stage.java(directory, 'backup-query')).toMatch(/^0 .* next: /);
+  await ask(fixture, 'two');
+  expect(await fixture.ours(fixture.directory, 'snapshot')).toMatch(/^0 /);
+  expect(await fixture.java(directory, 'backup-query')).toMatch(/^0 .* next: /);
   // With a delay Java Aeron's command fails: it mistakes the next field of the mark file for the driver's directory.
-  expect(await stage.ours(directory, 'backup-query', '0')).toMatch(/^0 .* setting next: /);
+  expect(await fixture.ours(directory, 'backup-query', '0')).toMatch(/^0 .* setting next: /);
   await until(
     () => new ClusterTool(directory).recordingLog().filter(({ type }) => type === 'SNAPSHOT').length >= 4,
     'the second snapshot',
   );
-  await ask(stage, 'three');
+  await ask(fixture, 'three');
   await untilCaughtUp();
 }
 
-async function restore(stage: ToolFixture, directory: string, kind: NodeKind, members: string[] = []): Promise<void> {
-  const { nodes } = stage;
-  const targets = [stage.directory, nodes.directory(0, 'archive')];
+async function restore(fixture: ToolFixture, directory: string, kind: NodeKind, members: string[] = []): Promise<void> {
+  const { nodes } = fixture;
+  const targets = [fixture.directory, nodes.directory(0, 'archive')];
   await killForRestart(nodes, 0);
   for (const path of [...targets, nodes.directory(0, 'driver')]) {
     rmSync(path, { recursive: true, force: true });
@@ -77,23 +77,23 @@ async function restore(stage: ToolFixture, directory: string, kind: NodeKind, me
   );
   expect(await clusterTool([directory, 'restore', ...targets, ...members])).toMatch(/^0 /);
   await nodes.startNode(0, ofKind(kind));
-  expect(await ask(stage, 'four')).toBe('4:four');
+  expect(await ask(fixture, 'four')).toBe('4:four');
 }
 
 it(
   'the Java backup copies our node',
   async () => {
-    await using stage = await ToolFixture.start('ours', { [AUTHENTICATOR]: SECURITY });
-    const { directory, endpoints } = await prepare(stage);
-    await stage.peer.call('backup', `${directory}-driver`, directory, endpoints, `localhost:${await freePort()}`);
-    await follow(stage, directory, async () => String(await stage.peer.call('backup-status')));
-    await stage.peer.call('stop-backup');
+    await using fixture = await ToolFixture.start('ours', { [AUTHENTICATOR]: SECURITY });
+    const { directory, endpoints } = await prepare(fixture);
+    await fixture.peer.call('backup', `${directory}-driver`, directory, endpoints, `localhost:${await freePort()}`);
+    await follow(fixture, directory, async () => String(await fixture.peer.call('backup-status')));
+    await fixture.peer.call('stop-backup');
     expect(await clusterTool([directory, 'restore', `${directory}-a`, `${directory}-b`])).toContain(
       'has no member list',
     );
-    await restore(stage, directory, 'ours', stage.nodes.addresses);
+    await restore(fixture, directory, 'ours', fixture.nodes.addresses);
 
-    const broken = join(stage.nodes.directory(0), 'broken.mjs');
+    const broken = join(fixture.nodes.directory(0), 'broken.mjs');
     const verify = (callbacks: string): Promise<string> => {
       writeFileSync(broken, `export const createService = () => ({ ${callbacks} });`);
       return clusterTool([directory, 'verify-backup', broken]);
@@ -109,8 +109,8 @@ it(
 it(
   'our backup copies a Java node',
   async () => {
-    await using stage = await ToolFixture.start('java', { [AUTHENTICATOR]: 'interop.ArchiveAuthenticator' });
-    const { directory, endpoints } = await prepare(stage);
+    await using fixture = await ToolFixture.start('java', { [AUTHENTICATOR]: 'interop.ArchiveAuthenticator' });
+    const { directory, endpoints } = await prepare(fixture);
     {
       await using server = await ArchivingMediaDriver.launchEmbedded({
         archive: { archiveDirectoryName: join(directory, 'archive'), segmentFileLength: '1m' },
@@ -136,7 +136,7 @@ it(
         await until(() => first.logPosition > 0 && first.state === 'BACKING_UP', 'the first copy');
       }
       await using backup = await ClusterBackup.launch({ ...options, credentialsSupplier });
-      await follow(stage, directory, async () => `${backup.state}:${backup.logPosition}`);
+      await follow(fixture, directory, async () => `${backup.state}:${backup.logPosition}`);
     }
     expect(await clusterTool([directory, 'verify-backup', SERVICE])).toMatch(/^0 /);
     const lines: string[] = [];
@@ -149,7 +149,7 @@ it(
     expect(lines.join()).toMatch(/backup is complete.* point=2 /);
     await points.run('list-points');
     expect(lines.slice(-2).join()).toMatch(/snapshotPosition=[1-9].*positions 0 to/s);
-    await restore(stage, `${directory}-points`, 'java');
+    await restore(fixture, `${directory}-points`, 'java');
   },
   LIMIT_MS,
 );

@@ -17,7 +17,7 @@ const [JAVA, OURS] = [0, 1];
  * A Java transferee needs a normal election. Our members leave it alone for one election timeout, so theirs is much
  * longer than that of the Java member.
  */
-const PATIENT_VOTER = ofKind('ours', { 'aeron.cluster.election.timeout': '10s' });
+const LONG_TIMEOUT_VOTER = ofKind('ours', { 'aeron.cluster.election.timeout': '10s' });
 
 async function tool(nodes: ClusterNodes, memberId: number, command: string, ...args: string[]): Promise<string> {
   const lines: string[] = [];
@@ -37,7 +37,7 @@ async function makeOursLead(nodes: ClusterNodes): Promise<number> {
 }
 
 it('transfers leadership to a Java member, keeps the log for it, and rejoins it with an empty disk', async () => {
-  await using nodes = await startMixedNodes(['java', PATIENT_VOTER, PATIENT_VOTER]);
+  await using nodes = await startMixedNodes(['java', LONG_TIMEOUT_VOTER, LONG_TIMEOUT_VOTER]);
   const leader = await makeOursLead(nodes);
   expect(nodes.isOurs(leader)).toBe(true);
   expect(await tool(nodes, leader, 'transfer-leadership', '0')).toBe('member 0 leads');

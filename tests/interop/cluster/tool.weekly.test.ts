@@ -45,8 +45,8 @@ function timeless(output: string): string {
 it.each(['ours', 'java'] as const)(
   'both tools print and do the same on a node of this kind: %s',
   async (kind) => {
-    await using stage = await ToolFixture.start(kind);
-    const { nodes, directory, ours, java } = stage;
+    await using fixture = await ToolFixture.start(kind);
+    const { nodes, directory, ours, java } = fixture;
     const foreign = kind === 'ours' ? java : ours;
     const control = async (command: string, action = command.toUpperCase()): Promise<void> => {
       // The state of the module may lag behind the last command.
@@ -57,7 +57,7 @@ it.each(['ours', 'java'] as const)(
       expect(result).toBe(`0 Member [0]: ${action} applied successfully`);
     };
     {
-      await using client = await stage.connect();
+      await using client = await fixture.connect();
       await client.request('one', () => true);
       for (const command of ['snapshot', 'suspend', 'resume', 'snapshot']) {
         await control(command);

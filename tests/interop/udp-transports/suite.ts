@@ -16,7 +16,7 @@ const MULTICAST = 'multicast';
 // An ended image is kept for five timer intervals.
 const SETTINGS = { 'aeron.rcv.status.message.timeout': '50ms' };
 
-const WAYS: readonly [name: string, settings: Readonly<Record<string, string>>, transport: string | undefined][] = [
+const MODES: readonly [name: string, settings: Readonly<Record<string, string>>, transport: string | undefined][] = [
   ['over dgram', { 'aeron.driver.datagram.transport': 'dgram' }, 'dgram'],
   ['over batch', { 'aeron.driver.datagram.transport': 'batch' }, 'batch'],
   ['over offload', { 'aeron.driver.datagram.transport': 'offload' }, 'offload'],
@@ -29,7 +29,7 @@ const WAYS: readonly [name: string, settings: Readonly<Record<string, string>>, 
   ],
 ];
 /** Each transport and each threading mode once. `--all-versions` runs all combinations. */
-const CHOSEN_VARIANTS = WAYS.filter(
+const CHOSEN_VARIANTS = MODES.filter(
   ([name]) =>
     process.env[ALL_VERSIONS_VARIABLE] === 'true' ||
     ['over batch', 'in SHARED_NETWORK mode', 'in DEDICATED mode over dgram'].includes(name),

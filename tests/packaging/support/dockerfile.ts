@@ -8,7 +8,7 @@ export interface Instruction {
   readonly text: string;
 }
 
-export interface Stage {
+export interface Fixture {
   readonly name: string;
   /** Name of an image or of an earlier stage. */
   readonly base: string;
@@ -18,7 +18,7 @@ export interface Stage {
 const STAGE = /^(\S+) AS (\S+)$/;
 
 /** @throws Error for a stage without a name, or an unknown instruction. */
-export function parseDockerfile(text: string): Stage[] {
+export function parseDockerfile(text: string): Fixture[] {
   const stages: { name: string; base: string; instructions: Instruction[] }[] = [];
   for (const instruction of instructionsOf(text)) {
     if (instruction.name === 'FROM') {
@@ -52,7 +52,7 @@ function instructionsOf(text: string): Instruction[] {
 }
 
 /** `NAME=value NAME=value` of all ENV instructions of a stage. */
-export function environmentOf({ instructions }: Stage): Record<string, string> {
+export function environmentOf({ instructions }: Fixture): Record<string, string> {
   const pairs = instructions
     .filter(({ name }) => name === 'ENV')
     .flatMap(({ text }) => text.split(/\s+/))
@@ -61,7 +61,7 @@ export function environmentOf({ instructions }: Stage): Record<string, string> {
 }
 
 /** The words of an instruction in its JSON form. */
-export function wordsOf(stage: Stage, name: string): string[] {
-  const text = stage.instructions.find((instruction) => instruction.name === name)?.text ?? '';
+export function wordsOf(fixture: Fixture, name: string): string[] {
+  const text = fixture.instructions.find((instruction) => instruction.name === name)?.text ?? '';
   return JSON.parse(text.slice(text.indexOf('['))) as string[];
 }

@@ -80,7 +80,7 @@ const ALL: Conditions = {
  * fault.
  * @returns a line for each false claim, and for each advice that discards data although waiting would be enough.
  */
-export function verdictsOn(trace: readonly string[], scope: 'all' | 'grave'): string[] {
+export function outcomesOf(trace: readonly string[], scope: 'all' | 'grave'): string[] {
   return claimsOf(trace).flatMap((claim) => {
     const { atMs, code, host, text } = claim;
     const condition = (scope === 'all' ? ALL : SEVERE)[code as AeronErrorCode];
@@ -96,8 +96,8 @@ export function verdictsOn(trace: readonly string[], scope: 'all' | 'grave'): st
 }
 
 /** @throws if there is an assessment. */
-export function expectNoVerdict(verdicts: readonly string[]): void {
-  if (verdicts.length > 0) {
-    throw new Error(`the product has misled its operator:\n${verdicts.join('\n')}`);
+export function expectNoVerdict(outcomes: readonly string[]): void {
+  if (outcomes.length > 0) {
+    throw new Error(`the product has misled its operator:\n${outcomes.join('\n')}`);
   }
 }

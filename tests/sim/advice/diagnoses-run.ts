@@ -12,7 +12,7 @@ import { createWriteList } from '../cluster-nodes/operator/writes.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
-import { expectNoVerdict, verdictsOn } from './check-output.ts';
+import { expectNoVerdict, outcomesOf } from './check-output.ts';
 import { EPISODES, type Episode, type Expectation, hinder } from './episodes.ts';
 import { claimsOf } from './parse-trace.ts';
 import { checkStateTransitions } from './state-transitions.ts';
@@ -73,7 +73,7 @@ export class DiagnosesRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
-    expectNoVerdict([...this.#verdicts, ...verdictsOn(this.trace, 'all'), ...checkStateTransitions(this.trace)]);
+    expectNoVerdict([...this.#verdicts, ...outcomesOf(this.trace, 'all'), ...checkStateTransitions(this.trace)]);
     return {
       steps: entryCount,
       virtualMs,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The evaluator of diagnoses can fail, and the seeds at which it has found misleading messages stay correct. */
 import { FIXES } from '@aeron/cluster/consensus/start-rejections';
-import { verdictsOn } from './check-output.ts';
+import { outcomesOf } from './check-output.ts';
 import { DiagnosesRun } from './diagnoses-run.ts';
 import { checkStateTransitions } from './state-transitions.ts';
 
@@ -14,8 +14,8 @@ it.each([
   ['false claim', [KILL, '2.000 node1: member 1 follows member 0', `50.000 ${WAITS}`]],
   ['harmful advice', [KILL, `2.000 node0 reports: ${FIXES.FORCE} [CLUSTER_ELECTION]`]],
   ['no condition', [KILL, '2.000 clients reports: anything [CLUSTER]']],
-])('the assessment is %s for %j', (verdict, trace) => {
-  expect(verdictsOn(trace, 'all')[0]?.split(':')[0]).toBe(verdict);
+])('the assessment is %s for %j', (outcome, trace) => {
+  expect(outcomesOf(trace, 'all')[0]?.split(':')[0]).toBe(outcome);
 });
 
 const SILENT = '5.000 node0: member 1 is unreachable: peerId=1 [MEMBER_UNREACHABLE]';
@@ -27,8 +27,8 @@ it.each([
   ['logged twice', [KILL, SILENT, SILENT, BACK]],
   ['no end', [KILL, `2.000 ${WAITS}`]],
   ['end without a beginning', [BACK]],
-])('the assessment of changes of state is %s for %j', (verdict, trace) => {
-  expect([...verdictsOn(trace, 'all'), ...checkStateTransitions(trace)][0]?.split(':')[0]).toBe(verdict);
+])('the assessment of changes of state is %s for %j', (outcome, trace) => {
+  expect([...outcomesOf(trace, 'all'), ...checkStateTransitions(trace)][0]?.split(':')[0]).toBe(outcome);
 });
 
 it.each([

@@ -28,7 +28,7 @@ export interface Episode {
   readonly hasKeys?: boolean;
   /** Whether nothing goes wrong, so that no member may warn. */
   readonly isHealthy?: boolean;
-  run(scene: FaultContext): Promise<unknown>;
+  run(fixture: FaultContext): Promise<unknown>;
 }
 
 /** Makes a member slow or unreachable, for all others or for some. */
@@ -172,10 +172,10 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
     },
   },
   'all logs are damaged': {
-    run: (scene) => withLostData(scene, scene.cluster.nodes, corruptRecordings, 'NO_INTACT_COPY'),
+    run: (fixture) => withLostData(fixture, fixture.cluster.nodes, corruptRecordings, 'NO_INTACT_COPY'),
   },
   'the volumes of a majority are not mounted': {
-    run: (scene) => withLostData(scene, scene.majority, (each) => each.wipeDisk(), 'MAJORITY_LOST'),
+    run: (fixture) => withLostData(fixture, fixture.majority, (each) => each.wipeDisk(), 'MAJORITY_LOST'),
   },
   'a correct restore with slow members': {
     hasKeys: false,
@@ -204,7 +204,7 @@ export function corruptRecordings({ disk }: SimulatedNode): void {
 async function withLostData(
   { cluster, last }: FaultContext,
   nodes: FaultContext['others'],
-  harm: (node: SimulatedNode) => void,
+  corruption: (node: SimulatedNode) => void,
   code: AeronErrorCode,
 ): Promise<void> {
   await Promise.all(cluster.nodes.map((node) => node.stop()));
@@ -212,7 +212,7 @@ async function withLostData(
     .map((node) => new MemberMachine(cluster, node))
     .map((machine) => ({ machine, files: structuredClone(machine.image()) }));
   cluster.note('waiting does not help');
-  nodes.forEach(harm);
+  nodes.forEach(corruption);
   cluster.nodes.map((node) => node.start());
   await last([nodes, code]);
   volumes.map(({ machine, files }) => machine.rollBack(files));

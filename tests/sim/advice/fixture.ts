@@ -38,8 +38,8 @@ export function withAdviceFixture(
   script: (site: AdviceFixture) => Promise<void>,
 ): Promise<unknown> {
   return run(
-    async (stage) => {
-      const site = new AdviceFixture(stage);
+    async (fixture) => {
+      const site = new AdviceFixture(fixture);
       await site.fill(hasBackup);
       await script(site);
     },

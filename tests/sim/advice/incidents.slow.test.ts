@@ -58,10 +58,10 @@ class Operator {
 }
 
 /** @returns each way in which the operator is misled at this moment. */
-function verdictsOn(cause: Cause, operator: Operator, drivers: DriverState[], log: readonly string[]): string[] {
+function outcomesOf(cause: Cause, operator: Operator, drivers: DriverState[], log: readonly string[]): string[] {
   const { absent = [], clusterCount = 1, finding, isServing, never, reporters, says } = cause;
-  const verdicts: string[] = [];
-  const check = (isRight: boolean, verdict: string): unknown => isRight || verdicts.push(verdict);
+  const outcomes: string[] = [];
+  const check = (isRight: boolean, outcome: string): unknown => isRight || outcomes.push(outcome);
   for (const node of reporters) {
     const lines = log.filter((line) => line.startsWith(node.host.name));
     const named = lines.findIndex((line) => says.test(line));
@@ -94,11 +94,11 @@ function verdictsOn(cause: Cause, operator: Operator, drivers: DriverState[], lo
     groupIntoClusters(drivers).length <= clusterCount,
     `aeron-view shows ${groupIntoClusters(drivers).map(({ key }) => key)}`,
   );
-  return verdicts;
+  return outcomes;
 }
 
 async function runIncident(name: string, { hasKeys, inject, nodes = 3, properties }: Incident): Promise<string[]> {
-  const verdicts = new Set<string>();
+  const outcomes = new Set<string>();
   const trace: string[] = [];
   const deferred: (() => void)[] = [];
   const end = new Error('the incident is over');
@@ -132,7 +132,7 @@ async function runIncident(name: string, { hasKeys, inject, nodes = 3, propertie
       const drivers = operator.sample();
       if (elapsedMs >= REPORT_LIMIT_MS) {
         const log = trace.slice(firstLine).map((line) => line.replace(/^ *[\d.]+ /, ''));
-        verdictsOn(cause, operator, drivers, log).map((verdict) => verdicts.add(verdict));
+        outcomesOf(cause, operator, drivers, log).map((outcome) => outcomes.add(outcome));
       }
       if (elapsedMs === REPORT_LIMIT_MS && OUTPUT !== undefined) {
         const ready = cluster.nodes.map((node) => operator.probe(node).problem);
@@ -149,7 +149,7 @@ async function runIncident(name: string, { hasKeys, inject, nodes = 3, propertie
       }
     })
     .finally(() => deferred.map((step) => step()));
-  return [...verdicts];
+  return [...outcomes];
 }
 
 it.each(Object.entries(INCIDENTS))('%s', async (name, incident) => {

@@ -51,7 +51,7 @@ export interface Incident {
   readonly hasKeys?: boolean;
   readonly properties?: Readonly<Record<string, string>>;
   /** The clock of the incident starts when this returns. */
-  inject(stage: IncidentContext): Promise<Cause>;
+  inject(fixture: IncidentContext): Promise<Cause>;
 }
 
 const MEMBERS = 'aeron.cluster.members';

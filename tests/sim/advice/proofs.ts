@@ -3,7 +3,7 @@
  * Each place in a server's code that names a command or a fix, and the test that follows it. See
  * docs/internals/testing.md#testing-advice.
  */
-import type { TroubleName } from './start-failures.ts';
+import type { FaultName } from './start-failures.ts';
 
 interface OtherTest {
   readonly path: string;
@@ -12,11 +12,11 @@ interface OtherTest {
 }
 
 /** A row of `TROUBLES`, another test, or the reason why the message is no rejection of a server. */
-export type Proof = TroubleName | OtherTest | { readonly exemption: string };
+export type Proof = FaultName | OtherTest | { readonly exemption: string };
 
 const by = (path: string, title: string): OtherTest => ({ path, title });
 
-const FILE_CORRUPTION = 'tests/sim/cluster-nodes/service-files-damage.test.ts';
+const FILE_CORRUPTION = 'tests/sim/cluster-nodes/service-files-corruption.test.ts';
 const UPGRADES = 'tests/sim/typed/upgrades.slow.test.ts';
 const VALUES = 'tests/sim/topics/values.slow.test.ts';
 const BLOCK_NEEDED = by(FILE_CORRUPTION, 'the advised repair brings them back');

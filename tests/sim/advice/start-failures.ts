@@ -306,9 +306,9 @@ const OTHER_FAILURES = {
   LOG_FULL: { says: 'the log reached its maximum position', steps: ['NEW_LOG'], sizes: [1, 3], provoke: fillLog },
 } satisfies Record<string, StartFailure>;
 
-export type TroubleName = keyof typeof REJECTIONS | keyof typeof OTHER_FAILURES;
+export type FaultName = keyof typeof REJECTIONS | keyof typeof OTHER_FAILURES;
 
-const TROUBLES: Readonly<Record<string, StartFailure>> = {
+const FAULTS: Readonly<Record<string, StartFailure>> = {
   ...Object.fromEntries(
     Object.entries(REJECTIONS).map(([code, { fixes }]) => [
       code,
@@ -319,14 +319,14 @@ const TROUBLES: Readonly<Record<string, StartFailure>> = {
 };
 
 /** Each error with each step that it offers. The only member of a cluster has no other to join. */
-export const CASES = Object.entries(TROUBLES).flatMap(([name, { sizes, steps }]) =>
+export const CASES = Object.entries(FAULTS).flatMap(([name, { sizes, steps }]) =>
   sizes.flatMap((size) =>
     steps.filter((step) => step !== 'JOIN' || size === sizes.at(-1)).map((step) => ({ name, size, step })),
   ),
 );
 
 export function tryAdvice({ name, size, step }: (typeof CASES)[number]): Promise<unknown> {
-  const { needsBackup, provoke, salvagedCount = CORRUPT_OFFSET, says, steps } = TROUBLES[name] as StartFailure;
+  const { needsBackup, provoke, salvagedCount = CORRUPT_OFFSET, says, steps } = FAULTS[name] as StartFailure;
   return withAdviceFixture(size, needsBackup ?? NEEDS_BACKUP.includes(step), async (site) => {
     const [victim = site.leader] = site.others(site.leader);
     const rejection = await provoke(site, victim, step);

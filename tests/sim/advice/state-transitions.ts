@@ -11,7 +11,7 @@ const STATES: Readonly<Record<string, readonly [begin: RegExp, end: RegExp]>> = 
 
 /** @param trace of a run that ends with a healthy cluster. */
 export function checkStateTransitions(trace: readonly string[]): string[] {
-  const verdicts: string[] = [];
+  const outcomes: string[] = [];
   /** For each host, the last log message of each state that has not ended. */
   const hosts = new Map<string, Map<string, string>>();
   for (const line of trace) {
@@ -23,17 +23,17 @@ export function checkStateTransitions(trace: readonly string[]): string[] {
       const key = `${kind} ${(begun ?? ended)?.[1]}`;
       const text = event.replace(/Ms=\d+/g, '');
       if (begun) {
-        verdicts.push(...(open.get(key) === text ? [`logged twice: ${line}`] : []));
+        outcomes.push(...(open.get(key) === text ? [`logged twice: ${line}`] : []));
         open.set(key, text);
       } else if (ended && !open.delete(key)) {
-        verdicts.push(`end without a beginning: ${line}`);
+        outcomes.push(`end without a beginning: ${line}`);
       }
     }
   }
   const unended = [...hosts.values()].flatMap((open) => [...open.values()]);
   // A follower may not receive from another follower again, so only a leader's warning must end.
   return [
-    ...verdicts,
+    ...outcomes,
     ...unended.filter((text) => !text.endsWith('[MEMBER_STOPPED]')).map((text) => `no end: ${text}`),
   ];
 }

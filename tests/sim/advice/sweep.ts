@@ -25,7 +25,7 @@ export const CORRUPTIONS = {
 const MAY_COST_MESSAGES = /\/0-\d+\.rec$|\.seg\.dat$/;
 
 /** @param end how the server stopped before. */
-export function sweep(harm: Corruption, end: 'kill' | 'stop', pattern = /./): Promise<unknown> {
+export function sweep(corruption: Corruption, end: 'kill' | 'stop', pattern = /./): Promise<unknown> {
   return withAdviceFixture(1, false, async (site) => {
     const machine = site.leader;
     await machine.node[end]();
@@ -35,7 +35,7 @@ export function sweep(harm: Corruption, end: 'kill' | 'stop', pattern = /./): Pr
     expect(files).not.toHaveLength(0);
     for (const { path, data } of files) {
       machine.rollBack(image.map((file) => ({ ...file, data: file.data.slice() })));
-      harm(machine.node.disk, path, Math.max(1, data.findLastIndex(Boolean) + 1));
+      corruption(machine.node.disk, path, Math.max(1, data.findLastIndex(Boolean) + 1));
       site.promised = range(COUNTS.all);
       await goOn(site, machine).catch((error) => problems.push(`${path}: ${error.message}`));
       if (site.promised.length < COUNTS.all && !MAY_COST_MESSAGES.test(path)) {

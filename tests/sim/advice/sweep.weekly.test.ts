@@ -6,7 +6,7 @@ const LIMIT_MS = 300_000;
 describe.each(['kill', 'stop'] as const)('after a %s', (end) => {
   it.each(Object.entries(CORRUPTIONS))(
     'a single server continues if any file has %s',
-    (_, harm) => sweep(harm, end),
+    (_, corruption) => sweep(corruption, end),
     LIMIT_MS,
   );
 });

@@ -27,30 +27,30 @@ export const ARCHIVE_FAULTS: Readonly<Record<string, ArchiveFault>> = {
   'stop archive': (dependencies) => dependencies.restartArchive(false),
   'power failure': (dependencies) => dependencies.losePower(dependencies.random.pick(['random', 'lost', 'kept'])),
   'kill application': (dependencies) => dependencies.replaceApplication(),
-  'failing calls': ({ stage, random }) => {
+  'failing calls': ({ stage: fixture, random }) => {
     const target = {
       pathIncludes: ARCHIVE_DIRECTORY,
       after: random.nextInt(CALLS_MAX),
       count: random.nextBetween(1, 3),
     };
-    stage.host.disk.faults.failNext(target, random.pick(['EIO', 'ENOSPC']));
+    fixture.host.disk.faults.failNext(target, random.pick(['EIO', 'ENOSPC']));
   },
-  'torn write': ({ stage, random }) => stage.host.disk.faults.tearNextWrite(random.nextInt(5000), '.rec'),
-  'full disk': ({ stage, random }) => {
-    const volume = stage.host.disk.volumeOf(ARCHIVE_DIRECTORY);
+  'torn write': ({ stage: fixture, random }) => fixture.host.disk.faults.tearNextWrite(random.nextInt(5000), '.rec'),
+  'full disk': ({ stage: fixture, random }) => {
+    const volume = fixture.host.disk.volumeOf(ARCHIVE_DIRECTORY);
     volume.capacity = volume.used + random.nextInt(MIB);
   },
-  'read-only disk': ({ stage }) => {
-    stage.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
+  'read-only disk': ({ stage: fixture }) => {
+    fixture.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
   },
-  'clock jump': ({ stage, random, note }) => {
+  'clock jump': ({ stage: fixture, random, note }) => {
     const jumpMs = random.pick(CLOCK_JUMPS_MS);
     note('jump', `${jumpMs} ms`);
-    stage.host.setClockBy(jumpMs);
+    fixture.host.setClockBy(jumpMs);
   },
-  partition: ({ stage }) => stage.world.network.setLoopback({ lossRate: 1 }),
-  'lossy network': ({ stage, random }) =>
-    stage.world.network.setLoopback({ lossRate: random.pick([0.01, 0.2]), duplicateRate: 0.05, reorderRate: 0.05 }),
+  partition: ({ stage: fixture }) => fixture.world.network.setLoopback({ lossRate: 1 }),
+  'lossy network': ({ stage: fixture, random }) =>
+    fixture.world.network.setLoopback({ lossRate: random.pick([0.01, 0.2]), duplicateRate: 0.05, reorderRate: 0.05 }),
 };
 
 /** Ends all lasting faults. */

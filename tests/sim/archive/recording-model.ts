@@ -40,10 +40,10 @@ export class RecordingModel {
   }
 
   /** @param isSyncedAtOnce whether what the counter shows is durable. */
-  doDriverWork(stage: StorageFixture, isSyncedAtOnce: boolean): void {
+  doDriverWork(fixture: StorageFixture, isSyncedAtOnce: boolean): void {
     if (this.stream !== undefined && this.counter !== undefined) {
       this.stream.doDriverWork();
-      this.#writtenPosition = stage.valueOf(this.counter);
+      this.#writtenPosition = fixture.valueOf(this.counter);
       this.durablePosition = isSyncedAtOnce ? this.#writtenPosition : this.durablePosition;
     }
   }

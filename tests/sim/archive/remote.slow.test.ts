@@ -28,7 +28,7 @@ jest.setTimeout(120_000);
 
 async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { hasKeys?: boolean } = {}) {
   const world = new SimulatedWorld(SEED);
-  const stage = new ArchiveFixture(world);
+  const fixture = new ArchiveFixture(world);
   const keys = Object.entries(ROLES).map(([name, role]) => testKey(world.platform(name).cryptography, name, role));
   for (const key of keys) {
     writeKeys(world, key.name, key, keys);
@@ -49,7 +49,7 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
     const newPlatform = (): SimulatedPlatform =>
       platforms[platforms.push(world.platform(host)) - 1] as SimulatedPlatform;
     const state = { isRunning: true };
-    const driver = await stage.settle(
+    const driver = await fixture.settle(
       MediaDriver.launch({
         ...common,
         ...(hasKeys && KEY_OPTIONS),
@@ -59,7 +59,7 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
         platform: wokenPlatform(newPlatform(), world.seed),
       }),
     );
-    stage.invoke({ invoke: () => (state.isRunning ? driver.invoker.invoke() : 0) });
+    fixture.invoke({ invoke: () => (state.isRunning ? driver.invoker.invoke() : 0) });
     const launchArchive = () =>
       Archive.launch({
         ...common,
@@ -70,13 +70,15 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
         platform: wokenPlatform(newPlatform(), world.seed),
         ...archiveOptions,
       });
-    const archive = hasArchive ? await stage.settle(launchArchive()) : undefined;
+    const archive = hasArchive ? await fixture.settle(launchArchive()) : undefined;
     const archiveState = { isRunning: true };
-    stage.invoke({ invoke: () => (state.isRunning && archiveState.isRunning ? (archive?.invoker.invoke() ?? 0) : 0) });
+    fixture.invoke({
+      invoke: () => (state.isRunning && archiveState.isRunning ? (archive?.invoker.invoke() ?? 0) : 0),
+    });
     return {
       state,
       connect: (archiveHost = 'vault', options = {}) =>
-        stage.settle(
+        fixture.settle(
           ArchiveClient.connect({
             aeronDirectoryName: AERON_DIRECTORY,
             platform: newPlatform(),
@@ -91,9 +93,9 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
       },
       stop: async (): Promise<void> => {
         archiveState.isRunning = false;
-        await stage.settle(archive?.close() ?? Promise.resolve());
+        await fixture.settle(archive?.close() ?? Promise.resolve());
         state.isRunning = false;
-        await stage.settle(driver.close());
+        await fixture.settle(driver.close());
       },
     };
   };
@@ -109,41 +111,41 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
     return texts;
   };
   const publish = async (client: ArchiveClient, { publication, recording }: RecordedPublication, text: string) =>
-    stage.settle(client.awaitDurable(recording.recordingId, await stage.settle(publication.offerAsync(text))));
-  return { world, stage, start, vault, shop, client: await shop.connect(), read, publish, reports, notices };
+    fixture.settle(client.awaitDurable(recording.recordingId, await fixture.settle(publication.offerAsync(text))));
+  return { world, stage: fixture, start, vault, shop, client: await shop.connect(), read, publish, reports, notices };
 }
 
 const keyModes = variants([false, true], (hasKeys) => hasKeys);
 
 describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   it('a publisher records, resumes, and resumes again after it was killed', async () => {
-    const { stage, start, shop, client, read, publish } = await open({ hasKeys });
-    const first = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+    const { stage: fixture, start, shop, client, read, publish } = await open({ hasKeys });
+    const first = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
     await publish(client, first, 'a');
     first.publication.close();
-    await publish(client, await stage.settle(client.extendRecording(0)), 'b');
+    await publish(client, await fixture.settle(client.extendRecording(0)), 'b');
     await shop.kill();
     const next = await (await start('shop', false)).connect();
-    await publish(next, await stage.settle(next.extendRecording(0)), 'c');
-    expect(await stage.settle(read(next.consume(0, { name: 'db' }), 3))).toEqual(['a', 'b', 'c']);
-    await expect(stage.settle(next.addRecordedPublication('aeron:ipc', 1001))).rejects.toThrow(
+    await publish(next, await fixture.settle(next.extendRecording(0)), 'c');
+    expect(await fixture.settle(read(next.consume(0, { name: 'db' }), 3))).toEqual(['a', 'b', 'c']);
+    await expect(fixture.settle(next.addRecordedPublication('aeron:ipc', 1001))).rejects.toThrow(
       'cannot receive over IPC',
     );
   });
 
   it('a client behind NAT records and reads if it has a response channel', async () => {
-    const { world, stage, shop, client: direct, read, publish } = await open({ hasKeys });
-    await stage.settle(direct.close());
+    const { world, stage: fixture, shop, client: direct, read, publish } = await open({ hasKeys });
+    await fixture.settle(direct.close());
     world.network.routers.push(new SimulatedRouter({ inside: [world.host('shop')], address: '198.51.100.1' }));
     await expect(shop.connect()).rejects.toThrow('AWAIT_CONNECT_RESPONSE');
     const controlResponseChannel = 'aeron:udp?control-mode=response|control=vault:8020';
     const client = await shop.connect('vault', { controlResponseChannel });
-    const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+    const recorded = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
     await publish(client, recorded, 'a');
-    expect(await stage.settle(read(client.replay(0), 1))).toEqual(['a']);
+    expect(await fixture.settle(read(client.replay(0), 1))).toEqual(['a']);
     const reading = read(client.consume(0, { name: 'db' }), 2);
     await publish(client, recorded, 'b');
-    expect(await stage.settle(reading)).toEqual(['a', 'b']);
+    expect(await fixture.settle(reading)).toEqual(['a', 'b']);
   });
 
   const endings = variants(['stop', 'kill'] as const, (ending) => ending === 'kill');
@@ -151,8 +153,8 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   it.each(endings)(
     'after a %s and a start, calls and loops continue within 3 s, and a publication with autoRecover loses nothing',
     async (end) => {
-      const { world, stage, start, vault, client, read } = await open({ hasKeys });
-      const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001, { autoRecover: true }));
+      const { world, stage: fixture, start, vault, client, read } = await open({ hasKeys });
+      const { publication } = await fixture.settle(client.addRecordedPublication(ORDERS, 1001, { autoRecover: true }));
       let sentCount = 0;
       const sending = async (): Promise<void> => {
         for (; sentCount < 60; sentCount++) {
@@ -164,14 +166,14 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
       let server = vault;
       let readyNs = 0;
       for (const count of [20, 40]) {
-        await stage.until(() => sentCount >= count);
+        await fixture.until(() => sentCount >= count);
         await server[end]();
         server = await start('vault', true);
         readyNs = world.nowNs;
-        await stage.settle(client.listRecording(0));
+        await fixture.settle(client.listRecording(0));
         expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS);
       }
-      expect((await stage.settle(ended))[0]).toEqual(range(60).map(String));
+      expect((await fixture.settle(ended))[0]).toEqual(range(60).map(String));
       // The loop checks a stopped recording once a second.
       expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS + 2e9);
     },
@@ -179,26 +181,26 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
 });
 
 it('an archive that stalls or pings rarely keeps its session, and a lost one is reported', async () => {
-  const { stage, start, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
+  const { stage: fixture, start, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
   const { session } = client;
-  await stage.advance(4000, 5);
+  await fixture.advance(4000, 5);
   vault.state.isRunning = false;
-  await stage.advance(3500, 5);
+  await fixture.advance(3500, 5);
   vault.state.isRunning = true;
-  await stage.throughout(2000, () => expect(client.session).toBe(session), 5);
+  await fixture.throughout(2000, () => expect(client.session).toBe(session), 5);
   expect(reports).toEqual([]);
   await vault.kill();
-  await stage.until(() => reports.length > 0, 30_000, 20);
-  await stage.throughout(15_000, () => expect(reports).toHaveLength(1), 20);
+  await fixture.until(() => reports.length > 0, 30_000, 20);
+  await fixture.throughout(15_000, () => expect(reports).toHaveLength(1), 20);
   await start('vault', true);
-  await stage.until(() => reports.length > 1, 30_000, 20);
+  await fixture.until(() => reports.length > 1, 30_000, 20);
   expect(reports.join()).toMatch(/lost the connection to the archive.*reconnected to the archive: outageMs=\d+$/);
 });
 
 it('one request acknowledges all waiting positions, and a far position blocks no other', async () => {
-  const { stage, client } = await open();
-  const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
-  await stage.settle(client.awaitRecorded(0, 0));
+  const { stage: fixture, client } = await open();
+  const { publication } = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
+  await fixture.settle(client.awaitRecorded(0, 0));
   const request = jest.spyOn(client, 'request');
   for (const wait of ['awaitRecorded', 'awaitDurable'] as const) {
     const handle = async (count: number): Promise<void> => {
@@ -207,48 +209,48 @@ it('one request acknowledges all waiting positions, and a far position blocks no
       }
     };
     request.mockClear();
-    await stage.settle(handle(20));
+    await fixture.settle(handle(20));
     expect(request).toHaveBeenCalledTimes(20);
     request.mockClear();
-    await stage.settle(Promise.all(range(500).map(() => handle(4))));
+    await fixture.settle(Promise.all(range(500).map(() => handle(4))));
     expect(request.mock.calls.length).toBeLessThan(100);
 
     const far = client[wait](0, 2 ** 30, { timeoutMs: 500 }).catch((error) => error.code);
-    await stage.settle(handle(3), 200);
-    expect(await stage.settle(far)).toBe('TIMEOUT');
+    await fixture.settle(handle(3), 200);
+    expect(await fixture.settle(far)).toBe('TIMEOUT');
   }
 });
 
 it('a client that closes reports if the archive has not acknowledged its last messages', async () => {
-  const { stage, vault, client, reports } = await open();
-  const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
-  await stage.settle(publication.offerAsync('last'));
+  const { stage: fixture, vault, client, reports } = await open();
+  const { publication } = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
+  await fixture.settle(publication.offerAsync('last'));
   vault.state.isRunning = false;
-  await stage.settle(client.close());
+  await fixture.settle(client.close());
   expect(reports.join()).toContain('closed with unrecorded messages: recordingId=0');
 });
 
 it('a reader that gets no replay reports it, and continues when there is one', async () => {
-  const { stage, client, read, publish, reports } = await open({ maxConcurrentReplays: 1 });
-  await publish(client, await stage.settle(client.addRecordedPublication(ORDERS, 1001)), 'a');
+  const { stage: fixture, client, read, publish, reports } = await open({ maxConcurrentReplays: 1 });
+  await publish(client, await fixture.settle(client.addRecordedPublication(ORDERS, 1001)), 'a');
   const first = client.consume(0, { name: 'first' })[Symbol.asyncIterator]();
-  await stage.settle(first.next());
+  await fixture.settle(first.next());
   const second = read(client.consume(0, { name: 'second' }), 1);
-  await stage.advance(1000);
+  await fixture.advance(1000);
   expect(reports).toEqual([
     expect.stringMatching(/reading was interrupted, retrying: recordingId=0: .*max concurrent replays/),
   ]);
-  await stage.settle(first.return(undefined));
-  expect(await stage.settle(second)).toEqual(['a']);
+  await fixture.settle(first.return(undefined));
+  expect(await fixture.settle(second)).toEqual(['a']);
 });
 
 it('a copy keeps its times, also when it is continued, and a consumer continues in it', async () => {
-  const { stage, start, client, read, publish } = await open();
+  const { stage: fixture, start, client, read, publish } = await open();
   const copy = await (await start('mirror', true)).connect('mirror');
-  await stage.settle(copy.addRecordedPublication('aeron:ipc', 1000)); // so that the copy gets another id
+  await fixture.settle(copy.addRecordedPublication('aeron:ipc', 1000)); // so that the copy gets another id
   const now = (): Date => new Date(client.config.platform.clock.epochMs());
   const times: Date[] = [];
-  let recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  let recorded = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   for (const texts of [
     ['a', 'b'],
     ['c', 'd'],
@@ -256,54 +258,61 @@ it('a copy keeps its times, also when it is continued, and a consumer continues 
     for (const text of texts) {
       times.push(now());
       await publish(client, recorded, text);
-      await stage.advance(2500, 10);
+      await fixture.advance(2500, 10);
     }
     recorded.publication.close();
-    await stage.poll(async () => (await client.getStopPosition(0)) >= 0);
-    await stage.advance(2000, 10);
+    await fixture.poll(async () => (await client.getStopPosition(0)) >= 0);
+    await fixture.advance(2000, 10);
     let hasEnded = false;
     copy.on('recordingSignal', ({ signal }) => (hasEnded ||= signal === 'REPLICATE_END'));
-    await stage.settle(copy.replicate(0, 10, controlOf('vault'), { dstRecordingId: texts[0] === 'a' ? undefined : 1 }));
-    await stage.until(() => hasEnded);
-    const { startTimestamp, stopTimestamp } = (await stage.settle(client.listRecording(0))) ?? {};
-    expect(await stage.settle(copy.listRecording(1))).toMatchObject({ startTimestamp, stopTimestamp });
-    recorded = await stage.settle(client.extendRecording(0));
+    await fixture.settle(
+      copy.replicate(0, 10, controlOf('vault'), { dstRecordingId: texts[0] === 'a' ? undefined : 1 }),
+    );
+    await fixture.until(() => hasEnded);
+    const { startTimestamp, stopTimestamp } = (await fixture.settle(client.listRecording(0))) ?? {};
+    expect(await fixture.settle(copy.listRecording(1))).toMatchObject({ startTimestamp, stopTimestamp });
+    recorded = await fixture.settle(client.extendRecording(0));
   }
   for (const [index, from] of times.entries()) {
-    expect(await stage.settle(read(copy.replay(1, { from })))).toEqual(['a', 'b', 'c', 'd'].slice(index));
+    expect(await fixture.settle(read(copy.replay(1, { from })))).toEqual(['a', 'b', 'c', 'd'].slice(index));
   }
   const atSource = client.consume(0, { name: 'db' });
-  expect(await stage.settle(read(atSource, 2))).toEqual(['a', 'b']);
+  expect(await fixture.settle(read(atSource, 2))).toEqual(['a', 'b']);
   const atCopy = copy.consume(1, { name: 'db', loadCheckpoint: () => atSource.checkpoint });
-  expect(await stage.settle(read(atCopy, 2))).toEqual(['c', 'd']);
+  expect(await fixture.settle(read(atCopy, 2))).toEqual(['c', 'd']);
 });
 
 it('a copy that follows an active recording gets the times of what is old, and of what is new', async () => {
-  const { stage, start, client, read, publish } = await open();
+  const { stage: fixture, start, client, read, publish } = await open();
   const copy = await (await start('mirror', true)).connect('mirror');
-  const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  const recorded = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   const times: Date[] = [];
   for (const text of ['a', 'b', 'c', 'd']) {
     if (text === 'c') {
-      await stage.settle(copy.replicate(0, 10, controlOf('vault')));
+      await fixture.settle(copy.replicate(0, 10, controlOf('vault')));
     }
     times.push(new Date(client.config.platform.clock.epochMs()));
     await publish(client, recorded, text);
-    await stage.advance(3500, 10);
+    await fixture.advance(3500, 10);
   }
   for (const [index, from] of times.entries()) {
-    expect(await stage.settle(read(copy.replay(0, { from })))).toEqual(['a', 'b', 'c', 'd'].slice(index));
+    expect(await fixture.settle(read(copy.replay(0, { from })))).toEqual(['a', 'b', 'c', 'd'].slice(index));
   }
 });
 
 it('an archive reports once that its age limit does not reach the last segment of a slow stream', async () => {
-  const { stage, client, publish, notices } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
-  const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  const {
+    stage: fixture,
+    client,
+    publish,
+    notices,
+  } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
+  const recorded = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   await publish(client, recorded, 'personal data');
-  await stage.advance(8000, 20);
+  await fixture.advance(8000, 20);
   expect(notices.filter((text) => text.includes('retention'))).toEqual([
     expect.stringContaining('cannot delete expired data'),
   ]);
   recorded.publication.close();
-  await stage.poll(async () => (await client.listRecording(0)) === undefined);
+  await fixture.poll(async () => (await client.listRecording(0)) === undefined);
 });

@@ -129,8 +129,8 @@ export class StorageSimulation implements SimulatedRun {
     for (const model of this.#recordings.values()) {
       this.#checkRecording(platform, catalog, model);
     }
-    const stage = new StorageFixture(platform, DIRECTORY, config);
-    return { platform, catalog, stage, fileSyncLevel: config.fileSyncLevel };
+    const fixture = new StorageFixture(platform, DIRECTORY, config);
+    return { platform, catalog, stage: fixture, fileSyncLevel: config.fileSyncLevel };
   }
 
   #open(platform: SimulatedPlatform) {
@@ -186,10 +186,10 @@ export class StorageSimulation implements SimulatedRun {
     }
   }
 
-  #record({ catalog, stage, fileSyncLevel }: Life): void {
+  #record({ catalog, stage: fixture, fileSyncLevel }: Life): void {
     const startPosition = this.world.random.pick([0, 4096, 3 * TEST_TERM_LENGTH + 64]);
     const sessionId = ++this.#logCount;
-    const stream = stage.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position: startPosition });
+    const stream = fixture.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position: startPosition });
     const descriptor = catalog.add({ ...INFO, startPosition, sessionId });
     this.#log.note('record', `${descriptor.recordingId}@${startPosition}`);
     if (fileSyncLevel > 0) {
@@ -198,31 +198,31 @@ export class StorageSimulation implements SimulatedRun {
     const model = new RecordingModel(descriptor.recordingId, startPosition);
     model.stream = stream;
     this.#recordings.set(descriptor.recordingId, model);
-    model.counter = stage.record(stream, descriptor);
+    model.counter = fixture.record(stream, descriptor);
   }
 
-  #extend({ catalog, stage, fileSyncLevel }: Life, model: RecordingModel): void {
+  #extend({ catalog, stage: fixture, fileSyncLevel }: Life, model: RecordingModel): void {
     const { recordingId } = model;
     const position = catalog.find(recordingId)?.stopPosition ?? 0;
     const sessionId = ++this.#logCount;
     this.#log.note('extend', `${recordingId}@${position}`);
-    const stream = stage.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position });
+    const stream = fixture.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position });
     const changes = { controlSessionId: 1, correlationId: sessionId, sessionId, stopPosition: -1, stopTimestamp: -1 };
     const descriptor = catalog.update(recordingId, changes);
     if (fileSyncLevel > 0) {
       catalog.makeDurable();
     }
     model.onExtended(stream, position);
-    model.counter = stage.record(stream, descriptor, catalog.durablePosition(recordingId));
+    model.counter = fixture.record(stream, descriptor, catalog.durablePosition(recordingId));
   }
 
   /** Some passes of the agents, and what the archive's conductor does with their replies. */
-  #work({ catalog, stage, fileSyncLevel }: Life): void {
+  #work({ catalog, stage: fixture, fileSyncLevel }: Life): void {
     for (let passes = this.world.random.nextInt(PASSES_PER_STEP_MAX); passes > 0; passes--) {
-      stage.doWork();
+      fixture.doWork();
       this.world.step(this.world.random.pick([0, 1, 10]) * NS_PER_MS);
     }
-    for (const reply of stage.recorderReplies.splice(0)) {
+    for (const reply of fixture.recorderReplies.splice(0)) {
       if (reply.type === 'recordingWarning') {
         throw new Error(`unexpected warning: ${JSON.stringify(reply.warning)}`);
       }
@@ -243,7 +243,7 @@ export class StorageSimulation implements SimulatedRun {
       }
     }
     for (const model of this.#recordings.values()) {
-      model.doDriverWork(stage, fileSyncLevel > 0);
+      model.doDriverWork(fixture, fileSyncLevel > 0);
     }
   }
 

@@ -19,9 +19,9 @@ async function record({ archive, simulated }: ArgumentFixture, streamId: number)
 }
 
 it('a huge count lists all recordings, and a huge limit reads all messages', () =>
-  withFixture(async (scene) => {
-    const { aeron, archive } = scene;
-    const recordingId = await record(scene, 2001);
+  withFixture(async (fixture) => {
+    const { aeron, archive } = fixture;
+    const recordingId = await record(fixture, 2001);
     const all = await archive.listRecordings(0, 1000);
     const subscription = await aeron.addSubscription(IPC, 2002);
     const publication = await aeron.addPublication(IPC, 2002);
@@ -44,11 +44,11 @@ it('a huge count lists all recordings, and a huge limit reads all messages', () 
   }));
 
 it('a huge end or length of a replay follows the recording', () =>
-  withFixture(async (scene) => {
-    const recordingId = await record(scene, 2001);
-    const aeronArchive = scene.rows['AeronArchive']?.instance as AeronArchive;
+  withFixture(async (fixture) => {
+    const recordingId = await record(fixture, 2001);
+    const aeronArchive = fixture.rows['AeronArchive']?.instance as AeronArchive;
     for (const huge of HUGE) {
-      expect(await firstOf(scene.archive.replay(recordingId, { end: huge }), 3)).toHaveLength(3);
+      expect(await firstOf(fixture.archive.replay(recordingId, { end: huge }), 3)).toHaveLength(3);
       const replay = await aeronArchive.replay(recordingId, 0, huge, IPC, 2003);
       expect(await firstOf(replay.subscription.messages(), 3)).toHaveLength(3);
       replay.close();
@@ -119,8 +119,8 @@ it('a bad message behind waiting offers fails immediately, and alone', () =>
   }));
 
 it('the negative result of an offer is not mistaken for a position that has been recorded', () =>
-  withFixture(async (scene) => {
-    await expect(scene.archive.awaitDurable(await record(scene, 2001), -2)).rejects.toMatchObject(REJECTED);
+  withFixture(async (fixture) => {
+    await expect(fixture.archive.awaitDurable(await record(fixture, 2001), -2)).rejects.toMatchObject(REJECTED);
   }));
 
 it('a mistake in a rule or a principal admits no caller', () => {

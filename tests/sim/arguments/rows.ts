@@ -51,7 +51,7 @@ class ProbedService implements ClusteredService {
 
 export type ArgumentFixture = Awaited<ReturnType<typeof openFixture>>;
 
-export async function withFixture(script: (scene: ArgumentFixture) => Promise<void>): Promise<void> {
+export async function withFixture(script: (fixture: ArgumentFixture) => Promise<void>): Promise<void> {
   const options = { nodes: 1, service: () => new ProbedService() };
   await simulate(options, async (simulated) => script(await openFixture(simulated)));
 }

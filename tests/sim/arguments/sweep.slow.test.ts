@@ -12,14 +12,14 @@ const entrances = publicEntryPoints();
 const ofExtension = entrances.filter(({ owner }) => owner === 'ConsensusModuleControl');
 const swept = entrances.filter((each) => isSwept(each) && !ofExtension.includes(each));
 
-function probesIn(scene: ArgumentFixture, chosen: readonly EntryPoint[]) {
+function probesIn(fixture: ArgumentFixture, chosen: readonly EntryPoint[]) {
   return chosen.flatMap((entrance) => {
-    const row = scene.rows[entrance.owner] ?? {};
+    const row = fixture.rows[entrance.owner] ?? {};
     if (row.instance === undefined && (entrance.kind === 'method' || entrance.kind === 'setter')) {
       throw new Error(`the sweep needs an instance, or a reason: entrance=${entrance.name}`);
     }
     const overloads = swept.filter(({ name, entry }) => name === entrance.name && entry === entrance.entry);
-    return probesOf(entrance, overloads, row, scene.values);
+    return probesOf(entrance, overloads, row, fixture.values);
   });
 }
 
@@ -32,24 +32,24 @@ it('finds inherited methods, setters, and options inside options', () => {
 });
 
 it('each bad argument is rejected by name and value, has no effect, and leaves the clients usable', async () => {
-  await withFixture(async (scene) => {
-    await scene.simulated.advance(1000); // Lets the member finish its start, which takes ids too.
-    const before = scene.effects();
+  await withFixture(async (fixture) => {
+    await fixture.simulated.advance(1000); // Lets the member finish its start, which takes ids too.
+    const before = fixture.effects();
     const inService = ({ owner }: EntryPoint): boolean => ['Cluster', 'ClientSession', 'ServiceFiles'].includes(owner);
     const outside = probesIn(
-      scene,
+      fixture,
       swept.filter((each) => !inService(each)),
     );
     const outsideFaults = startProbes(outside);
-    await scene.simulated.advance(200);
-    const after = scene.effects();
-    const serviceFaults = await scene.inEntry(() => startProbes(probesIn(scene, swept.filter(inService))));
+    await fixture.simulated.advance(200);
+    const after = fixture.effects();
+    const serviceFaults = await fixture.inEntry(() => startProbes(probesIn(fixture, swept.filter(inService))));
 
     expect([...outsideFaults(), ...serviceFaults()]).toEqual([]);
     expect(after).toEqual(before);
-    expect(await scene.archive.listRecordings(0, 10)).not.toEqual([]);
-    expect(await scene.aeron.addPublication('aeron:ipc', 99)).toMatchObject({ streamId: 99 });
-    expect(scene.effects().errors).toEqual([]);
+    expect(await fixture.archive.listRecordings(0, 10)).not.toEqual([]);
+    expect(await fixture.aeron.addPublication('aeron:ipc', 99)).toMatchObject({ streamId: 99 });
+    expect(fixture.effects().errors).toEqual([]);
   });
 });
 

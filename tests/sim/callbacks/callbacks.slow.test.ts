@@ -91,12 +91,12 @@ describe('a poll', () => {
   );
 
   it('of each class rejects an async handler, and reads nothing', async () => {
-    const stage = await ArchiveFixture.open();
-    const aeron = stage.connect();
-    const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', 1));
-    const publication = await stage.settle(aeron.addPublication('aeron:ipc', 1));
-    await stage.settle(publication.offerAsync('x'));
-    await stage.until(() => subscription.isConnected);
+    const fixture = await ArchiveFixture.open();
+    const aeron = fixture.connect();
+    const subscription = await fixture.settle(aeron.addSubscription('aeron:ipc', 1));
+    const publication = await fixture.settle(aeron.addPublication('aeron:ipc', 1));
+    await fixture.settle(publication.offerAsync('x'));
+    await fixture.until(() => subscription.isConnected);
     const persistent = PersistentSubscription.create({
       archive: { aeron },
       recordingId: 0,
@@ -128,8 +128,8 @@ describe('a poll', () => {
     ['pollEgress', 'abc'],
     ['controlledPollEgress', 'aabc'],
   ] as const)('%s of a listener that returns the result of push delivers %s', async (method, expected) => {
-    const stage = await ArchiveFixture.open();
-    const member = await ScriptedMember.open(stage, 0);
+    const fixture = await ArchiveFixture.open();
+    const member = await ScriptedMember.open(fixture, 0);
     const inbox: string[] = [];
     const foreign: number[] = [];
     const connecting = AeronCluster.connect(
@@ -137,24 +137,24 @@ describe('a poll', () => {
         onMessage: (_id, _time, buffer, offset, length) => inbox.push(buffer.getUtf8(offset, length)),
         onForeignMessage: () => foreign.push(0),
       },
-      { aeron: stage.connect(), ingressEndpoints: `0=${member.endpoint}` },
+      { aeron: fixture.connect(), ingressEndpoints: `0=${member.endpoint}` },
     );
     await member.respond((await member.awaitConnectRequest()).correlationId, 'OK');
-    const session = await stage.settle(connecting);
+    const session = await fixture.settle(connecting);
     await member.sendBytes([new Uint8Array(8)]);
     for (const text of 'abc') {
       await member.message(text);
     }
-    await stage.until(() => session[method]() >= 0 && inbox.includes('c'));
+    await fixture.until(() => session[method]() >= 0 && inbox.includes('c'));
     expect([inbox.join(''), foreign.length]).toEqual([expected, expected.length - 2]);
   });
 });
 
 describe('a promise is rejected', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
 
   beforeAll(async () => {
-    stage = await ArchiveFixture.open();
+    fixture = await ArchiveFixture.open();
   });
 
   const agentWith = (name: string) => () => {
@@ -170,7 +170,7 @@ describe('a promise is rejected', () => {
   };
   const credentials = (name: string) => ({ credentialsSupplier: { ...client.NULL_CREDENTIALS, [name]: rejecting } });
   const driverWith = (name: string) => () =>
-    new ArchiveFixture(stage.world, {
+    new ArchiveFixture(fixture.world, {
       aeronDirectoryName: '/dev/shm/other',
       suppliers: { [name]: rejecting },
     }).startDriver();
@@ -181,28 +181,31 @@ describe('a promise is rejected', () => {
     ...methodsOf('Agent').map((name): Row => [name, agentWith(name)]),
     ...suppliers.map(({ member = '' }): Row => [member, driverWith(member)]),
     ...methodsOf('CredentialsSupplier').flatMap((name): Row[] => [
-      [name, () => ArchiveClient.connect({ aeron: stage.connect(), ...credentials(name) })],
-      [name, () => ClusterClient.connect({ aeron: stage.connect(), ...credentials(name) })],
-      [name, () => ClusterBackup.launch({ platform: stage.platform(), ...credentials(name) })],
+      [name, () => ArchiveClient.connect({ aeron: fixture.connect(), ...credentials(name) })],
+      [name, () => ClusterClient.connect({ aeron: fixture.connect(), ...credentials(name) })],
+      [name, () => ClusterBackup.launch({ platform: fixture.platform(), ...credentials(name) })],
     ]),
     ['onMessage', () => AeronCluster.connect({ onMessage: rejecting })],
     ['onForeignMessage', () => AeronCluster.connect({ onMessage() {}, onForeignMessage: rejecting })],
-    ['checksum', () => stage.startOtherArchive({ checksum: rejecting })],
+    ['checksum', () => fixture.startOtherArchive({ checksum: rejecting })],
     ['transform', () => client.ChannelUri.transformAlias('aeron:ipc', rejecting)],
     ['time', () => checkClusterClock({ time: rejecting })],
     ['minReaderVersion', () => declaredVersions(1, { minReaderVersion: rejecting })],
     ['appVersionValidator', () => acceptsAppVersion({ appVersion: 1, appVersionValidator: rejecting } as never, 1)],
-    ['filter', () => readSamples(stage.connect(), new Map() as never, rejecting)],
-    ['read', () => new client.DriverDirectory(AERON_DIRECTORY, { platform: stage.platform() }).readCounters(rejecting)],
+    ['filter', () => readSamples(fixture.connect(), new Map() as never, rejecting)],
+    [
+      'read',
+      () => new client.DriverDirectory(AERON_DIRECTORY, { platform: fixture.platform() }).readCounters(rejecting),
+    ],
   ])('from %s', async (name, act) => {
-    await expect(stage.settle((async () => act())())).rejects.toThrow(`${name} ${REJECTION}`);
+    await expect(fixture.settle((async () => act())())).rejects.toThrow(`${name} ${REJECTION}`);
   });
 
   it('from the supplier of a reserved value, whose message is dropped', async () => {
-    const aeron = stage.connect();
-    const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', 1));
-    const publication = await stage.settle(aeron.addPublication('aeron:ipc', 1));
-    await stage.settle(publication.waitForSubscriber());
+    const aeron = fixture.connect();
+    const subscription = await fixture.settle(aeron.addSubscription('aeron:ipc', 1));
+    const publication = await fixture.settle(aeron.addPublication('aeron:ipc', 1));
+    await fixture.settle(publication.waitForSubscriber());
     expect(() => publication.offer('x', rejecting)).toThrow(`supplier ${REJECTION}`);
     expect(subscription.poll(() => {}, 1)).toBe(0);
   });
@@ -223,7 +226,7 @@ describe('a promise is rejected', () => {
   });
 
   it.each(methodsOf('ConsensusModuleExtension'))('from %s of an extension', async (name) => {
-    const aeron = stage.connect();
+    const aeron = fixture.connect();
     const onError = (error: Error) => {
       throw error;
     };
@@ -232,7 +235,7 @@ describe('a promise is rejected', () => {
     const host = new ExtensionHost(extension, { aeron, config, onError, platform: aeron.platform } as never);
     const own = { config: { settings: { clientName: 'test', controlResponseStreamId: 20 } } };
     const connecting = host.connectArchive(own as never);
-    await stage.until(() => connecting.next().done === true);
+    await fixture.until(() => connecting.next().done === true);
     const header = new client.Header(0, 16);
     header.buffer = AtomicBuffer.allocate(32);
     header.buffer.putUint8(5, 0xc0);

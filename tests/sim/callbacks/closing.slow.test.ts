@@ -19,7 +19,7 @@ const REQUESTS = {
   responseStreamId: 2,
 };
 
-type Open = (aeron: Aeron, stage: ArchiveFixture) => Promise<object | undefined> | object;
+type Open = (aeron: Aeron, fixture: ArchiveFixture) => Promise<object | undefined> | object;
 
 const archiveOf = (aeron: Aeron) => ArchiveClient.connect({ aeron });
 const subscriptionOf = (aeron: Aeron) => aeron.addSubscription(IPC, 1);
@@ -32,8 +32,8 @@ async function recorded(aeron: Aeron): Promise<ArchiveClient> {
 }
 
 /** Opens a session with a member that accepts it. */
-async function session<T>(stage: ArchiveFixture, connect: (ingressEndpoints: string) => Promise<T>): Promise<T> {
-  const member = await ScriptedMember.open(stage, 0);
+async function session<T>(fixture: ArchiveFixture, connect: (ingressEndpoints: string) => Promise<T>): Promise<T> {
+  const member = await ScriptedMember.open(fixture, 0);
   const connecting = connect(`0=${member.endpoint}`);
   await member.respond((await member.awaitConnectRequest()).correlationId, 'OK');
   return connecting;
@@ -94,16 +94,16 @@ const OPENERS: [name: string, open: Open][] = [
   ],
   [
     'AeronCluster',
-    (aeron, stage) =>
-      session(stage, (ingressEndpoints) => AeronCluster.connect({ onMessage() {} }, { aeron, ingressEndpoints })),
+    (aeron, fixture) =>
+      session(fixture, (ingressEndpoints) => AeronCluster.connect({ onMessage() {} }, { aeron, ingressEndpoints })),
   ],
   [
     'ClusterClient',
-    (aeron, stage) =>
-      session(stage, (ingressEndpoints) => ClusterClient.connect({ aeron, ingressEndpoints, errorHandler() {} })),
+    (aeron, fixture) =>
+      session(fixture, (ingressEndpoints) => ClusterClient.connect({ aeron, ingressEndpoints, errorHandler() {} })),
   ],
-  ['MediaDriver', (_, stage) => stage.driver],
-  ['Archive', (_, stage) => stage.archive],
+  ['MediaDriver', (_, fixture) => fixture.driver],
+  ['Archive', (_, fixture) => fixture.archive],
 ];
 
 /** These close through the same handle as `Archive`. */
@@ -118,11 +118,11 @@ it('each class of the API that can be closed has a row', () => {
 });
 
 it.each(OPENERS)('%s can be closed after its client, and again', async (_, open) => {
-  const stage = await ArchiveFixture.open();
-  const aeron = stage.connect();
-  const resource = (await stage.settle((async () => open(aeron, stage))())) as Record<string, () => unknown>;
-  const close = () => stage.settle((async () => (resource.close ?? resource.stop)?.call(resource))());
-  await stage.settle(aeron.close());
+  const fixture = await ArchiveFixture.open();
+  const aeron = fixture.connect();
+  const resource = (await fixture.settle((async () => open(aeron, fixture))())) as Record<string, () => unknown>;
+  const close = () => fixture.settle((async () => (resource.close ?? resource.stop)?.call(resource))());
+  await fixture.settle(aeron.close());
   await expect(close()).resolves.toBeUndefined();
   await expect(close()).resolves.toBeUndefined();
 });

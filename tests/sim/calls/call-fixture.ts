@@ -15,40 +15,40 @@ export const IPC = 'aeron:ipc?term-length=64k';
 export type CallFixture = Awaited<ReturnType<typeof openFixture>>;
 
 export async function openFixture() {
-  const stage = await ArchiveFixture.open();
-  const ports = stage.platform();
+  const fixture = await ArchiveFixture.open();
+  const ports = fixture.platform();
   let busyNs = 0;
   const clock = { nanoTime: () => ports.clock.nanoTime() + busyNs, epochMs: () => ports.clock.epochMs() };
   const platform: Platform = { ...ports, clock };
   const errors: Error[] = [];
   const options = { aeronDirectoryName: AERON_DIRECTORY, platform, errorHandler: (error: Error) => errors.push(error) };
-  const aeron = await stage.settle(Aeron.connect(options));
+  const aeron = await fixture.settle(Aeron.connect(options));
   const shared = { aeron, errorHandler: options.errorHandler };
-  const archive = await stage.settle(ArchiveClient.connect(shared));
-  const recorded: RecordedPublication = await stage.settle(archive.addRecordedPublication(IPC, 1));
-  const position = await stage.settle(recorded.publication.offerAsync('recorded'));
-  await stage.settle(archive.awaitRecorded(recorded.recording.recordingId, position));
+  const archive = await fixture.settle(ArchiveClient.connect(shared));
+  const recorded: RecordedPublication = await fixture.settle(archive.addRecordedPublication(IPC, 1));
+  const position = await fixture.settle(recorded.publication.offerAsync('recorded'));
+  await fixture.settle(archive.awaitRecorded(recorded.recording.recordingId, position));
 
   const members: ScriptedMember[] = [];
   const connectCluster = async (): Promise<ClusterClient> => {
-    const member = await ScriptedMember.open(stage, members.length);
+    const member = await ScriptedMember.open(fixture, members.length);
     members.push(member);
     const connecting = ClusterClient.connect({ ...shared, ingressEndpoints: `${member.memberId}=${member.endpoint}` });
     await member.respond((await member.awaitConnectRequest()).correlationId, 'OK');
-    return await stage.settle(connecting);
+    return await fixture.settle(connecting);
   };
   const cluster = await connectCluster();
   const typedCluster = await connectCluster();
   const plan = { nowMs: () => clock.nanoTime() / 1e6, timeoutMs: 1000, signal: undefined, batchLength: 1000 };
   const registering = openClient(bankV1.rules, { ...plan, open: async () => typedCluster });
-  await stage.until(() => members[1]?.texts.length === 1);
+  await fixture.until(() => members[1]?.texts.length === 1);
   await members[1]?.message(Buffer.from(encode([0, null, 1])));
-  const typed = (await stage.settle(registering)) as unknown as Awaited<ReturnType<typeof openClient>> &
+  const typed = (await fixture.settle(registering)) as unknown as Awaited<ReturnType<typeof openClient>> &
     Record<'transfer' | 'balance', (input: unknown) => Promise<unknown>>;
 
   let nextStreamId = 1000;
   return {
-    stage,
+    stage: fixture,
     options,
     errors,
     aeron,

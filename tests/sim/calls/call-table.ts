@@ -24,7 +24,7 @@ export type Call = () => unknown;
 
 export interface Row {
   /** Opens what the call needs. Absent if no kind applies. */
-  readonly prepare?: (scene: CallFixture) => Call | Promise<Call>;
+  readonly prepare?: (fixture: CallFixture) => Call | Promise<Call>;
   /** For each kind that is not exercised here: why it does not apply, or which test covers it. */
   readonly except: Partial<Record<Kind, string | undefined>>;
 }
@@ -51,8 +51,8 @@ const closing = (owner: string, delivers: string) =>
   each(`${owner}.close ${owner}.[Symbol.asyncDispose]`, closes(delivers));
 
 const onSubscription = (use: (subscription: Subscription) => unknown, except?: Row['except']): Row =>
-  call(async (scene) => {
-    const { publication, subscription } = await scene.stream();
+  call(async (fixture) => {
+    const { publication, subscription } = await fixture.stream();
     // A backlog lets a loop continue without waiting.
     for (let i = 0; i < 400; i++) {
       publication.offer('x');
@@ -63,7 +63,7 @@ const onSubscription = (use: (subscription: Subscription) => unknown, except?: R
 const onPublication = (
   use: (publication: Awaited<ReturnType<CallFixture['stream']>>['publication']) => Call,
   except?: Row['except'],
-): Row => call(async (scene) => use((await scene.stream()).publication), except);
+): Row => call(async (fixture) => use((await fixture.stream()).publication), except);
 
 const onTyped = (use: (typed: CallFixture['typed']) => unknown, except?: Row['except']): Row =>
   call(
@@ -76,10 +76,10 @@ const onTyped = (use: (typed: CallFixture['typed']) => unknown, except?: Row['ex
 const onTopic = (use: (topic: Topic) => unknown, except?: Row['except']): Row =>
   onTyped(({ events }) => use(events as unknown as Topic), except);
 
-const requestChannels = (scene: CallFixture) => ({
+const requestChannels = (fixture: CallFixture) => ({
   requestChannel: IPC,
-  requestStreamId: scene.newStreamId(),
-  responseStreamId: scene.newStreamId(),
+  requestStreamId: fixture.newStreamId(),
+  responseStreamId: fixture.newStreamId(),
 });
 const DESTINATION = 'aeron:udp?endpoint=localhost:7777';
 const UNKNOWN_ID = 999;
@@ -138,15 +138,15 @@ export const CALLS: Readonly<Record<string, Row>> = {
   ...each('OpenOnce.get OpenOnce.close', none('it only passes on the calls of the user, whose rows apply')),
   ...each('Aeron.connect Aeron.run ArchiveClient.connect ClusterClient.connect connect ServedMember.connect', CONNECT),
   'DriverDirectory.isDriverActive': none('a missing driver is its answer, and it needs no client'),
-  'Aeron.addPublication': call((scene) => () => scene.aeron.addPublication(IPC, 2)),
-  'Aeron.addExclusivePublication': call((scene) => () => scene.aeron.addExclusivePublication(IPC, 3)),
-  'Aeron.addSubscription': call((scene) => () => scene.aeron.addSubscription(IPC, 4)),
-  'Aeron.addCounter': call((scene) => () => scene.aeron.addCounter(1000, 'counter')),
-  'Aeron.addStaticCounter': call((scene) => () => scene.aeron.addStaticCounter(1001, 'static', 1)),
-  'Aeron.nextSessionId': call((scene) => () => scene.aeron.nextSessionId(5)),
-  'Aeron.addRequester': call((scene) => () => scene.aeron.addRequester(requestChannels(scene))),
-  'Aeron.addResponder': call((scene) => () => scene.aeron.addResponder(requestChannels(scene), () => 'answer')),
-  'Aeron.flush': call((scene) => () => scene.aeron.flush(), { delivers: DELIVERY }),
+  'Aeron.addPublication': call((fixture) => () => fixture.aeron.addPublication(IPC, 2)),
+  'Aeron.addExclusivePublication': call((fixture) => () => fixture.aeron.addExclusivePublication(IPC, 3)),
+  'Aeron.addSubscription': call((fixture) => () => fixture.aeron.addSubscription(IPC, 4)),
+  'Aeron.addCounter': call((fixture) => () => fixture.aeron.addCounter(1000, 'counter')),
+  'Aeron.addStaticCounter': call((fixture) => () => fixture.aeron.addStaticCounter(1001, 'static', 1)),
+  'Aeron.nextSessionId': call((fixture) => () => fixture.aeron.nextSessionId(5)),
+  'Aeron.addRequester': call((fixture) => () => fixture.aeron.addRequester(requestChannels(fixture))),
+  'Aeron.addResponder': call((fixture) => () => fixture.aeron.addResponder(requestChannels(fixture), () => 'answer')),
+  'Aeron.flush': call((fixture) => () => fixture.aeron.flush(), { delivers: DELIVERY }),
   ...closing('Aeron', DELIVERY),
 
   'Publication.offerAsync': onPublication((publication) => () => publication.offerAsync('x')),
@@ -174,8 +174,8 @@ export const CALLS: Readonly<Record<string, Row>> = {
     onSubscription((subscription) => subscription.startPolling(() => undefined).finished, { fair: ONCE }),
   ),
   'MessageIterator.next': call(
-    async (scene) => {
-      const iterator = (await scene.stream()).subscription.messages();
+    async (fixture) => {
+      const iterator = (await fixture.stream()).subscription.messages();
       return () => iterator.next();
     },
     { ends: 'it fails once, and is done after that: see Subscription.messages' },
@@ -187,13 +187,13 @@ export const CALLS: Readonly<Record<string, Row>> = {
   readable: onSubscription((subscription) => readable(subscription, { objectMode: true })),
   readableStream: onSubscription((subscription) => readableStream(subscription)),
 
-  'Requester.request': call(async (scene) => {
-    const requester = await scene.aeron.addRequester(requestChannels(scene));
+  'Requester.request': call(async (fixture) => {
+    const requester = await fixture.aeron.addRequester(requestChannels(fixture));
     return () => requester.request('question');
   }),
   'Responder.finished': call(
-    async (scene) => {
-      const responder = await scene.aeron.addResponder(requestChannels(scene), () => 'answer');
+    async (fixture) => {
+      const responder = await fixture.aeron.addResponder(requestChannels(fixture), () => 'answer');
       return () => responder.finished;
     },
     { fair: ONCE },
@@ -223,8 +223,8 @@ export const CALLS: Readonly<Record<string, Row>> = {
     NEW_POSITION,
   ),
   'RecoveringPublication.offerAsync': call(
-    async ({ stage, archive }) => {
-      const { publication } = await stage.settle(archive.addRecordedPublication(IPC, 79, { autoRecover: true }));
+    async ({ stage: fixture, archive }) => {
+      const { publication } = await fixture.settle(archive.addRecordedPublication(IPC, 79, { autoRecover: true }));
       return () => publication.offerAsync('x');
     },
     { resumes: 'covered by feed.slow.test.ts' },
@@ -238,9 +238,9 @@ export const CALLS: Readonly<Record<string, Row>> = {
   ...each(
     'ArchiveClient.consume Consumer.[Symbol.asyncIterator]',
     call(
-      (scene) => () =>
-        scene.archive.consume(scene.recordingId, {
-          name: `consumer${scene.newStreamId()}`,
+      (fixture) => () =>
+        fixture.archive.consume(fixture.recordingId, {
+          name: `consumer${fixture.newStreamId()}`,
           checkpoints: '/checkpoints',
         }),
       RESUMES,

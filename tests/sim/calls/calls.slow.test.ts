@@ -14,21 +14,21 @@ jest.setTimeout(60_000);
 
 const isIterable = (result: unknown): result is AsyncIterable<unknown> => Symbol.asyncIterator in Object(result);
 
-async function prepared(scene: CallFixture, kind: Kind): Promise<[string, Call][]> {
+async function prepared(fixture: CallFixture, kind: Kind): Promise<[string, Call][]> {
   const calls = rowsFor(kind).map(async ([name, { prepare }]): Promise<[string, Call]> => {
     if (prepare === undefined) {
       throw new Error(`the row must prepare its call, or say why this kind does not apply: name=${name} kind=${kind}`);
     }
-    return [name, await prepare(scene)];
+    return [name, await prepare(fixture)];
   });
-  return await scene.stage.settle(Promise.all(calls));
+  return await fixture.stage.settle(Promise.all(calls));
 }
 
 /** Stops the driver, and waits until the application has noticed. */
-async function loseDriver({ stage, aeron }: CallFixture): Promise<void> {
-  stage.killArchive();
-  await stage.settle(stage.driver.close());
-  await stage.until(() => aeron.closeReason !== undefined, 1000, 50);
+async function loseDriver({ stage: fixture, aeron }: CallFixture): Promise<void> {
+  fixture.killArchive();
+  await fixture.settle(fixture.driver.close());
+  await fixture.until(() => aeron.closeReason !== undefined, 1000, 50);
   expect(aeron.closeReason).toMatchObject({ code: 'DRIVER_TIMEOUT' });
 }
 
@@ -53,11 +53,11 @@ async function use(call: Call, limit = Number.POSITIVE_INFINITY, onItem = (): bo
 }
 
 /** Runs a loop that ignores errors for a few time slices. @returns whether it has blocked the event loop. */
-async function starves(scene: CallFixture, call: Call, itemLimit: number): Promise<boolean> {
+async function starves(fixture: CallFixture, call: Call, itemLimit: number): Promise<boolean> {
   let stepCount = 0;
   let isOver = false;
   const step = (): boolean => {
-    scene.compute(STEP_NS);
+    fixture.compute(STEP_NS);
     return ++stepCount <= MAX_STEPS_PER_TURN && !isOver;
   };
   const callInLoop = async (): Promise<void> => {
@@ -68,10 +68,10 @@ async function starves(scene: CallFixture, call: Call, itemLimit: number): Promi
   void callInLoop();
   for (let turn = 0; turn < 3 && stepCount <= MAX_STEPS_PER_TURN; turn++) {
     stepCount = 0;
-    await scene.stage.tick();
+    await fixture.stage.tick();
   }
   isOver = true;
-  await scene.stage.tick();
+  await fixture.stage.tick();
   return stepCount > MAX_STEPS_PER_TURN;
 }
 
@@ -95,15 +95,15 @@ describe('each public call', () => {
     ['while it works', false],
     ['while it fails at once', true],
   ])('lets the event loop run in a loop, %s', async (_, isDriverLost) => {
-    const scene = await openFixture();
-    const calls = await prepared(scene, 'fair');
+    const fixture = await openFixture();
+    const calls = await prepared(fixture, 'fair');
     if (isDriverLost) {
-      await loseDriver(scene);
+      await loseDriver(fixture);
     }
     const starving: string[] = [];
     for (const [name, call] of calls) {
       // First a new iteration for each item, then one for all.
-      if ((await starves(scene, call, 1)) || (await starves(scene, call, Number.POSITIVE_INFINITY))) {
+      if ((await starves(fixture, call, 1)) || (await starves(fixture, call, Number.POSITIVE_INFINITY))) {
         starving.push(name);
       }
     }
@@ -111,8 +111,8 @@ describe('each public call', () => {
   });
 
   it('fails and names the driver when that has gone, whether it waits already or is made later', async () => {
-    const scene = await openFixture();
-    const calls = await prepared(scene, 'ends');
+    const fixture = await openFixture();
+    const calls = await prepared(fixture, 'ends');
     const outcomes = new Map<string, string>();
     const watch = (name: string, call: Call): void => {
       outcomes.set(name, 'pending');
@@ -126,20 +126,20 @@ describe('each public call', () => {
     for (const [name, call] of calls) {
       watch(name, call);
     }
-    await scene.stage.advance(300);
+    await fixture.stage.advance(300);
     for (const [name, outcome] of outcomes) {
       if (outcome !== 'pending') {
         outcomes.delete(name);
       }
     }
     expect(outcomes.size).toBeGreaterThan(20);
-    await loseDriver(scene);
-    await scene.stage.until(hasResponded, 1500, 50);
+    await loseDriver(fixture);
+    await fixture.stage.until(hasResponded, 1500, 50);
     expect(wrong()).toEqual([]);
     for (const [name, call] of calls) {
       watch(name, call);
     }
-    await scene.stage.until(hasResponded, 1500, 50);
+    await fixture.stage.until(hasResponded, 1500, 50);
     expect(wrong()).toEqual([]);
   });
 });
@@ -152,30 +152,30 @@ describe('a loop over a recording', () => {
     ].map((call) => use(call).catch((error) => error.code));
 
   it('fails when its archive stays down', async () => {
-    const scene = await openFixture();
-    const loops = Promise.all(loopsOf(scene));
-    await scene.stage.advance(300);
-    await scene.stage.stopArchive();
-    await scene.stage.advance(40_000, 100); // longer than the time for reconnecting
-    expect(await scene.stage.settle(loops, 10)).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_DISCONNECTED']);
+    const fixture = await openFixture();
+    const loops = Promise.all(loopsOf(fixture));
+    await fixture.stage.advance(300);
+    await fixture.stage.stopArchive();
+    await fixture.stage.advance(40_000, 100); // longer than the time for reconnecting
+    expect(await fixture.stage.settle(loops, 10)).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_DISCONNECTED']);
   });
 
   it('ends normally when the application closes its client', async () => {
-    const scene = await openFixture();
-    const loops = Promise.all(loopsOf(scene));
-    await scene.stage.advance(300);
-    await scene.stage.settle(scene.archive.close());
-    expect(await scene.stage.settle(loops, 100)).toEqual([true, true]);
+    const fixture = await openFixture();
+    const loops = Promise.all(loopsOf(fixture));
+    await fixture.stage.advance(300);
+    await fixture.stage.settle(fixture.archive.close());
+    expect(await fixture.stage.settle(loops, 100)).toEqual([true, true]);
   });
 });
 
 it('a typed command keeps its timeout when one message responds to commands of two messages', async () => {
-  const { stage, typed, members } = await openFixture();
+  const { stage: fixture, typed, members } = await openFixture();
   const outcomeOf = (id: number) => typed.transfer(pay(id)).catch((error) => error.code);
   const first = [outcomeOf(1), outcomeOf(2)];
-  await stage.tick();
+  await fixture.tick();
   const second = outcomeOf(3);
-  await stage.until(() => members[1]?.texts.length === 3);
+  await fixture.until(() => members[1]?.texts.length === 3);
   await members[1]?.message(
     Buffer.from(
       encode([
@@ -185,6 +185,6 @@ it('a typed command keeps its timeout when one message responds to commands of t
       ]),
     ),
   );
-  await stage.advance(31_000, 100); // longer than the timeout of the second
-  expect(await stage.settle(Promise.all([...first, second]), 10)).toEqual(['first', 'TIMEOUT', 'third']);
+  await fixture.advance(31_000, 100); // longer than the timeout of the second
+  expect(await fixture.settle(Promise.all([...first, second]), 10)).toEqual(['first', 'TIMEOUT', 'third']);
 });

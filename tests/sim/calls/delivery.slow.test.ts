@@ -20,9 +20,9 @@ jest.setTimeout(60_000);
 
 /** A publisher, and on another host a subscriber that reads nothing. */
 async function openStream(channel = CHANNEL) {
-  const stage = new ArchiveFixture(new SimulatedWorld(1));
-  const { world } = stage;
-  await stage.startDriver();
+  const fixture = new ArchiveFixture(new SimulatedWorld(1));
+  const { world } = fixture;
+  await fixture.startDriver();
   const far = { aeronDirectoryName: AERON_DIRECTORY, platform: world.platform('far') };
   const farDriver = await MediaDriver.launch({
     ...far,
@@ -30,20 +30,20 @@ async function openStream(channel = CHANNEL) {
     threadingMode: 'INVOKER',
     environment: {},
   });
-  stage.invoke(farDriver.invoker);
+  fixture.invoke(farDriver.invoker);
   const errors: Error[] = [];
   const aeron = Aeron.connectNow({
     aeronDirectoryName: AERON_DIRECTORY,
-    platform: stage.platform(),
+    platform: fixture.platform(),
     errorHandler: (error) => errors.push(error),
   });
   const receiver = Aeron.connectNow({ ...far, errorHandler: () => undefined });
-  const subscription = await stage.settle(receiver.addSubscription(CHANNEL, 1));
-  const publication = await stage.settle(aeron.addPublication(channel, 1));
+  const subscription = await fixture.settle(receiver.addSubscription(CHANNEL, 1));
+  const publication = await fixture.settle(aeron.addPublication(channel, 1));
   if (channel.includes('manual')) {
-    await stage.settle(publication.addDestination(DESTINATION));
+    await fixture.settle(publication.addDestination(DESTINATION));
   }
-  await stage.settle(Promise.all([publication.waitForSubscriber(), subscription.waitForImage()]));
+  await fixture.settle(Promise.all([publication.waitForSubscriber(), subscription.waitForImage()]));
   const { countersReader: counters } = receiver;
   const counterId = counters.findByTypeIdAndRegistrationId(
     DRIVER_COUNTERS.RECEIVER_POSITION.typeId,
@@ -52,7 +52,7 @@ async function openStream(channel = CHANNEL) {
   const offerAll = (): number => Math.max(...Array.from({ length: COUNT }, () => publication.offer(MESSAGE)));
   const received = (): number => counters.getCounterValue(counterId);
   return {
-    stage,
+    stage: fixture,
     network: world.network,
     aeron,
     receiver,
@@ -65,7 +65,7 @@ async function openStream(channel = CHANNEL) {
   };
 }
 
-const WAYS: Record<string, (aeron: Aeron, publication: Publication) => Promise<unknown>> = {
+const MODES: Record<string, (aeron: Aeron, publication: Publication) => Promise<unknown>> = {
   'Publication.flush': (_, publication) => publication.flush(),
   'await using a publication': (_, publication) => publication[Symbol.asyncDispose](),
   'Aeron.flush': (aeron) => aeron.flush(),
@@ -78,97 +78,105 @@ const WAYS: Record<string, (aeron: Aeron, publication: Publication) => Promise<u
   'the end of a writableStream': (_, publication) => writableStream(publication).close(),
 };
 
-describe.each(Object.entries(WAYS))('%s', (_, deliver) => {
+describe.each(Object.entries(MODES))('%s', (_, deliver) => {
   it('ends when the receiver has everything, although a third of the datagrams is lost', async () => {
-    const { stage, network, aeron, publication, errors, offerAll, received } = await openStream();
+    const { stage: fixture, network, aeron, publication, errors, offerAll, received } = await openStream();
     network.setDefaultLink({ lossRate: 0.3, delayNs: 5e6 });
     const position = offerAll();
-    expect(await stage.settle(deliver(aeron, publication).then(received))).toBe(position);
+    expect(await fixture.settle(deliver(aeron, publication).then(received))).toBe(position);
     expect(errors).toEqual([]);
   });
 
   it('reports what a receiver does not get, although its status messages still arrive', async () => {
-    const { stage, network, aeron, publication, errors, offerAll } = await openStream();
-    network.partitionOneWay(stage.host.addresses[0] as string, stage.world.host('far').addresses[0] as string);
+    const { stage: fixture, network, aeron, publication, errors, offerAll } = await openStream();
+    network.partitionOneWay(fixture.host.addresses[0] as string, fixture.world.host('far').addresses[0] as string);
     offerAll();
     const delivering = deliver(aeron, publication).catch((error) => errors.push(error));
-    await stage.advance(11_000, 100);
-    await stage.settle(delivering, 10);
+    await fixture.advance(11_000, 100);
+    await fixture.settle(delivering, 10);
     expect(errors).toMatchObject([{ code: 'NOT_DELIVERED', message: expect.stringContaining('streamId=1') }]);
   });
 });
 
 describe('closing a client', () => {
   it('first publishes the pending calls of offerAsync', async () => {
-    const { stage, aeron, publication, subscription, errors } = await openStream();
+    const { stage: fixture, aeron, publication, subscription, errors } = await openStream();
     let count = 0;
     subscription.startPolling(() => void count++);
     const offers = Promise.all(Array.from({ length: 400 }, () => publication.offerAsync(MESSAGE)));
-    await stage.settle(Promise.all([aeron.close(), offers]));
-    await stage.until(() => count === 400, 100);
+    await fixture.settle(Promise.all([aeron.close(), offers]));
+    await fixture.until(() => count === 400, 100);
     expect(errors).toEqual([]);
   });
 
   it.each(['subscription', 'driver'])('does not wait for a receiver whose %s was closed', async (what) => {
-    const { stage, aeron, farDriver, subscription, errors, offerAll, received } = await openStream();
+    const { stage: fixture, aeron, farDriver, subscription, errors, offerAll, received } = await openStream();
     const position = offerAll();
-    await stage.until(() => received() === position);
+    await fixture.until(() => received() === position);
     await (what === 'driver' ? farDriver.close() : subscription.close());
-    await stage.settle(aeron.close(), 100);
+    await fixture.settle(aeron.close(), 100);
     expect(errors).toEqual([]);
   });
 });
 
 it('a publication that has ended does not wait for a receiver that leaves with a gap', async () => {
-  const { stage, network, aeron, publication, subscription, errors, offerAll } = await openStream();
+  const { stage: fixture, network, aeron, publication, subscription, errors, offerAll } = await openStream();
   network.setDefaultLink({ lossRate: 1 });
   offerAll();
-  await stage.advance(20);
-  network.partitionOneWay(stage.world.host('far').addresses[0] as string, stage.host.addresses[0] as string);
+  await fixture.advance(20);
+  network.partitionOneWay(fixture.world.host('far').addresses[0] as string, fixture.host.addresses[0] as string);
   network.setDefaultLink({ lossRate: 0 });
   publication.close();
-  await stage.advance(200); // the end of the stream arrives, but no NAK gets through
+  await fixture.advance(200); // the end of the stream arrives, but no NAK gets through
   subscription.close();
-  await stage.advance(20);
+  await fixture.advance(20);
   network.heal();
-  await stage.settle(aeron.close(), 5000);
+  await fixture.settle(aeron.close(), 5000);
   expect(errors).toEqual([]);
 });
 
 it('a closed publication stays until it has its receipts, however short its linger time is', async () => {
-  const { stage, network, aeron, publication, errors, offerAll, received } = await openStream(`${CHANNEL}|linger=0`);
+  const {
+    stage: fixture,
+    network,
+    aeron,
+    publication,
+    errors,
+    offerAll,
+    received,
+  } = await openStream(`${CHANNEL}|linger=0`);
   network.setDefaultLink({ lossRate: 1 });
   const position = offerAll();
   publication.close();
-  await stage.advance(2500, 10);
+  await fixture.advance(2500, 10);
   network.setDefaultLink({ lossRate: 0 });
-  expect([await stage.settle(aeron.close().then(received)), errors]).toEqual([position, []]);
+  expect([await fixture.settle(aeron.close().then(received)), errors]).toEqual([position, []]);
 });
 
 it('a driver that closes does not wait for a stream that ends meanwhile', async () => {
-  const { stage, publication, subscription, offerAll, received } = await openStream();
+  const { stage: fixture, publication, subscription, offerAll, received } = await openStream();
   const position = offerAll();
-  await stage.until(() => received() === position);
+  await fixture.until(() => received() === position);
   subscription.close();
-  await stage.until(() => !publication.isConnected, 10);
+  await fixture.until(() => !publication.isConnected, 10);
   publication.close();
   // The sender releases the stream after the close has found it, and before it asks for receipts.
   const request = jest.spyOn(Receipts.prototype, 'request').mockImplementationOnce(() => undefined);
-  const errors = await stage.settle(deliverAtClose(stage.platform(), stage.driver.config, () => false));
+  const errors = await fixture.settle(deliverAtClose(fixture.platform(), fixture.driver.config, () => false));
   expect([errors, request.mock.calls.length]).toEqual([[], 1]);
   request.mockRestore();
 });
 
 it('a flush does not wait for a destination that was removed', async () => {
-  const { stage, publication, offerAll } = await openStream('aeron:udp?control-mode=manual|term-length=256k');
-  await stage.settle(publication.removeDestination(DESTINATION));
+  const { stage: fixture, publication, offerAll } = await openStream('aeron:udp?control-mode=manual|term-length=256k');
+  await fixture.settle(publication.removeDestination(DESTINATION));
   expect(offerAll()).toBeGreaterThan(0);
-  await stage.settle(publication.flush({ timeoutMs: 100 }));
+  await fixture.settle(publication.flush({ timeoutMs: 100 }));
 });
 
 it('a responder that drains responds to the requests that it is handling', async () => {
-  const { stage, aeron, receiver, errors } = await openStream();
-  const near = stage.host.name;
+  const { stage: fixture, aeron, receiver, errors } = await openStream();
+  const near = fixture.host.name;
   const channels = {
     requestChannel: `aeron:udp?endpoint=${near}:9001|term-length=64k`,
     requestStreamId: 2,
@@ -180,18 +188,18 @@ it('a responder that drains responds to the requests that it is handling', async
     new Promise<string>((resolve) => {
       reply = resolve;
     });
-  const responder = await stage.settle(aeron.addResponder(channels, handler));
-  const response = (await stage.settle(receiver.addRequester(channels))).request('question');
-  await stage.until(() => reply !== undefined);
+  const responder = await fixture.settle(aeron.addResponder(channels, handler));
+  const response = (await fixture.settle(receiver.addRequester(channels))).request('question');
+  await fixture.until(() => reply !== undefined);
   const drained = responder.drain();
-  await stage.advance(20);
+  await fixture.advance(20);
   reply?.('answer');
-  await stage.settle(drained);
-  expect([(await stage.settle(response, 5)).text(), responder.isClosed, errors]).toEqual(['answer', true, []]);
+  await fixture.settle(drained);
+  expect([(await fixture.settle(response, 5)).text(), responder.isClosed, errors]).toEqual(['answer', true, []]);
 });
 
 it('a requester that stops reading delays no other', async () => {
-  const { stage, aeron } = await openFixture();
+  const { stage: fixture, aeron } = await openFixture();
   const channels = {
     requestChannel: 'aeron:ipc?term-length=1m',
     requestStreamId: 50,
@@ -199,25 +207,25 @@ it('a requester that stops reading delays no other', async () => {
     responseStreamId: 51,
   };
   let handledCount = 0;
-  await stage.settle(
+  await fixture.settle(
     aeron.addResponder(channels, () => {
       handledCount++;
       return MESSAGE;
     }),
   );
-  await stage.settle(aeron.addSubscription(`${IPC}|session-id=5`, 51));
-  const stalled = await stage.settle(aeron.addExclusivePublication(`${channels.requestChannel}|session-id=5`, 50));
-  await stage.settle(Promise.all(Array.from({ length: 3000 }, () => stalled.offerAsync('request'))));
+  await fixture.settle(aeron.addSubscription(`${IPC}|session-id=5`, 51));
+  const stalled = await fixture.settle(aeron.addExclusivePublication(`${channels.requestChannel}|session-id=5`, 50));
+  await fixture.settle(Promise.all(Array.from({ length: 3000 }, () => stalled.offerAsync('request'))));
   // the other requests stay in their log
-  await stage.throughout(50, () => expect(handledCount).toBeLessThan(500));
-  const requester = await stage.settle(aeron.addRequester(channels));
-  expect((await stage.settle(requester.request('request'), 50)).length).toBe(MESSAGE.length);
+  await fixture.throughout(50, () => expect(handledCount).toBeLessThan(500));
+  const requester = await fixture.settle(aeron.addRequester(channels));
+  expect((await fixture.settle(requester.request('request'), 50)).length).toBe(MESSAGE.length);
 });
 
 it('closing an archive client waits until its publications are recorded', async () => {
-  const { stage, archive, errors } = await openFixture();
-  const { publication, recording } = await stage.settle(archive.addRecordedPublication(IPC, 60));
-  const position = await stage.settle(
+  const { stage: fixture, archive, errors } = await openFixture();
+  const { publication, recording } = await fixture.settle(archive.addRecordedPublication(IPC, 60));
+  const position = await fixture.settle(
     publication.offerAsync(MESSAGE).then(async () => {
       const last = publication.offer(MESSAGE);
       await archive.close();
@@ -233,11 +241,11 @@ it('closing an archive client waits until its publications are recorded', async 
 });
 
 it.each(['flush', 'close'] as const)('ClusterClient.%s waits until the leader has the messages', async (name) => {
-  const { stage, cluster, members, errors } = await openFixture();
-  stage.world.network.setLoopback({ lossRate: 0.3, delayNs: 5e6 });
+  const { stage: fixture, cluster, members, errors } = await openFixture();
+  fixture.world.network.setLoopback({ lossRate: 0.3, delayNs: 5e6 });
   const offers = Array.from({ length: COUNT }, () => cluster.offerAsync('x'.repeat(1000)));
-  await stage.settle(Promise.all([cluster[name](), ...offers]));
-  stage.world.network.setLoopback({ lossRate: 1 });
-  await stage.until(() => (members[0]?.texts.length ?? 0) >= COUNT); // only what the leader has can still be read
+  await fixture.settle(Promise.all([cluster[name](), ...offers]));
+  fixture.world.network.setLoopback({ lossRate: 1 });
+  await fixture.until(() => (members[0]?.texts.length ?? 0) >= COUNT); // only what the leader has can still be read
   expect([members[0]?.texts.length, errors]).toEqual([COUNT, []]);
 });

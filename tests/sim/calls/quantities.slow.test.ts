@@ -105,34 +105,36 @@ describe.each([
   });
 });
 
-let scene: CallFixture;
+let fixture: CallFixture;
 beforeAll(async () => {
-  scene = await openFixture();
+  fixture = await openFixture();
 });
 
 describe('a call that waits', () => {
-  const outstanding = (scene: CallFixture) => ({
+  const outstanding = (fixture: CallFixture) => ({
     requestChannel: IPC,
-    requestStreamId: scene.newStreamId(),
-    responseStreamId: scene.newStreamId(),
+    requestStreamId: fixture.newStreamId(),
+    responseStreamId: fixture.newStreamId(),
   });
   const alone = ({ aeron, newStreamId }: CallFixture) => aeron.addPublication(IPC, newStreamId());
   /** These get no response. */
-  const CALLS: Record<string, (scene: CallFixture, timeoutMs: string) => Promise<unknown>> = {
-    offerAsync: async (scene, timeoutMs) => (await alone(scene)).offerAsync('x', { timeoutMs }),
-    waitForSubscriber: async (scene, timeoutMs) => (await alone(scene)).waitForSubscriber({ timeoutMs }),
+  const CALLS: Record<string, (fixture: CallFixture, timeoutMs: string) => Promise<unknown>> = {
+    offerAsync: async (fixture, timeoutMs) => (await alone(fixture)).offerAsync('x', { timeoutMs }),
+    waitForSubscriber: async (fixture, timeoutMs) => (await alone(fixture)).waitForSubscriber({ timeoutMs }),
     waitForImage: async ({ aeron, newStreamId }, timeoutMs) =>
       (await aeron.addSubscription(IPC, newStreamId())).waitForImage({ timeoutMs }),
-    flush: async (scene, timeoutMs) => {
-      const { publication } = await scene.stream();
+    flush: async (fixture, timeoutMs) => {
+      const { publication } = await fixture.stream();
       while (publication.offer(new Uint8Array(1000)) > 0) {} // until the subscriber back pressures it
       publication.offerAsync('x').catch(() => undefined); // it only gives `flush` something to wait for
       return publication.flush({ timeoutMs });
     },
-    request: async (scene, timeoutMs) => {
-      const channels = outstanding(scene);
-      await scene.aeron.addResponder(channels, () => new Promise<never>(() => undefined), { sendTimeoutMs: timeoutMs });
-      return (await scene.aeron.addRequester(channels, { timeoutMs })).request('x', { timeoutMs });
+    request: async (fixture, timeoutMs) => {
+      const channels = outstanding(fixture);
+      await fixture.aeron.addResponder(channels, () => new Promise<never>(() => undefined), {
+        sendTimeoutMs: timeoutMs,
+      });
+      return (await fixture.aeron.addRequester(channels, { timeoutMs })).request('x', { timeoutMs });
     },
     awaitRecorded: ({ archive, recordingId }, timeoutMs) => archive.awaitRecorded(recordingId, 1 << 20, { timeoutMs }),
     awaitDurable: ({ archive, recordingId }, timeoutMs) => archive.awaitDurable(recordingId, 1 << 20, { timeoutMs }),
@@ -146,8 +148,8 @@ describe('a call that waits', () => {
   it.each(Object.entries(CALLS))(
     '%s ends after the time that a string specifies, and rejects a malformed one',
     async (_, call) => {
-      const { clock } = scene.aeron.platform;
-      const outcomeOf = (text: string) => scene.stage.settle(call(scene, text).then(String, String));
+      const { clock } = fixture.aeron.platform;
+      const outcomeOf = (text: string) => fixture.stage.settle(call(fixture, text).then(String, String));
       expect(await outcomeOf('soon')).toMatch(/a duration such as .*imeoutMs="?soon/);
       const startNs = clock.nanoTime();
       expect(await outcomeOf('300000us')).toMatch(/timeoutMs=300|offer timed out/);
@@ -163,8 +165,8 @@ describe('a channel that leaves this process has only the units that Java knows'
     'aeron:udp?control=localhost:7777|control-mode=dynamic|linger=60s|term-length=1m|alias=1d|fc=min,t:7200s,g:/1';
 
   it('for a driver', async () => {
-    const { aeron, stage } = scene;
-    const { positionLimitId } = await stage.settle(aeron.addPublication(given, 5));
+    const { aeron, stage: harness } = fixture;
+    const { positionLimitId } = await harness.settle(aeron.addPublication(given, 5));
     expect(aeron.countersReader.getCounterLabel(positionLimitId)).toContain(sent);
   });
 

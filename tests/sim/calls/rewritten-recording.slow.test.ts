@@ -26,12 +26,12 @@ jest.setTimeout(120_000);
 
 /** A recording with the messages OLD and LOST, and a copy of the archive from the time between them. */
 async function openFixture() {
-  const stage = await ArchiveFixture.open();
+  const fixture = await ArchiveFixture.open();
   const connect = () =>
-    stage.settle(
+    fixture.settle(
       ArchiveClient.connect({
         aeronDirectoryName: AERON_DIRECTORY,
-        platform: stage.platform(),
+        platform: fixture.platform(),
         messageTimeoutNs: '1s',
         reconnectTimeoutNs: '5s',
         errorHandler: () => undefined,
@@ -40,24 +40,24 @@ async function openFixture() {
   let archive = await connect();
   let recorded: RecordedPublication;
   const record = async (texts: readonly string[]): Promise<number> => {
-    const isKnown = (await stage.settle(archive.listRecording(0))) !== undefined;
-    recorded = await stage.settle(
+    const isKnown = (await fixture.settle(archive.listRecording(0))) !== undefined;
+    recorded = await fixture.settle(
       isKnown ? archive.extendRecording(0) : archive.addRecordedPublication(IPC, STREAM_ID),
     );
     for (const text of texts) {
-      await stage.settle(archive.awaitRecorded(0, await stage.settle(recorded.publication.offerAsync(text))));
+      await fixture.settle(archive.awaitRecorded(0, await fixture.settle(recorded.publication.offerAsync(text))));
     }
     return recorded.publication.position;
   };
   const stop = async (): Promise<void> => {
     recorded.publication.close();
-    await stage.poll(async () => (await archive.getStopPosition(0)) >= 0);
+    await fixture.poll(async () => (await archive.getStopPosition(0)) >= 0);
   };
-  const { disk } = stage.host;
+  const { disk } = fixture.host;
   const withoutArchive = async (change: () => void): Promise<void> => {
-    await stage.stopArchive();
+    await fixture.stopArchive();
     change();
-    await stage.startArchive();
+    await fixture.startArchive();
     archive = await connect();
   };
   const wipe = (): void => disk.filesBelow(ARCHIVE_DIRECTORY).forEach((path) => void disk.loseFile(path));
@@ -79,7 +79,7 @@ async function openFixture() {
   const accidents = {
     'a truncation': async () => {
       await stopSynced();
-      await stage.settle(archive.truncateRecording(0, middle));
+      await fixture.settle(archive.truncateRecording(0, middle));
     },
     'a restore': async () => {
       await stopSynced();
@@ -93,10 +93,10 @@ async function openFixture() {
       await withoutArchive(wipe);
     },
     'a power failure': async () => {
-      stage.losePower('lost');
+      fixture.losePower('lost');
       disk.faults.syncMs = 0;
-      await stage.startDriver();
-      await stage.startArchive();
+      await fixture.startDriver();
+      await fixture.startArchive();
       archive = await connect();
     },
     'a restart': async () => {
@@ -104,30 +104,30 @@ async function openFixture() {
       await withoutArchive(() => undefined);
     },
   };
-  return { stage, client: () => archive, record, stop, accidents };
+  return { stage: fixture, client: () => archive, record, stop, accidents };
 }
 
-type Scene = Awaited<ReturnType<typeof openFixture>>;
+type Fixture = Awaited<ReturnType<typeof openFixture>>;
 /** Takes the next messages. Between two calls the reader does nothing. */
 type Take = (count: number) => Promise<string[]>;
 
-function taking({ stage }: Scene, messages: AsyncIterable<{ text(): string }>): Take {
+function taking({ stage: fixture }: Fixture, messages: AsyncIterable<{ text(): string }>): Take {
   const iterator = messages[Symbol.asyncIterator]();
   return async (count) => {
     const texts: string[] = [];
     while (texts.length < count) {
-      texts.push((await stage.settle(iterator.next(), 10_000)).value.text());
+      texts.push((await fixture.settle(iterator.next(), 10_000)).value.text());
     }
     return texts;
   };
 }
 
 /** A consumer that restarts for each call, from a checkpoint that has been through JSON. */
-function restarting(scene: Scene, stored: { text?: string | undefined } = {}): Take {
+function restarting(fixture: Fixture, stored: { text?: string | undefined } = {}): Take {
   const load = async (): Promise<Checkpoint | undefined> => stored.text && JSON.parse(stored.text);
   return (count) => {
     const texts: string[] = [];
-    const consumer = scene.client().consume(0, { name: 'a', checkpoints: '/checkpoints', loadCheckpoint: load });
+    const consumer = fixture.client().consume(0, { name: 'a', checkpoints: '/checkpoints', loadCheckpoint: load });
     const run = async (): Promise<string[]> => {
       for await (const message of consumer) {
         stored.text = JSON.stringify(consumer.checkpoint);
@@ -137,13 +137,13 @@ function restarting(scene: Scene, stored: { text?: string | undefined } = {}): T
       }
       return texts;
     };
-    return scene.stage.settle(run(), 10_000);
+    return fixture.stage.settle(run(), 10_000);
   };
 }
 
-function persistent({ stage }: Scene): Take {
+function persistent({ stage: fixture }: Fixture): Take {
   const subscription = PersistentSubscription.create({
-    archive: { aeron: stage.connect(), messageTimeoutNs: '1s' },
+    archive: { aeron: fixture.connect(), messageTimeoutNs: '1s' },
     recordingId: 0,
     startPosition: FROM_START,
     liveChannel: 'aeron:udp?endpoint=localhost:7000',
@@ -154,7 +154,7 @@ function persistent({ stage }: Scene): Take {
   });
   return async (count) => {
     const texts: string[] = [];
-    await stage.until(() => {
+    await fixture.until(() => {
       subscription.poll((buffer, offset, length) => texts.push(buffer.getUtf8(offset, length)), 1);
       return texts.length === count || subscription.hasFailed;
     }, 10_000);
@@ -163,10 +163,10 @@ function persistent({ stage }: Scene): Take {
 }
 
 /** The readers that stay open during an accident, and reconnect automatically. */
-const RUNNING: Record<string, (scene: Scene) => Take> = {
-  'ArchiveClient.replay': (scene) => taking(scene, scene.client().replay(0, { end: 'never' })),
-  'Consumer.[Symbol.asyncIterator]': (scene) =>
-    taking(scene, scene.client().consume(0, { name: 'b', checkpoints: '/checkpoints' })),
+const RUNNING: Record<string, (fixture: Fixture) => Take> = {
+  'ArchiveClient.replay': (fixture) => taking(fixture, fixture.client().replay(0, { end: 'never' })),
+  'Consumer.[Symbol.asyncIterator]': (fixture) =>
+    taking(fixture, fixture.client().consume(0, { name: 'b', checkpoints: '/checkpoints' })),
   PersistentSubscription: persistent,
 };
 
@@ -188,20 +188,20 @@ describe('a reader of a recording', () => {
     ['a restore', 'is longer'],
     ['a new archive', 'is longer'],
     ['a power failure', 'is longer'],
-  ] as [keyof Scene['accidents'], keyof typeof GROWTHS][];
+  ] as [keyof Fixture['accidents'], keyof typeof GROWTHS][];
 
   it.each(cases)('fails after %s if the new recording %s, and can start again', async (accident, growth) => {
-    const scene = await openFixture();
+    const fixture = await openFixture();
     const stored: { text?: string | undefined } = {};
-    const running = accident === 'a power failure' ? [] : Object.values(RUNNING).map((open) => open(scene));
-    const readers = [restarting(scene, stored), ...running];
+    const running = accident === 'a power failure' ? [] : Object.values(RUNNING).map((open) => open(fixture));
+    const readers = [restarting(fixture, stored), ...running];
     for (const take of readers) {
       expect(await take(6)).toEqual([...OLD, ...LOST]);
     }
-    await scene.accidents[accident]();
-    await scene.record(GROWTHS[growth]);
+    await fixture.accidents[accident]();
+    await fixture.record(GROWTHS[growth]);
     if (growth === 'has the same length') {
-      await scene.stop();
+      await fixture.stop();
     }
     for (const take of readers) {
       await expect(take(1)).rejects.toMatchObject(CHANGED);
@@ -217,14 +217,14 @@ describe('a reader of a recording', () => {
       ['a restart', 6],
       ['a restore', 3],
     ] as const) {
-      const scene = await openFixture();
-      const running = accident === 'a restart' ? Object.values(RUNNING).map((open) => open(scene)) : [];
-      const readers = [restarting(scene), ...running];
+      const fixture = await openFixture();
+      const running = accident === 'a restart' ? Object.values(RUNNING).map((open) => open(fixture)) : [];
+      const readers = [restarting(fixture), ...running];
       for (const take of readers) {
         await take(count);
       }
-      await scene.accidents[accident]();
-      await scene.record(['b1', 'b2']);
+      await fixture.accidents[accident]();
+      await fixture.record(['b1', 'b2']);
       for (const take of readers) {
         expect(await take(2)).toEqual(['b1', 'b2']);
       }
@@ -232,78 +232,80 @@ describe('a reader of a recording', () => {
   });
 
   it('fails also if it started at `now`, and has not got a message yet', async () => {
-    const scene = await openFixture();
-    scene.stage.host.disk.faults.syncMs = 0;
+    const fixture = await openFixture();
+    fixture.stage.host.disk.faults.syncMs = 0;
     const options = { name: 'a', checkpoints: '/checkpoints', from: 'now' } as const;
     const abort = new AbortController();
     const first = taking(
-      scene,
-      scene.client().consume(0, { ...options, signal: abort.signal }),
+      fixture,
+      fixture.client().consume(0, { ...options, signal: abort.signal }),
     )(1).catch(() => 'ended');
-    await scene.stage.advance(300);
+    await fixture.stage.advance(300);
     abort.abort();
     expect(await first).toBe('ended');
-    await scene.accidents['a truncation']();
-    await scene.record(GROWTHS['is longer']);
-    await expect(taking(scene, scene.client().consume(0, options))(1)).rejects.toMatchObject(CHANGED);
+    await fixture.accidents['a truncation']();
+    await fixture.record(GROWTHS['is longer']);
+    await expect(taking(fixture, fixture.client().consume(0, options))(1)).rejects.toMatchObject(CHANGED);
   });
 
   it('fails when a new archive reuses the id of a finished recording later on', async () => {
-    const scene = await openFixture();
-    const { stage } = scene;
+    const fixture = await openFixture();
+    const { stage: harness } = fixture;
     const options = { name: 'a', checkpoints: '/checkpoints', saveIntervalMs: 10 };
-    stage.host.disk.faults.syncMs = 0;
-    await scene.stop();
+    harness.host.disk.faults.syncMs = 0;
+    await fixture.stop();
     const abort = new AbortController();
     const first = taking(
-      scene,
-      scene.client().consume(0, { ...options, signal: abort.signal }),
+      fixture,
+      fixture.client().consume(0, { ...options, signal: abort.signal }),
     )(7).catch(() => 'ended');
-    await stage.advance(600);
+    await harness.advance(600);
     abort.abort();
     await first;
-    await scene.accidents['a new archive']();
-    await expect(taking(scene, scene.client().consume(0, options))(1)).rejects.toMatchObject({
+    await fixture.accidents['a new archive']();
+    await expect(taking(fixture, fixture.client().consume(0, options))(1)).rejects.toMatchObject({
       reason: 'RECORDING_NOT_FOUND',
     });
-    await scene.record(['b1']);
-    const second = taking(scene, scene.client().consume(0, options))(1).catch((error) => error);
+    await fixture.record(['b1']);
+    const second = taking(fixture, fixture.client().consume(0, options))(1).catch((error) => error);
     expect(await second).toMatchObject({
       ...CHANGED,
       message: expect.stringContaining('delete /checkpoints/a.checkpoint'),
     });
-    stage.platform().files.deleteFile('/checkpoints/a.checkpoint');
-    expect(await taking(scene, scene.client().consume(0, options))(1)).toEqual(['b1']);
+    harness.platform().files.deleteFile('/checkpoints/a.checkpoint');
+    expect(await taking(fixture, fixture.client().consume(0, options))(1)).toEqual(['b1']);
   });
 });
 
 it.each([...Object.keys(GROWTHS), 'continues the old one'])(
   'a replication compares its copy with a recording that %s',
   async (growth) => {
-    const scene = await openFixture();
-    const { stage } = scene;
+    const fixture = await openFixture();
+    const { stage: harness } = fixture;
     const controlChannel = 'aeron:udp?endpoint=localhost:8110';
-    stage.host.disk.faults.syncMs = 0;
-    await stage.startOtherArchive({ controlChannel, localControlStreamId: 110 });
-    const other = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), controlRequestStreamId: 110 }));
+    harness.host.disk.faults.syncMs = 0;
+    await harness.startOtherArchive({ controlChannel, localControlStreamId: 110 });
+    const other = await harness.settle(
+      ArchiveClient.connect({ aeron: harness.connect(), controlRequestStreamId: 110 }),
+    );
     const outcomes: string[] = [];
     other.on('requestError', ({ message }) => outcomes.push(message));
     other.on('recordingSignal', ({ signal }) => signal === 'REPLICATE_END' && outcomes.push('ended'));
     const replicate = async (dstRecordingId?: number, params = {}): Promise<string> => {
       outcomes.length = 0;
-      await stage.settle(other.replicate(0, 10, SOURCE_CHANNEL, { dstRecordingId, ...params }));
-      await stage.until(() => outcomes.includes('ended'));
-      await stage.advance(100);
+      await harness.settle(other.replicate(0, 10, SOURCE_CHANNEL, { dstRecordingId, ...params }));
+      await harness.until(() => outcomes.includes('ended'));
+      await harness.advance(100);
       return outcomes.join();
     };
-    await scene.stop();
+    await fixture.stop();
     expect(await replicate()).toBe('ended');
     const texts = GROWTHS[growth as keyof typeof GROWTHS] as string[] | undefined;
     if (texts !== undefined) {
-      await scene.accidents['a truncation']();
+      await fixture.accidents['a truncation']();
     }
-    await scene.record(texts ?? ['b1']);
-    await scene.stop();
+    await fixture.record(texts ?? ['b1']);
+    await fixture.stop();
     // The comparison and the replication use this port one after the other.
     const fixedPort = {
       replicationChannel: 'aeron:udp?endpoint=localhost:8200',
@@ -314,18 +316,18 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
       texts === undefined ? /^ended$/ : /is not a continuation of recording 0/,
     );
     const copied = [...OLD, ...LOST, ...(texts === undefined ? ['b1'] : [])];
-    expect(await taking(scene, other.replay(0))(copied.length)).toEqual(copied);
-    expect(await stage.settle(other.getStopPosition(0))).toBe(64 * copied.length);
+    expect(await taking(fixture, other.replay(0))(copied.length)).toEqual(copied);
+    expect(await harness.settle(other.getStopPosition(0))).toBe(64 * copied.length);
   },
 );
 
 it('a reader of events fails after a restore unless the backup has all that it has read, and can continue', async () => {
   await simulateService({ service: bankV1, nodes: 1, timeLimitMs: 120_000 }, async ({ cluster, connect }) => {
-    const stage = new BackupFixture(cluster as never);
+    const fixture = new BackupFixture(cluster as never);
     const client = await connect();
     const next = async (events: ReturnType<typeof client.events.read>) => (await events.next()).value;
     await client.transfer(pay(0));
-    await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+    await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints]);
     await client.transfer(pay(1));
     await client.transfer(pay(2));
     const [plain, named] = [client.events.read(), client.events.consume('journal')];
@@ -340,7 +342,7 @@ it('a reader of events fails after a restore unless the backup has all that it h
     await cluster.poll(async () => (await client.events.consumers())[0]?.offset === 3);
 
     cluster.permitLoss();
-    await stage.restoreAll();
+    await fixture.restoreAll();
     const other = await connect();
     const changed = { code: 'INCARNATION_CHANGED' };
     await expect(next(other.events.read({ from: checkpoints[2] }))).rejects.toMatchObject(changed);

@@ -25,32 +25,32 @@ it.each([
     },
   ],
 ])('a stalled client of an archive delays no other, over %s', async (_, channels) => {
-  const stage = await ArchiveFixture.open();
+  const fixture = await ArchiveFixture.open();
   const options = { ...channels, controlTermBufferLength: 65_536 };
-  const archive = await stage.settle(ArchiveClient.connect({ ...options, aeron: stage.connect() }));
-  const aeron = stage.connect();
+  const archive = await fixture.settle(ArchiveClient.connect({ ...options, aeron: fixture.connect() }));
+  const aeron = fixture.connect();
   const connecting = new AsyncConnect(aeron, resolveArchiveClientOptions({ ...options, aeron }));
   let stalled: ArchiveSession | undefined;
   while (stalled === undefined) {
-    await stage.tick();
+    await fixture.tick();
     stalled = connecting.poll();
   }
-  const { publication } = await stage.settle(archive.addRecordedPublication(IPC, 1));
+  const { publication } = await fixture.settle(archive.addRecordedPublication(IPC, 1));
   for (let count = 0; count < 100; count++) {
-    await stage.settle(publication.offerAsync('x'.repeat(4000)));
+    await fixture.settle(publication.offerAsync('x'.repeat(4000)));
   }
   const replayDurationMs = async (): Promise<number> => {
     const { clock } = archive.config.platform;
     const startMs = clock.epochMs();
     const messages = archive.replay(0);
     let readCount = 0;
-    while (!(await stage.settle(messages.next())).done) {
+    while (!(await fixture.settle(messages.next())).done) {
       readCount++;
     }
     expect(readCount).toBe(100);
     return clock.epochMs() - startMs;
   };
-  await stage.settle(archive.awaitRecorded(0, publication.position));
+  await fixture.settle(archive.awaitRecorded(0, publication.position));
   const usualMs = await replayDurationMs();
   const replayChannel = 'aeron:ipc';
   const replay = {
@@ -62,14 +62,14 @@ it.each([
     fileIoMaxLength: -1,
     replayToken: -1n,
   };
-  await stage.settle(aeron.addSubscription(replayChannel, 7));
+  await fixture.settle(aeron.addSubscription(replayChannel, 7));
   stalled.request('ReplayRequest', replay);
   for (let round = 0; round < 20; round++) {
     for (let count = 0; count < 50; count++) {
       stalled.request('ListRecordingRequest', { recordingId: 0 });
     }
-    await stage.advance(5); // paces the requests
-    expect(await stage.settle(archive.listRecording(0), MAX_DELAY_MS)).toMatchObject({ streamId: 1 });
+    await fixture.advance(5); // paces the requests
+    expect(await fixture.settle(archive.listRecording(0), MAX_DELAY_MS)).toMatchObject({ streamId: 1 });
   }
   expect((await replayDurationMs()) - usualMs).toBeLessThan(MAX_DELAY_MS);
 });

@@ -37,21 +37,21 @@ function service(): ClusteredService & { count: number; slowness: number } {
   return self;
 }
 
-type Stage = SimulatedCluster<ReturnType<typeof service>>;
+type Fixture = SimulatedCluster<ReturnType<typeof service>>;
 
 let nextId = 0;
 const keyOf = (message: { text(): string }): number => Number(message.text());
 const call = (client: ClusterClient, costMs: number, way: 'request' | 'query' = 'request', length = 0) =>
   client[way](`${++nextId} ${costMs} 0 `.padEnd(length), nextId, way === 'request' ? { idempotent: true } : {});
 const counterOf = (
-  { leader }: Stage,
+  { leader }: Fixture,
   name: 'CLIENT_TIMEOUTS' | 'OPEN_SESSIONS' | 'THROTTLED_CALLERS' | 'REJECTED_MESSAGES',
 ) => leader?.counter(name)?.get();
 
 function run(
   options: { nodes?: number; properties?: Record<string, string> },
   script: (
-    cluster: Stage,
+    cluster: Fixture,
     light: () => Promise<unknown>,
     heavy: (options?: object) => Promise<ClusterClient>,
   ) => Promise<void>,
@@ -156,7 +156,7 @@ it('handles what a throttled client has delivered before it closes, and then clo
     expect(counterOf(cluster, 'CLIENT_TIMEOUTS')).toBe(0);
   }));
 
-it.each<[string, number, (cluster: Stage) => void]>([
+it.each<[string, number, (cluster: Fixture) => void]>([
   ['whose key is revoked', 5000, revokeHeavy],
   ['whose machine has died', 12_000, ({ world }) => world.host('heavy').losePower('kept')],
 ])('drops the waiting work of a caller %s', (_, limitMs, end) =>
@@ -236,7 +236,7 @@ it('bounds the memory for all sessions of a caller that reads no responses', () 
 
 it('is not ready, and reports why, while its service is far behind', () =>
   run({ nodes: 3 }, async (cluster, _light, connect) => {
-    const follower = cluster.nodes.find((node) => node !== cluster.leader) as Stage['nodes'][number];
+    const follower = cluster.nodes.find((node) => node !== cluster.leader) as Fixture['nodes'][number];
     const heavy = await connect();
     follower.service.slowness = 10;
     const batch = new Batch(50, () => call(heavy, 20));

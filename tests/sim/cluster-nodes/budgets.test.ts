@@ -27,7 +27,7 @@ const CONSENSUS = `aeron:udp?endpoint=${MEMBER?.consensusEndpoint}`;
 type Properties = Record<string, string | undefined>;
 
 /** One member, and the driver of its clients. */
-function onMember(properties: Properties, script: (scene: Scene) => Promise<unknown>, hasKeys = false) {
+function onMember(properties: Properties, script: (fixture: Fixture) => Promise<unknown>, hasKeys = false) {
   const options = { service, nodes: 1, properties: { ...properties, ...(hasKeys && KEY_PROPERTIES) } };
   return simulate({ ...options, prepare: hasKeys ? giveKeys : undefined }, async (cluster) => {
     await cluster.connect();
@@ -42,7 +42,7 @@ function onMember(properties: Properties, script: (scene: Scene) => Promise<unkn
   });
 }
 
-interface Scene {
+interface Fixture {
   readonly cluster: SimulatedCluster;
   /** A client of the member's driver. */
   readonly member: Aeron;
@@ -115,10 +115,10 @@ it.each([
     'aeron:udp?endpoint=clients:7000|owner=address:10.9.9.9',
   ],
 ] as const)('%s continues at speed within the memory of its peer', (_, from, to, channel) =>
-  onMember({ 'aeron.driver.peer.max.memory.bytes': '2m', 'aeron.term.buffer.length': '4m' }, async (scene) => {
-    const { cluster, member } = scene;
-    const subscription = await scene[to].addSubscription(channel.replace(/\|owner=.*/, ''), 1);
-    const publication = await scene[from].addExclusivePublication(channel, 1);
+  onMember({ 'aeron.driver.peer.max.memory.bytes': '2m', 'aeron.term.buffer.length': '4m' }, async (fixture) => {
+    const { cluster, member } = fixture;
+    const subscription = await fixture[to].addSubscription(channel.replace(/\|owner=.*/, ''), 1);
+    const publication = await fixture[from].addExclusivePublication(channel, 1);
     const message = new Int32Array(300);
     let [sentCount, receivedCount, mostLength] = [0, 0, 0];
     await cluster.until(() => {
@@ -196,8 +196,8 @@ it('one address leaves a tenth of the sessions to others, also after an election
   }));
 
 it('ingress has slots for the images of each peer, of which a long term takes several', () =>
-  onMember({ 'aeron.cluster.ingress.channel': 'aeron:udp?peer-images=4' }, async (scene) => {
-    const { cluster, member, remote, errorFrames } = scene;
+  onMember({ 'aeron.cluster.ingress.channel': 'aeron:udp?peer-images=4' }, async (fixture) => {
+    const { cluster, member, remote, errorFrames } = fixture;
     const add = (termLength: string) => remote.addExclusivePublication(`${INGRESS}|term-length=${termLength}`, 101);
     const long = await add('32m'); // beside the image of the session
     const short = await add('64k');

@@ -29,11 +29,11 @@ async function interrupted(cluster: SimulatedCluster, node: SimulatedNode, words
 
 it('a removal that waits for a leader is withdrawn by Ctrl-C', () =>
   simulate(options, async (cluster) => {
-    const [asked, ...others] = cluster.nodes as [Node, Node, Node];
+    const [requested, ...others] = cluster.nodes as [Node, Node, Node];
     const client = await cluster.connect();
     others.map((node) => node.pause());
-    await cluster.until(() => !asked.isReady);
-    expect(await interrupted(cluster, asked, ['remove-member', '2'], 2000)).toEqual([
+    await cluster.until(() => !requested.isReady);
+    expect(await interrupted(cluster, requested, ['remove-member', '2'], 2000)).toEqual([
       1,
       expect.stringContaining('interrupted. The change was withdrawn, and the membership is unchanged'),
     ]);
@@ -48,9 +48,9 @@ it('at whatever time a change is interrupted, the tool reports the true outcome'
     const outcomes = new Set<string>();
     for (let round = 0; round < 14; round++) {
       const leader = await cluster.awaitLeader();
-      const asked = round % 2 === 0 ? leader : (cluster.nodes.find((node) => node !== leader) as SimulatedNode);
+      const requested = round % 2 === 0 ? leader : (cluster.nodes.find((node) => node !== leader) as SimulatedNode);
       const address = `node9:${9000 + 10 * round}`;
-      const [status, text] = await interrupted(cluster, asked, ['add-member', address, 'standby'], 16 + 30 * round);
+      const [status, text] = await interrupted(cluster, requested, ['add-member', address, 'standby'], 16 + 30 * round);
       await cluster.advance(2000); // a request that continued would take effect in this time
       const isMade = (await client.members()).some((member) => member.address === address);
       expect([round, status, text]).toEqual(
@@ -58,7 +58,7 @@ it('at whatever time a change is interrupted, the tool reports the true outcome'
           ? [round, 0, expect.stringContaining('is a standby')]
           : [round, 1, expect.stringMatching(/withdrawn|nothing changed/)],
       );
-      outcomes.add(`${isMade} ${asked === leader}`);
+      outcomes.add(`${isMade} ${requested === leader}`);
     }
     expect(outcomes.size).toBe(4);
   }));

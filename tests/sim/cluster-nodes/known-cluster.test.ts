@@ -48,8 +48,8 @@ it('clients stay with their incarnation while one of its members responds, and r
     const errorHandler = (error: Error) => void handled.push(error);
     const listening = await connect({ ...only(forked), errorHandler });
     const silent = await connect({ errorHandler });
-    const heard: Error[] = [];
-    listening.cluster.on('incarnationChanged', (error) => heard.push(error));
+    const received: Error[] = [];
+    listening.cluster.on('incarnationChanged', (error) => received.push(error));
     const { incarnationId } = listening.cluster;
     await listening.add('old');
     await cluster.settle();
@@ -75,7 +75,7 @@ it('clients stay with their incarnation while one of its members responds, and r
       node.start();
     }
     await Promise.all([listening.add('after the fork'), silent.add('also after the fork')]);
-    expect([(await silent.ids()).sort(), silent.cluster.incarnationId, heard, handled]).toEqual([
+    expect([(await silent.ids()).sort(), silent.cluster.incarnationId, received, handled]).toEqual([
       ['after the fork', 'also after the fork', 'old'],
       incarnationId,
       [],
@@ -88,7 +88,7 @@ it('clients stay with their incarnation while one of its members responds, and r
     });
     await cluster.until(() => silent.cluster.incarnationId !== incarnationId);
     const change = expect.objectContaining({ code: 'CLUSTER_INCARNATION_CHANGED' });
-    expect([heard, handled]).toEqual([[change], [change]]);
+    expect([received, handled]).toEqual([[change], [change]]);
     await listening.add('new');
     expect(await silent.ids()).toEqual(['old', 'new']);
   }));

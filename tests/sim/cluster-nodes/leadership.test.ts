@@ -7,7 +7,7 @@ import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/clus
 import { variants } from '../../support/variants.ts';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
-interface Scene {
+interface Fixture {
   readonly cluster: SimulatedCluster;
   readonly client: ClusterClient;
   readonly leader: SimulatedNode;
@@ -15,7 +15,7 @@ interface Scene {
 }
 
 function play(
-  script: (scene: Scene) => Promise<void>,
+  script: (fixture: Fixture) => Promise<void>,
   properties = {},
   createService: () => ClusteredService = service,
 ): Promise<unknown> {
@@ -26,7 +26,7 @@ function play(
   });
 }
 
-async function responseMs({ client, cluster }: Scene): Promise<number> {
+async function responseMs({ client, cluster }: Fixture): Promise<number> {
   const startMs = cluster.nowMs;
   await count(client);
   return cluster.nowMs - startMs;
@@ -51,9 +51,9 @@ describe('a dead leader', () => {
 
   it('is awaited for as long as an explicit timeout specifies', () =>
     play(
-      async (scene) => {
-        scene.leader.kill();
-        expect(await responseMs(scene)).toBeGreaterThan(3800);
+      async (fixture) => {
+        fixture.leader.kill();
+        expect(await responseMs(fixture)).toBeGreaterThan(3800);
       },
       { 'aeron.cluster.leader.heartbeat.timeout': '4s' },
     ));
@@ -114,7 +114,7 @@ describe.each([
   );
 });
 
-const FAULTS: [string, (scene: Scene) => void][] = [
+const FAULTS: [string, (fixture: Fixture) => void][] = [
   ['a low disk', ({ leader }) => leader.fillDisk(1_500_000)],
   ['a stalled disk', ({ leader }) => leader.disk.slowSyncs(Number.POSITIVE_INFINITY)],
   ['a broken log path', ({ cluster, leader }) => cluster.breakLogPath(leader)],
@@ -123,13 +123,13 @@ const FAULTS: [string, (scene: Scene) => void][] = [
 const faults = variants(FAULTS, ([name]) => name === 'a stalled disk');
 
 it.each(faults)('a leader with %s is not ready, and is replaced in one election', (_, fault) =>
-  play(async (scene) => {
-    const { client, cluster, follower, leader } = scene;
+  play(async (fixture) => {
+    const { client, cluster, follower, leader } = fixture;
     const { leadershipTermId } = leader;
-    fault(scene);
+    fault(fixture);
     await cluster.advance(300);
     client.offer('x'.repeat(2000));
-    const response = responseMs(scene);
+    const response = responseMs(fixture);
     await cluster.until(() => !leader.isReady);
     expect(leader.role).toBe('LEADER');
     expect(await response).toBeLessThan(13_000);
@@ -140,17 +140,21 @@ it.each(faults)('a leader with %s is not ready, and is replaced in one election'
 );
 
 /** Sends a message every half second. @returns the time that the last one took. */
-async function keepAsking(scene: Scene, durationMs: number): Promise<number> {
-  for (const endMs = scene.cluster.nowMs + durationMs; scene.cluster.nowMs < endMs; await scene.cluster.advance(500)) {
-    await count(scene.client);
+async function keepAsking(fixture: Fixture, durationMs: number): Promise<number> {
+  for (
+    const endMs = fixture.cluster.nowMs + durationMs;
+    fixture.cluster.nowMs < endMs;
+    await fixture.cluster.advance(500)
+  ) {
+    await count(fixture.client);
   }
-  return responseMs(scene);
+  return responseMs(fixture);
 }
 
 describe('a slow disk', () => {
   it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is retried', (syncMs) =>
-    play(async (scene) => {
-      const { cluster, client, leader } = scene;
+    play(async (fixture) => {
+      const { cluster, client, leader } = fixture;
       const before = await count(client);
       let sentCount = 0;
       leader.disk.slowSyncs(syncMs);
@@ -160,51 +164,51 @@ describe('a slow disk', () => {
       }
       expect(cluster.leader).not.toBe(leader);
       expect(await count(client)).toBe(before + sentCount + 1);
-      expect(await responseMs(scene)).toBeLessThan(50);
+      expect(await responseMs(fixture)).toBeLessThan(50);
     }),
   );
 
-  it.each<[string, (scene: Scene) => readonly SimulatedNode[]]>([
+  it.each<[string, (fixture: Fixture) => readonly SimulatedNode[]]>([
     ['all members', ({ cluster }) => cluster.nodes],
     ['the leader and a follower', ({ leader, follower }) => [leader, follower]],
   ])('on %s changes no leader', (_, slowOf) =>
-    play(async (scene) => {
-      const termId = scene.leader.leadershipTermId;
-      for (const [index, node] of slowOf(scene).entries()) {
-        node.disk.slowSyncs(node === scene.leader ? 300 : 200 + 20 * index);
+    play(async (fixture) => {
+      const termId = fixture.leader.leadershipTermId;
+      for (const [index, node] of slowOf(fixture).entries()) {
+        node.disk.slowSyncs(node === fixture.leader ? 300 : 200 + 20 * index);
       }
-      await keepAsking(scene, 15_000);
-      expect(scene.cluster.leader?.leadershipTermId).toBe(termId);
+      await keepAsking(fixture, 15_000);
+      expect(fixture.cluster.leader?.leadershipTermId).toBe(termId);
     }),
   );
 });
 
 describe('a leader that clients cannot reach', () => {
   it.each(['to', 'from'])('transfers leadership if the path %s it is cut', (direction) =>
-    play(async (scene) => {
-      const { cluster, leader } = scene;
+    play(async (fixture) => {
+      const { cluster, leader } = fixture;
       cluster.partitionOneWay(direction === 'to' ? 'clients' : leader, direction === 'to' ? leader : 'clients');
-      expect(await responseMs(scene)).toBeLessThan(22_000);
+      expect(await responseMs(fixture)).toBeLessThan(22_000);
       expect(cluster.leader).not.toBe(leader);
       const termId = cluster.leader?.leadershipTermId;
-      expect(await keepAsking(scene, 8000)).toBeLessThan(50);
+      expect(await keepAsking(fixture, 8000)).toBeLessThan(50);
       expect(cluster.leader?.leadershipTermId).toBe(termId);
     }),
   );
 
   it('gives leadership back to a slow member that they do reach, which keeps it', () =>
-    play(async (scene) => {
-      const { cluster, leader } = scene;
+    play(async (fixture) => {
+      const { cluster, leader } = fixture;
       leader.disk.slowSyncs(200);
       for (const node of cluster.nodes.filter((other) => other !== leader)) {
         cluster.partitionOneWay('clients', node);
       }
       const firstTermId = leader.leadershipTermId;
       while (cluster.leader !== leader || leader.leadershipTermId === firstTermId) {
-        await count(scene.client);
+        await count(fixture.client);
       }
       const termId = leader.leadershipTermId;
-      await keepAsking(scene, 15_000);
+      await keepAsking(fixture, 15_000);
       expect([cluster.leader?.id, leader.leadershipTermId]).toEqual([leader.id, termId]);
     }));
 
@@ -306,14 +310,14 @@ describe('while the log waits for the copy of a snapshot', () => {
 
   const areAllCopying = ({ nodes }: SimulatedCluster): boolean => nodes.every((node) => copying.has(node.service));
 
-  function playInSnapshot(script: (scene: Scene) => Promise<void>): Promise<unknown> {
+  function playInSnapshot(script: (fixture: Fixture) => Promise<void>): Promise<unknown> {
     areCopiesSlow = true;
-    const begin = async (scene: Scene): Promise<void> => {
-      const { cluster } = scene;
+    const begin = async (fixture: Fixture): Promise<void> => {
+      const { cluster } = fixture;
       await cluster.advance(2000);
       cluster.requestSnapshot();
       await cluster.until(() => areAllCopying(cluster));
-      await script(scene);
+      await script(fixture);
       finishCopies(cluster.nodes);
       await cluster.recover();
     };
@@ -331,10 +335,10 @@ describe('while the log waits for the copy of a snapshot', () => {
   }
 
   it('a leader that alone does not finish is not ready, and steps down', () =>
-    playInSnapshot(async (scene) => {
-      const { cluster, leader } = scene;
+    playInSnapshot(async (fixture) => {
+      const { cluster, leader } = fixture;
       finishCopies(cluster.nodes.filter((node) => node !== leader));
-      const response = responseMs(scene);
+      const response = responseMs(fixture);
       await cluster.until(() => !leader.isReady);
       expect(leader.role).toBe('LEADER');
       expect(await response).toBeLessThan(13_000);
@@ -342,11 +346,11 @@ describe('while the log waits for the copy of a snapshot', () => {
     }));
 
   it('a leader whose disk stalls is not ready, and steps down', () =>
-    playInSnapshot(async (scene) => {
-      const { cluster, leader } = scene;
+    playInSnapshot(async (fixture) => {
+      const { cluster, leader } = fixture;
       leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
       finishCopies(cluster.nodes);
-      const response = responseMs(scene);
+      const response = responseMs(fixture);
       await cluster.until(() => !leader.isReady);
       expect(leader.role).toBe('LEADER');
       expect(await response).toBeLessThan(13_000);

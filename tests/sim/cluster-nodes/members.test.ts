@@ -271,22 +271,22 @@ it('members move by a new address in their settings, all together, or by a reque
 it('by default a client may only list the members, and no member adds itself', () =>
   run({ nodes: 1, properties: {}, allowsNodeFailures: true }, async (cluster, client) => {
     await expect(client.addMember('node5:9000')).rejects.toThrow('not authorised');
-    const stranger = cluster.addNode();
-    stranger.properties['aeron.cluster.id'] = '7';
-    stranger.start();
-    await cluster.until(() => !stranger.isRunning);
-    expect(stranger.failure?.message).toContain('a different cluster id');
+    const unknownPeer = cluster.addNode();
+    unknownPeer.properties['aeron.cluster.id'] = '7';
+    unknownPeer.start();
+    await cluster.until(() => !unknownPeer.isRunning);
+    expect(unknownPeer.failure?.message).toContain('a different cluster id');
 
     const [initialMember] = cluster.nodes as [Node];
-    stranger.properties['aeron.cluster.id'] = '0';
-    stranger.start();
-    await cluster.until(() => !stranger.isRunning);
-    expect([stranger.failure?.message, await roles(client)]).toEqual([
+    unknownPeer.properties['aeron.cluster.id'] = '0';
+    unknownPeer.start();
+    await cluster.until(() => !unknownPeer.isRunning);
+    expect([unknownPeer.failure?.message, await roles(client)]).toEqual([
       expect.stringContaining('not authorised'),
       '0:voter',
     ]);
-    expect((await tool(cluster, initialMember, 'add-member', stranger.address, 'standby'))[0]).toBe(0);
-    stranger.start();
+    expect((await tool(cluster, initialMember, 'add-member', unknownPeer.address, 'standby'))[0]).toBe(0);
+    unknownPeer.start();
     await expectService(cluster, client);
     expect(await roles(client)).toBe('0:voter 1:standby');
   }));

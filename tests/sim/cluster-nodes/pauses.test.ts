@@ -24,7 +24,7 @@ const snapshotCount = (node: SimulatedNode) => node.counter('SNAPSHOT_COUNT')?.g
 const isHoldingLog = (node: SimulatedNode) => node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT;
 
 /** Calls one after the other, until `work` has ended. */
-async function longestCallMs(cluster: SimulatedCluster, call: () => Promise<unknown>, work: Promise<unknown>) {
+async function maxCallMs(cluster: SimulatedCluster, call: () => Promise<unknown>, work: Promise<unknown>) {
   let isOver = false;
   let longestMs = 0;
   const calling = async () => {
@@ -48,7 +48,7 @@ async function expectNoPause(cluster: SimulatedCluster, call: () => Promise<unkn
     node.disk.slowSyncs(SYNC_MS);
   }
   await call();
-  const usualMs = await longestCallMs(cluster, call, cluster.advance(300));
+  const usualMs = await maxCallMs(cluster, call, cluster.advance(300));
   const leader = await cluster.awaitLeader();
   const holds: number[] = [];
   let heldSteps = 0;
@@ -67,7 +67,7 @@ async function expectNoPause(cluster: SimulatedCluster, call: () => Promise<unkn
     const isPurged = (node: SimulatedNode) => node.disk.files().filter((path) => path.endsWith('-0.rec')).length <= 3;
     await cluster.until(() => cluster.nodes.every(isPurged)); // the log, and one set
   };
-  expect(await longestCallMs(cluster, call, takeSnapshots())).toBeLessThanOrEqual(2 * usualMs);
+  expect(await maxCallMs(cluster, call, takeSnapshots())).toBeLessThanOrEqual(2 * usualMs);
   expect(cluster.nodes.map((node) => node.counter('PAUSES')?.get())).toEqual([0, 0, 0]);
   expect(Math.max(...holds)).toBeLessThanOrEqual(MAX_STEPS_AFTER_COMMIT);
 }

@@ -131,8 +131,8 @@ it('an unknown peer over UDP is not mistaken for a client over IPC whose publica
       const local = { aeron: node.aeron, ingressChannel: 'aeron:ipc?session-id=77', egressChannel: 'aeron:ipc' };
       const admin = await AeronCluster.connect({ onMessage: () => undefined }, { ...as('admin'), ...local });
       const { aeron } = await cluster.connect(as('guest'));
-      const stranger = await aeron.addExclusivePublication(`${ingressOf(0)}|session-id=77`, 101);
-      await forger(cluster, stranger)('SessionMessageHeader', { timestamp: 0n });
+      const unknownPeer = await aeron.addExclusivePublication(`${ingressOf(0)}|session-id=77`, 101);
+      await forger(cluster, unknownPeer)('SessionMessageHeader', { timestamp: 0n });
       expect(node.service.count).toBe(0);
       admin.offer('mine');
       await cluster.until(() => node.service.count === 1, 1000);

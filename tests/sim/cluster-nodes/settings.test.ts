@@ -14,16 +14,16 @@ it('a member of another cluster is rejected, and causes no election', () =>
   simulate({ service }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const { leadershipTermId } = leader;
-    const stranger = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
-    await stranger.stop();
-    stranger.properties['aeron.cluster.id'] = '7';
-    stranger.start();
-    await cluster.until(() => [leader, stranger].every((node) => hasReported(node, 'a different cluster id')));
+    const unknownPeer = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
+    await unknownPeer.stop();
+    unknownPeer.properties['aeron.cluster.id'] = '7';
+    unknownPeer.start();
+    await cluster.until(() => [leader, unknownPeer].every((node) => hasReported(node, 'a different cluster id')));
     expect(await count(await cluster.connect())).toBe(1);
     expect(leader.errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_PEER_REJECTED' }));
-    expect(stranger.role).toBeUndefined();
-    await stranger.stop();
-    stranger.properties['aeron.cluster.id'] = '0';
+    expect(unknownPeer.role).toBeUndefined();
+    await unknownPeer.stop();
+    unknownPeer.properties['aeron.cluster.id'] = '0';
     await cluster.recover();
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));

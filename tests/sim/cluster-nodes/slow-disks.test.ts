@@ -7,14 +7,14 @@ import { failoverLimitMs, timeNextTerm } from './failover.ts';
 
 const SLOWEST_SYNC_MS = 2000;
 
-interface Scene {
+interface Fixture {
   readonly cluster: SimulatedCluster;
   readonly client: ClusterClient;
   readonly leader: SimulatedNode;
 }
 
 /** No member has timed a slow sync when the script starts. */
-function play(script: (scene: Scene) => Promise<void>, { nodes = 3, stepMs = 16, syncMs = SLOWEST_SYNC_MS } = {}) {
+function play(script: (fixture: Fixture) => Promise<void>, { nodes = 3, stepMs = 16, syncMs = SLOWEST_SYNC_MS } = {}) {
   return simulate({ service: createCounter, nodes, stepMs }, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();
@@ -26,7 +26,7 @@ function play(script: (scene: Scene) => Promise<void>, { nodes = 3, stepMs = 16,
   });
 }
 
-async function expectOneBallot({ cluster, leader }: Scene, endTerm: () => unknown, syncMs = SLOWEST_SYNC_MS) {
+async function expectOneBallot({ cluster, leader }: Fixture, endTerm: () => unknown, syncMs = SLOWEST_SYNC_MS) {
   const { leadershipTermId } = leader;
   expect(await timeNextTerm(cluster, endTerm)).toBeLessThanOrEqual(failoverLimitMs(syncMs));
   expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId + 1);
@@ -37,27 +37,27 @@ it.each([
   { nodes: 3, syncMs: 300, stepMs: 4 },
   { nodes: 5, syncMs: SLOWEST_SYNC_MS },
 ])('one ballot replaces a dead leader in time: %j', (options) =>
-  play((scene) => expectOneBallot(scene, () => scene.leader.kill(), options.syncMs), options),
+  play((fixture) => expectOneBallot(fixture, () => fixture.leader.kill(), options.syncMs), options),
 );
 
 it('a failover is in time although one survivor is still syncing entries that the other must copy', () =>
   play(
-    async (scene) => {
-      const { client, cluster, leader } = scene;
+    async (fixture) => {
+      const { client, cluster, leader } = fixture;
       cluster.partitionOneWay(leader, cluster.nodes.find((node) => node !== leader) as SimulatedNode);
       for (let i = 0; i < 4; i++) {
         client.offer('one more');
         await cluster.advance(100);
       }
-      await expectOneBallot(scene, () => leader.kill(), 1000);
+      await expectOneBallot(fixture, () => leader.kill(), 1000);
     },
     { stepMs: 2, syncMs: 1000 },
   ));
 
 it('a leader that was partitioned is replaced, truncates its log, and follows', () =>
-  play(async (scene) => {
-    const { client, cluster, leader } = scene;
-    await expectOneBallot(scene, () => {
+  play(async (fixture) => {
+    const { client, cluster, leader } = fixture;
+    await expectOneBallot(fixture, () => {
       cluster.partition(leader);
       client.offer('never committed');
     });
@@ -67,11 +67,11 @@ it('a leader that was partitioned is replaced, truncates its log, and follows', 
   }));
 
 it('a transfer of leadership succeeds', () =>
-  play(async (scene) => {
-    const platform = scene.cluster.world.platform(scene.leader.host.name);
+  play(async (fixture) => {
+    const platform = fixture.cluster.world.platform(fixture.leader.host.name);
     const transfer = new ClusterTool('/data/cluster', { platform, print: () => undefined }).run('transfer-leadership');
-    await Promise.all([transfer, expectOneBallot(scene, () => undefined)]);
-    expect(scene.leader.role).toBe('FOLLOWER');
+    await Promise.all([transfer, expectOneBallot(fixture, () => undefined)]);
+    expect(fixture.leader.role).toBe('FOLLOWER');
   }));
 
 it.each([

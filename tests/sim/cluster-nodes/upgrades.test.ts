@@ -79,7 +79,7 @@ describe('a snapshot of a newer version', () => {
   type Counters = SimulatedCluster<ReturnType<typeof createCounter>>;
 
   /** The ways in which a member gets a snapshot. */
-  const WAYS: Record<string, (cluster: Counters) => Counters['nodes'][0]> = {
+  const MODES: Record<string, (cluster: Counters) => Counters['nodes'][0]> = {
     'from its own disk': follower,
     'as a copy after the loss of its disk': (cluster) => {
       const node = follower(cluster);
@@ -90,35 +90,38 @@ describe('a snapshot of a newer version', () => {
     'as a standby': (cluster) => cluster.addNode({ standby: true }),
   };
 
-  it.each(Object.entries(WAYS))('is rejected by a member that gets it %s, unless the operator accepts it', (_, way) => {
-    const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
-    const lines: string[] = [];
-    return simulate({ ...newer, properties, log: (line) => void lines.push(line) }, async (cluster) => {
-      await count(await cluster.connect());
-      await cluster.snapshot();
-      const node = way(cluster);
-      cluster.deploy(node, older);
-      await cluster.until(() => !node.isRunning);
-      expect(node.failure?.message).toMatch(REJECTION);
-      expect(node.service.cluster).toBeUndefined();
+  it.each(Object.entries(MODES))(
+    'is rejected by a member that gets it %s, unless the operator accepts it',
+    (_, way) => {
+      const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
+      const lines: string[] = [];
+      return simulate({ ...newer, properties, log: (line) => void lines.push(line) }, async (cluster) => {
+        await count(await cluster.connect());
+        await cluster.snapshot();
+        const node = way(cluster);
+        cluster.deploy(node, older);
+        await cluster.until(() => !node.isRunning);
+        expect(node.failure?.message).toMatch(REJECTION);
+        expect(node.service.cluster).toBeUndefined();
 
-      const versions: (string | undefined)[] = [];
-      const service = (): ReturnType<typeof createCounter> => ({
-        ...createCounter(),
-        onStart(own, snapshot) {
-          versions.push(snapshot?.version);
-          return createCounter().onStart?.call(this, own, snapshot);
-        },
+        const versions: (string | undefined)[] = [];
+        const service = (): ReturnType<typeof createCounter> => ({
+          ...createCounter(),
+          onStart(own, snapshot) {
+            versions.push(snapshot?.version);
+            return createCounter().onStart?.call(this, own, snapshot);
+          },
+        });
+        node.properties[ACCEPT] = '1.0.1';
+        cluster.deploy(node, { ...older, service });
+        await cluster.until(() => node.service.count === 1);
+        expect(versions).toEqual(['1.0.1']);
+        expect(lines.filter((line) => line.includes('[SNAPSHOT_VERSION_OVERRIDDEN]'))).toHaveLength(1);
       });
-      node.properties[ACCEPT] = '1.0.1';
-      cluster.deploy(node, { ...older, service });
-      await cluster.until(() => node.service.count === 1);
-      expect(versions).toEqual(['1.0.1']);
-      expect(lines.filter((line) => line.includes('[SNAPSHOT_VERSION_OVERRIDDEN]'))).toHaveLength(1);
-    });
-  });
+    },
+  );
 
-  it.each(Object.entries(WAYS))(
+  it.each(Object.entries(MODES))(
     'is loaded by the unchanged older code that gets it %s, if its writer allows that',
     (_, way) => {
       const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };

@@ -31,7 +31,7 @@ interface OtherMember {
   readonly memberId: number;
   logLeadershipTermId: number;
   logPosition: number;
-  heardMs: number;
+  lastContactMs: number;
   vote: boolean | undefined;
   isReplayed: boolean;
 }
@@ -192,7 +192,7 @@ export class JavaRules implements ConsensusView {
         memberId,
         logLeadershipTermId: NONE,
         logPosition: NONE,
-        heardMs: Number.NEGATIVE_INFINITY,
+        lastContactMs: Number.NEGATIVE_INFINITY,
         vote: undefined,
         isReplayed: false,
       }));
@@ -253,11 +253,11 @@ export class JavaRules implements ConsensusView {
         this.#onVote(input);
         break;
       case 'NewLeadershipTerm':
-        this.#hearLeader(input.leadershipTermId);
+        this.#onLeaderContact(input.leadershipTermId);
         this.#onNewLeadershipTerm(input);
         break;
       case 'CommitPosition':
-        this.#hearLeader(input.leadershipTermId);
+        this.#onLeaderContact(input.leadershipTermId);
         if (input.leaderMemberId === this.leaderMemberId) {
           this.#notifiedCommit = Math.max(this.#notifiedCommit, input.logPosition);
         } else if (input.leadershipTermId > this.leadershipTermId && this.#isSettled()) {
@@ -839,16 +839,16 @@ export class JavaRules implements ConsensusView {
 
   #update(memberId: number, logLeadershipTermId: number, logPosition: number): OtherMember | undefined {
     const member = this.#find(memberId);
-    return member && Object.assign(member, { logLeadershipTermId, logPosition, heardMs: this.#clock.nowMs });
+    return member && Object.assign(member, { logLeadershipTermId, logPosition, lastContactMs: this.#clock.nowMs });
   }
 
-  #hearLeader(leadershipTermId: number): void {
+  #onLeaderContact(leadershipTermId: number): void {
     if (leadershipTermId >= this.leadershipTermId) {
       this.#lastLeaderMs = this.#clock.nowMs;
     }
   }
 
-  #isActive({ heardMs }: OtherMember): boolean {
-    return this.#clock.nowMs - heardMs < this.#settings.leaderHeartbeatTimeoutMs;
+  #isActive({ lastContactMs }: OtherMember): boolean {
+    return this.#clock.nowMs - lastContactMs < this.#settings.leaderHeartbeatTimeoutMs;
   }
 }

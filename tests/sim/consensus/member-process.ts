@@ -57,8 +57,8 @@ export class MemberProcess {
   #reportedPolled = -1;
   #reportedRecorded = -1;
 
-  constructor(stage: ConsensusFixture, settings: ConsensusSettings, disk: MemberDisk) {
-    this.#stage = stage;
+  constructor(fixture: ConsensusFixture, settings: ConsensusSettings, disk: MemberDisk) {
+    this.#stage = fixture;
     this.#electionTimeoutMs = settings.electionTimeoutMs;
     this.disk = disk;
     this.memberId = settings.memberId;
@@ -72,8 +72,8 @@ export class MemberProcess {
     disk.syncLog();
     disk.truncateTerms(recovered.terms.at(-1)?.leadershipTermId ?? -1);
     const state = disk.snapshotAt(snapshots?.logPosition ?? -1)?.state ?? EMPTY_REGISTER;
-    this.service = new SimulatedService(disk, recovered.commitPosition, state, stage.random.fork());
-    this.rules = stage.javaMemberIds.includes(this.memberId)
+    this.service = new SimulatedService(disk, recovered.commitPosition, state, fixture.random.fork());
+    this.rules = fixture.javaMemberIds.includes(this.memberId)
       ? new JavaRules(settings, recovered)
       : createConsensusRules(settings, { ...recovered, isRejoining: disk.isRejoining });
   }
@@ -157,27 +157,27 @@ export class MemberProcess {
 
   #carryOut(effect: Effect): void {
     const { disk, memberId } = this;
-    const stage = this.#stage;
+    const fixture = this.#stage;
     switch (effect.type) {
       case 'send':
-        stage.network.send(Math.max(stage.nowMs, this.#blockedUntilMs), memberId, effect.memberId, effect.message);
+        fixture.network.send(Math.max(fixture.nowMs, this.#blockedUntilMs), memberId, effect.memberId, effect.message);
         break;
       case 'storeCandidateTerm':
-        disk.storeCandidateTerm(effect.candidateTermId, stage.syncsVotes);
+        disk.storeCandidateTerm(effect.candidateTermId, fixture.syncsVotes);
         this.#blockForSync();
-        stage.burnFuse(this, 'disk write');
+        fixture.burnFuse(this, 'disk write');
         break;
       case 'storeTerm':
         disk.storeTerm(effect);
         this.#blockForSync();
-        stage.burnFuse(this, 'disk write');
+        fixture.burnFuse(this, 'disk write');
         break;
       case 'closeLog':
         this.#closeLog(effect.truncatePosition, effect.truncateTermId);
         break;
       case 'openLogPublication':
         this.#after(() => {
-          this.publication = stage.openPublication(memberId, effect.position);
+          this.publication = fixture.openPublication(memberId, effect.position);
           return { type: 'logPublicationOpened', logSessionId: this.publication.sessionId };
         });
         break;
@@ -221,27 +221,27 @@ export class MemberProcess {
         if (effect.role === 'LEADER') {
           this.control = undefined;
         }
-        stage.note(memberId, `${effect.role === 'LEADER' ? 'leads' : 'follows in'} term ${effect.leadershipTermId}`);
+        fixture.note(memberId, `${effect.role === 'LEADER' ? 'leads' : 'follows in'} term ${effect.leadershipTermId}`);
         break;
       case 'electionStateChanged':
-        stage.count(effect.to);
-        stage.note(memberId, `${effect.from} -> ${effect.to} ${effect.reason}`);
+        fixture.count(effect.to);
+        fixture.note(memberId, `${effect.from} -> ${effect.to} ${effect.reason}`);
         if (this.rules.role === 'LEADER') {
-          stage.checks.onLeader(this.rules.leadershipTermId, memberId);
+          fixture.checks.onLeader(this.rules.leadershipTermId, memberId);
         }
-        stage.burnFuse(this, 'state change');
+        fixture.burnFuse(this, 'state change');
         break;
       case 'moduleStateChanged':
-        stage.note(memberId, `${effect.from} -> ${effect.to} ${effect.reason}`);
+        fixture.note(memberId, `${effect.from} -> ${effect.to} ${effect.reason}`);
         break;
       case 'leadershipTransferFailed':
-        stage.note(memberId, `does not transfer leadership: ${effect.reason}`);
+        fixture.note(memberId, `does not transfer leadership: ${effect.reason}`);
         break;
       case 'quorumLagging':
-        stage.note(memberId, `has a quorum only up to ${effect.quorumPosition}`);
+        fixture.note(memberId, `has a quorum only up to ${effect.quorumPosition}`);
         break;
       case 'truncationRefused':
-        stage.checks.onRejection(memberId, String(effect.reason));
+        fixture.checks.onRejection(memberId, String(effect.reason));
         break;
       case 'electionStarted':
         break;
@@ -267,7 +267,7 @@ export class MemberProcess {
         this.service.terminationPosition = effect.logPosition;
         break;
       case 'terminate':
-        stage.onTerminated(this);
+        fixture.onTerminated(this);
         break;
     }
   }

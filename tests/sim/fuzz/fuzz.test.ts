@@ -24,16 +24,16 @@ describe('the expected counters', () => {
   const view = new DataView(new ArrayBuffer(2048));
   it('distinguish frames that are too short, of another version, or of an unknown type', () => {
     const known = { sessionId: 1, streamId: 2, termLength: 65536 };
-    const verdicts = (set: () => void, length: number) => {
+    const outcomes = (set: () => void, length: number) => {
       new Uint8Array(view.buffer).fill(0);
       view.setUint16(6, 3, true);
       set();
       return [receiverOutcome(view, 0, length), senderOutcome(view, 0, length, known)];
     };
-    expect(verdicts(() => undefined, 36)).toEqual(['valid', 'STATUS_MESSAGES_RECEIVED']);
-    expect(verdicts(() => undefined, 35)).toEqual(['invalid', 'INVALID_PACKETS']);
-    expect(verdicts(() => view.setUint8(4, 1), 36)).toEqual(['invalid', 'INVALID_PACKETS']);
-    expect(verdicts(() => view.setUint16(6, 8, true), 64)).toEqual(['invalid', 'INVALID_PACKETS']);
-    expect(verdicts(() => view.setInt32(24, -1, true), 36)).toEqual(['valid', 'INVALID_PACKETS']);
+    expect(outcomes(() => undefined, 36)).toEqual(['valid', 'STATUS_MESSAGES_RECEIVED']);
+    expect(outcomes(() => undefined, 35)).toEqual(['invalid', 'INVALID_PACKETS']);
+    expect(outcomes(() => view.setUint8(4, 1), 36)).toEqual(['invalid', 'INVALID_PACKETS']);
+    expect(outcomes(() => view.setUint16(6, 8, true), 64)).toEqual(['invalid', 'INVALID_PACKETS']);
+    expect(outcomes(() => view.setInt32(24, -1, true), 36)).toEqual(['valid', 'INVALID_PACKETS']);
   });
 });

@@ -97,8 +97,8 @@ export function fuzzGossip(seed: number, count: number): void {
     const name = `n${random.nextInt(range)}`;
     const address = model.addressOf(name);
     expectThat(
-      address === undefined || node.known(name) === address,
-      () => `name=${name} found=${node.known(name)} expected=${address} after ${done} datagrams`,
+      address === undefined || node.cachedAddress(name) === address,
+      () => `name=${name} found=${node.cachedAddress(name)} expected=${address} after ${done} datagrams`,
     );
   };
   for (let done = 0; done < count; done += BATCH_COUNT) {

@@ -31,7 +31,7 @@ export interface GossipLimits {
 export class GossipModel {
   readonly #limits: GossipLimits;
   /** Limits of the lengths of address and name. */
-  readonly #names = new Map<string, { readonly address: readonly number[]; readonly heardNs: number }>();
+  readonly #names = new Map<string, { readonly address: readonly number[]; readonly lastContactNs: number }>();
   /** Address and port → time of the last message. */
   readonly #neighbors = new Map<string, number>();
   invalidCount = 0;
@@ -76,13 +76,13 @@ export class GossipModel {
 
   expire(nowNs: number): void {
     const { timeoutNs } = this.#limits;
-    for (const [key, { heardNs }] of this.#names) {
-      if (nowNs - heardNs > timeoutNs) {
+    for (const [key, { lastContactNs }] of this.#names) {
+      if (nowNs - lastContactNs > timeoutNs) {
         this.#names.delete(key);
       }
     }
-    for (const [key, heardNs] of this.#neighbors) {
-      if (nowNs - heardNs >= timeoutNs) {
+    for (const [key, lastContactNs] of this.#neighbors) {
+      if (nowNs - lastContactNs >= timeoutNs) {
         this.#neighbors.delete(key);
       }
     }
@@ -90,8 +90,8 @@ export class GossipModel {
 
   #onEntry(entry: Entry, source: readonly number[], nowNs: number): void {
     const { ownName, ownPort, timeoutNs } = this.#limits;
-    const heardNs = nowNs - entry.ageInMs * NS_PER_MS;
-    if ((entry.name === ownName && entry.port === ownPort) || nowNs - heardNs >= timeoutNs) {
+    const lastContactNs = nowNs - entry.ageInMs * NS_PER_MS;
+    if ((entry.name === ownName && entry.port === ownPort) || nowNs - lastContactNs >= timeoutNs) {
       return;
     }
     const isAnywhere = entry.address.every((byte) => byte === 0);
@@ -102,49 +102,55 @@ export class GossipModel {
       this.invalidCount++;
       return;
     }
-    const isNamed = this.#learnName(entry.name, address, heardNs);
-    const isMet = address.length !== 4 || this.#meet(`${address.join('.')}:${entry.port}`, entry.isSelf, heardNs);
+    const isNamed = this.#learnName(entry.name, address, lastContactNs);
+    const isMet = address.length !== 4 || this.#meet(`${address.join('.')}:${entry.port}`, entry.isSelf, lastContactNs);
     this.invalidCount += isNamed && isMet ? 0 : 1;
   }
 
   /** @returns whether there was space. */
-  #learnName(name: string, address: readonly number[], heardNs: number): boolean {
+  #learnName(name: string, address: readonly number[], lastContactNs: number): boolean {
     const key = `${address.length}:${name}`;
     const known = this.#names.get(key);
     if (known === undefined && this.#names.size >= this.#limits.maxNames) {
       return false;
     }
-    if (known === undefined || heardNs >= known.heardNs) {
-      this.#names.set(key, { address, heardNs });
+    if (known === undefined || lastContactNs >= known.lastContactNs) {
+      this.#names.set(key, { address, lastContactNs });
     }
     return true;
   }
 
   /** @returns whether there was space. */
-  #meet(key: string, isSelf: boolean, heardNs: number): boolean {
+  #meet(key: string, isSelf: boolean, lastContactNs: number): boolean {
     const isKnown = this.#neighbors.has(key);
     if (!isKnown && this.#neighbors.size >= this.#limits.maxNeighbors) {
       return false;
     }
     if (isSelf || !isKnown) {
-      this.#neighbors.set(key, heardNs);
+      this.#neighbors.set(key, lastContactNs);
     }
     return true;
   }
 }
 
 /** @returns undefined if any part of it is invalid. */
-function readEntry(view: DataView, start: number, room: number): Entry | undefined {
+function readEntry(view: DataView, start: number, capacity: number): Entry | undefined {
   const type = view.getInt8(start);
   const addressLength = type === 1 ? 4 : 16;
   const nameStart = 8 + addressLength + 2;
-  if ((type !== 1 && type !== 2) || room < nameStart) {
+  if ((type !== 1 && type !== 2) || capacity < nameStart) {
     return undefined;
   }
   const nameLength = view.getInt16(start + nameStart - 2, true);
   const port = view.getUint16(start + 2, true);
   const ageInMs = view.getInt32(start + 4, true);
-  if (nameLength < 1 || nameLength > NAME_MAX_LENGTH || nameStart + nameLength > room || port === 0 || ageInMs < 0) {
+  if (
+    nameLength < 1 ||
+    nameLength > NAME_MAX_LENGTH ||
+    nameStart + nameLength > capacity ||
+    port === 0 ||
+    ageInMs < 0
+  ) {
     return undefined;
   }
   const bytes = (from: number, count: number) => Array.from({ length: count }, (_, i) => view.getUint8(from + i));

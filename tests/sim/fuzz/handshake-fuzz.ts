@@ -14,19 +14,19 @@ const STEP_MS = 10;
 const RESTART_STEPS = 8;
 
 export function fuzzHandshake(seed: number, count: number): void {
-  const scene = new SecureFixture(seed);
-  const { random } = scene.world;
-  const [keyA, keyB] = [scene.key('a'), scene.key('b')];
-  const b = scene.open('b', [keyB, keyA]);
-  let a = scene.open('a', [keyA, keyB]);
+  const fixture = new SecureFixture(seed);
+  const { random } = fixture.world;
+  const [keyA, keyB] = [fixture.key('a'), fixture.key('b')];
+  const b = fixture.open('b', [keyB, keyA]);
+  let a = fixture.open('a', [keyA, keyB]);
   const real: SeenDatagram[] = [];
   const attack = (datagram: SeenDatagram): void => {
     const receiver = datagram.target.address === b.address.address ? b : a;
     const content = mutated(datagram.content, random);
-    scene.tap.inject({ ...datagram, content: random.chance(0.5) ? receiver.withMac(content) : content });
+    fixture.tap.inject({ ...datagram, content: random.chance(0.5) ? receiver.withMac(content) : content });
   };
   // The forgeries arrive before the real datagram, while its receiver waits for it.
-  scene.tap.onDatagram = (datagram) => {
+  fixture.tap.onDatagram = (datagram) => {
     if (real.push(datagram) > 50) {
       real.shift();
     }
@@ -38,26 +38,26 @@ export function fuzzHandshake(seed: number, count: number): void {
   for (let step = 0; step * PER_STEP < count; step++) {
     if (step % RESTART_STEPS === RESTART_STEPS - 1) {
       expectNothing(a);
-      scene.kill(a);
-      a = scene.open('a', [keyA, keyB]);
-      scene.tap.inject({ content: a.initiationWith(b, random), source: a.address, target: b.address });
+      fixture.kill(a);
+      a = fixture.open('a', [keyA, keyB]);
+      fixture.tap.inject({ content: a.initiationWith(b, random), source: a.address, target: b.address });
     }
     send();
     for (let i = 0; i < PER_STEP; i++) {
       attack(random.pick(real));
     }
-    scene.elapse(STEP_MS, undefined, STEP_MS / 2);
+    fixture.elapse(STEP_MS, undefined, STEP_MS / 2);
   }
-  scene.tap.onDatagram = () => 'pass';
-  scene.elapse(4000, send, 100);
+  fixture.tap.onDatagram = () => 'pass';
+  fixture.elapse(4000, send, 100);
   expectNothing(a);
   expectThat(b.received.at(-1) === `message ${sentCount - 1}`, () => `no session at the end: errors=${b.errors}`);
   const isGenuine = b.received.every((text) => /^message \d+$/.test(text));
   expectThat(isGenuine && new Set(b.received).size === b.received.length, () => 'a forged datagram was delivered');
   // A response that was never confirmed has a session too, until it times out.
-  scene.elapse(HANDSHAKE_TIMEOUT_MS, send, 100);
+  fixture.elapse(HANDSHAKE_TIMEOUT_MS, send, 100);
   expectThat(b.sessionCount <= SESSIONS_PER_LINK, () => `sessions remain: count=${b.sessionCount}`);
-  expectThat(b.counts.forged > 0 && scene.world.nonces.reusedCount === 0, () => JSON.stringify(b.counts));
+  expectThat(b.counts.forged > 0 && fixture.world.nonces.reusedCount === 0, () => JSON.stringify(b.counts));
 }
 
 function expectNothing({ received }: SecureEndpoint): void {

@@ -32,9 +32,9 @@ export function fuzzReceiver(seed: number, count: number): void {
     let [certain, possible] = [0, 0];
     for (let i = 0; i < BATCH_COUNT; i++) {
       pushMutated(socket, corpus, random);
-      const verdict = receiverOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number);
-      certain += verdict === 'invalid' ? 1 : 0;
-      possible += verdict === 'valid' ? 0 : 1;
+      const outcome = receiverOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number);
+      certain += outcome === 'invalid' ? 1 : 0;
+      possible += outcome === 'valid' ? 0 : 1;
     }
     if (harness.images.length >= IMAGE_LIMIT) {
       harness.imageOptions = undefined; // like a conductor without memory: it never responds

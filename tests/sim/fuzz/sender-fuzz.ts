@@ -66,9 +66,9 @@ export function fuzzSender(seed: number, count: number): void {
   for (let done = 0; done < count; done += BATCH_COUNT) {
     for (let i = 0; i < BATCH_COUNT; i++) {
       pushMutated(socket, corpus, random);
-      const verdict = senderOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number, known);
-      if (verdict !== undefined) {
-        expected.set(verdict, (expected.get(verdict) ?? 0) + 1);
+      const outcome = senderOutcome(view, i * MAX_LENGTH, socket.lengths[i] as number, known);
+      if (outcome !== undefined) {
+        expected.set(outcome, (expected.get(outcome) ?? 0) + 1);
       }
     }
     harness.isConductorAwake = random.chance(0.3);

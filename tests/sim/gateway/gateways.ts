@@ -25,7 +25,7 @@ const LEAVE_GATEWAY_MS = 5000;
 const NOTICE_DEAD_CLIENT_MS = 14_000;
 const MAX_PROVIDER_OUTAGE_MS = 20_000;
 /** The token of a client whose caller has no name. */
-const ANYBODY = '-';
+const ANONYMOUS = '-';
 
 type SocketListener = Parameters<OpenFrameSocket>[0];
 
@@ -40,7 +40,7 @@ function hostOf({ clock, host, scheduler }: SimulatedPlatform, report: (error: E
       const timer = scheduler.after(delayMs, run, false);
       return () => scheduler.cancel(timer);
     },
-    turns: { yieldIfDue: () => undefined, settleFairly: (result) => result },
+    yielder: { yieldIfDue: () => undefined, settleFairly: (result) => result },
     report,
   };
 }
@@ -167,7 +167,7 @@ class SimulatedSocket {
       const message = 'the provider has issued no new token yet';
       toClient.write(encodeControlFrame({ type: 'rejected', code: 'UNAUTHENTICATED', message, reason: 'expired' }));
     } else if (control?.type === 'open') {
-      const caller = control.token === ANYBODY ? '' : (control.token ?? '');
+      const caller = control.token === ANONYMOUS ? '' : (control.token ?? '');
       toClient.write(encodeControlFrame({ type: 'accepted', caller, expiresInMs: null }));
       this.#connection ??= relay.accept(caller, {
         get bufferedLength() {
@@ -256,7 +256,7 @@ export class Gateways {
     const transport = await openGatewayTransport({
       open: (listener) => this.open(listener, platform),
       host: hostOf(platform, ({ message }) => this.#cluster.note(`a thin client: ${message}`)),
-      token: () => caller ?? ANYBODY,
+      token: () => caller ?? ANONYMOUS,
       timeoutMs,
     });
     const client = await createClient<S>(rules, transport, { timeoutMs });

@@ -18,7 +18,7 @@ import { Gateways } from './gateways.ts';
 
 const service = defineService({ version: 1 }).command('one', v.void(), () => 1);
 /** Each hop between two agents takes a millisecond. One interval of SETUP frames or heartbeats would add 100. */
-const LONGEST_CALL_MS = 150;
+const MAX_CALL_MS = 150;
 const PAUSE_MS = 10;
 
 function prepare(cluster: SimulatedCluster): void {
@@ -64,7 +64,7 @@ it.each(keyModes)('no call waits for a timer while the members restart in turn: 
       }
       isOver = true;
       await Promise.all(probes);
-      expect(longestMs).toBeLessThan(LONGEST_CALL_MS);
+      expect(longestMs).toBeLessThan(MAX_CALL_MS);
     },
   );
 });

@@ -36,13 +36,13 @@ const shop = defineService({ version: 1, topics: true, state: { rows: table<numb
 
 type S = typeof shop extends Definition<infer Shape> ? Shape : never;
 
-interface Stage extends ServiceSimulation<S> {
+interface Fixture extends ServiceSimulation<S> {
   readonly gateways: Gateways;
   readonly operator: ServiceClient<S>;
 }
 
 /** The machine `clients` has the key of a member, and runs the gateway. */
-function run(script: (stage: Stage) => Promise<void>, nodes = 1, more = {}, service = shop) {
+function run(script: (fixture: Fixture) => Promise<void>, nodes = 1, more = {}, service = shop) {
   const properties = { ...STAGE.properties, ...more };
   const prepare: typeof STAGE.prepare = (cluster) => listKeys(cluster, { clients: 'member', eve: 'client' });
   return simulateService({ ...STAGE, service, nodes, prepare, properties, stepMs: 8 }, async (simulation) =>
@@ -50,7 +50,7 @@ function run(script: (stage: Stage) => Promise<void>, nodes = 1, more = {}, serv
   );
 }
 
-const relayedSessions = ({ cluster }: Stage) => cluster.leader?.counter('RELAYED_SESSIONS')?.get();
+const relayedSessions = ({ cluster }: Fixture) => cluster.leader?.counter('RELAYED_SESSIONS')?.get();
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -109,8 +109,8 @@ it('stops reading from a client that reads no responses, and serves the others',
   }));
 
 it('runs each command once and in order through a failover, a snapshot and a reset, and leaves no session', () =>
-  run(async (stage) => {
-    const { cluster, gateways } = stage;
+  run(async (fixture) => {
+    const { cluster, gateways } = fixture;
     const [client, leaver] = [await gateways.connect(shop, 'ann'), await gateways.connect(shop, 'bob')];
     const counts: Promise<number>[] = [];
     const call = async (durationMs: number): Promise<void> => {
@@ -132,9 +132,9 @@ it('runs each command once and in order through a failover, a snapshot and a res
     gateways.sockets[0]?.reset();
     await call(100);
     expect(await Promise.all(counts)).toEqual(range(counts.length));
-    await cluster.until(() => relayedSessions(stage) === 1, 15_000);
+    await cluster.until(() => relayedSessions(fixture) === 1, 15_000);
     gateways.all[0]?.kill();
-    await cluster.until(() => relayedSessions(stage) === 0, 30_000);
+    await cluster.until(() => relayedSessions(fixture) === 0, 30_000);
   }, 3));
 
 it('reads once for all callers that may follow a topic, and gives a revoked one nothing more', () =>
@@ -169,7 +169,7 @@ it('reads once for all callers that may follow a topic, and gives a revoked one 
 it('copies a long message at most twice where code decides who reads, and still asks that code for each caller', () => {
   const banned = new Set<string>();
   const service = shop.allow('*', ({ caller }) => !banned.has(caller));
-  const script = async ({ cluster, gateways, operator }: Stage): Promise<void> => {
+  const script = async ({ cluster, gateways, operator }: Fixture): Promise<void> => {
     const news = await operator.topic('news');
     await operator.admin.grant('*', ['read'], 'news');
     const loops = await Promise.all(
@@ -244,7 +244,7 @@ it('reads a backlog with several queries in flight, then joins the shared read, 
   }));
 
 /** A client that may read all topics, and chooses when each of its loops asks. */
-async function openRawFollower({ cluster, gateways, operator }: Stage) {
+async function openRawFollower({ cluster, gateways, operator }: Fixture) {
   await operator.admin.grant('eve', ['read'], '*');
   const lengths: number[] = [];
   const onFrame = (frame: Uint8Array) => frame[0] === RESPONSE_FRAME && lengths.push(frame.length);
@@ -260,9 +260,9 @@ async function openRawFollower({ cluster, gateways, operator }: Stage) {
 }
 
 it('keeps the session of the gateway when one caller makes many shared reads catch up concurrently', () => {
-  const script = async (stage: Stage): Promise<void> => {
-    const { cluster, operator } = stage;
-    const { lengths, ask } = await openRawFollower(stage);
+  const script = async (fixture: Fixture): Promise<void> => {
+    const { cluster, operator } = fixture;
+    const { lengths, ask } = await openRawFollower(fixture);
     const topics = await Promise.all(range(60).map((index) => operator.topic(`t${index}`)));
     const askAll = () => topics.map((_, index) => ask(`t${index}`, index));
     const onLeader = jest.spyOn(Sessions.prototype, 'onLeader');
@@ -281,9 +281,9 @@ it('keeps the session of the gateway when one caller makes many shared reads cat
 });
 
 it('copies a shared message for the loops of a connection only as fast as that reads', () =>
-  run(async (stage) => {
-    const { cluster, operator } = stage;
-    const { socket, lengths, ask } = await openRawFollower(stage);
+  run(async (fixture) => {
+    const { cluster, operator } = fixture;
+    const { socket, lengths, ask } = await openRawFollower(fixture);
     const news = await operator.topic('news');
     const askAll = () => range(200).map((reader) => ask('news', reader));
     askAll();
@@ -299,9 +299,9 @@ it('copies a shared message for the loops of a connection only as fast as that r
   }));
 
 it('starts more shared reads than fit into its window, and stops them all when their caller disconnects', () =>
-  run(async (stage) => {
-    const { cluster, operator } = stage;
-    const { socket, lengths, ask } = await openRawFollower(stage);
+  run(async (fixture) => {
+    const { cluster, operator } = fixture;
+    const { socket, lengths, ask } = await openRawFollower(fixture);
     const topics = await Promise.all(range(150).map((index) => operator.topic(`t${index}`)));
     topics.forEach((_, index) => void ask(`t${index}`, index));
     await cluster.advance(2000);

@@ -50,9 +50,9 @@ async function growthOf(fill: () => unknown): Promise<{ heap: number; all: numbe
   return { heap, all: heap + Math.max(0, after.arrayBuffers - before.arrayBuffers) };
 }
 
-function connect(stage: ArchiveFixture): Promise<Aeron> {
-  const options = { platform: stage.platform(), aeronDirectoryName: AERON_DIRECTORY, errorHandler: () => undefined };
-  return stage.settle(Aeron.connect(options));
+function connect(fixture: ArchiveFixture): Promise<Aeron> {
+  const options = { platform: fixture.platform(), aeronDirectoryName: AERON_DIRECTORY, errorHandler: () => undefined };
+  return fixture.settle(Aeron.connect(options));
 }
 
 it.each([
@@ -111,27 +111,27 @@ it('peers that never finish their messages lose their images, and a peer well un
 });
 
 it('a responder stops reading a peer that takes no responses on many streams, and responds to another one', async () => {
-  const stage = await ArchiveFixture.open();
-  const [server, hostile, honest] = [await connect(stage), await connect(stage), await connect(stage)];
+  const fixture = await ArchiveFixture.open();
+  const [server, hostile, honest] = [await connect(fixture), await connect(fixture), await connect(fixture)];
   const channels = { requestChannel: 'aeron:ipc?term-length=64k', requestStreamId: 1, responseStreamId: 2 };
   let count = 0;
-  await stage.settle(server.addResponder(channels, () => `${count++}`, { sendTimeoutMs: 60_000 }));
-  const publications = await stage.settle(
+  await fixture.settle(server.addResponder(channels, () => `${count++}`, { sendTimeoutMs: 60_000 }));
+  const publications = await fixture.settle(
     Promise.all(Array.from({ length: 20 }, () => hostile.addExclusivePublication(channels.requestChannel, 1))),
   );
-  await stage.until(() => publications.every(({ isConnected }) => isConnected));
+  await fixture.until(() => publications.every(({ isConnected }) => isConnected));
   const { heap } = await growthOf(async () => {
     for (const publication of publications) {
       for (let i = 0; i < 300; i++) {
         publication.offer('?');
       }
     }
-    await stage.until(() => count > 1000);
-    await stage.throughout(300, () => expect(count).toBeLessThan(2000));
+    await fixture.until(() => count > 1000);
+    await fixture.throughout(300, () => expect(count).toBeLessThan(2000));
   });
   expect(heap).toBeLessThan(count * estimateResponseBytes({ length: 1 }, ''));
-  const requester = await stage.settle(honest.addRequester(channels));
-  await stage.settle(requester.request('?'));
+  const requester = await fixture.settle(honest.addRequester(channels));
+  await fixture.settle(requester.request('?'));
 });
 
 describe('a service', () => {
@@ -183,9 +183,9 @@ describe('a service', () => {
 
 describe('an archive', () => {
   it('keeps no long strings of its clients', async () => {
-    const stage = await ArchiveFixture.open();
-    const aeron = await connect(stage);
-    const requests = await stage.settle(aeron.addExclusivePublication('aeron:ipc', 10));
+    const fixture = await ArchiveFixture.open();
+    const aeron = await connect(fixture);
+    const requests = await fixture.settle(aeron.addExclusivePublication('aeron:ipc', 10));
     const buffer = AtomicBuffer.allocate(4096);
     const { encodedLength } = new AuthConnectRequestFlyweight().wrapAndApplyHeader(buffer, 0).set({
       correlationId: 1,
@@ -195,15 +195,15 @@ describe('an archive', () => {
       encodedCredentials: new Uint8Array(0),
       clientInfo: 'x'.repeat(MAX_CLIENT_INFO_LENGTH + 1),
     });
-    await stage.settle(requests.offerAsync(buffer.bytes.subarray(0, encodedLength)));
-    await stage.until(() =>
-      stage.errors.some(({ message }) => message.includes('the clientInfo of a connect request')),
+    await fixture.settle(requests.offerAsync(buffer.bytes.subarray(0, encodedLength)));
+    await fixture.until(() =>
+      fixture.errors.some(({ message }) => message.includes('the clientInfo of a connect request')),
     );
 
-    const options = { aeron, platform: stage.platform(), controlTermBufferLength: '1m' };
-    const client = await stage.settle(ArchiveClient.connect(options));
+    const options = { aeron, platform: fixture.platform(), controlTermBufferLength: '1m' };
+    const client = await fixture.settle(ArchiveClient.connect(options));
     const fields = { fromRecordingId: 0, recordCount: 1, streamId: 1, channel: 'x'.repeat(40_000) };
-    await expect(stage.settle(client.request('ListRecordingsForUriRequest', fields))).rejects.toThrow('too large');
+    await expect(fixture.settle(client.request('ListRecordingsForUriRequest', fields))).rejects.toThrow('too large');
   });
 
   it('counts the responses to waits that a client does not read', async () => {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The scenario `rights`: a hostile key sends the built-in calls to real nodes, beside an honest owner of topics. */
+/**
+ * The scenario `permissions`: a hostile key sends the built-in calls to real nodes, beside an honest owner of topics.
+ */
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure } from '@aeron/cluster/testing';
@@ -24,7 +26,7 @@ import {
 
 const CREATOR = ['create', 'publish', 'read', 'consume'] as const;
 const CONSUMER = ['read', 'consume'] as const;
-const RIGHTS: readonly PermissionsPlan['rights'][] = [
+const PERMISSIONS: readonly PermissionsPlan['rights'][] = [
   [],
   [],
   ['read'],
@@ -58,9 +60,9 @@ const SLIP_RATE = 0.3;
 const memory = new MemoryPool();
 
 /** @param slipRate how often it goes beyond its permissions, or mutates its calls. */
-function chooseAttack(random: SeededRandom, rights: PermissionsPlan['rights'], slipRate: number): Attack {
-  const usable = rights.includes('create') ? ['open-#', 'open-#', 'open-own'] : ['open'];
-  const may = (right: TopicPermission): boolean => rights.includes(right) || random.chance(slipRate);
+function chooseAttack(random: SeededRandom, permissions: PermissionsPlan['rights'], slipRate: number): Attack {
+  const usable = permissions.includes('create') ? ['open-#', 'open-#', 'open-own'] : ['open'];
+  const may = (right: TopicPermission): boolean => permissions.includes(right) || random.chance(slipRate);
   const opening: BuiltInName[] = [
     ...(may('create') ? (['aeron.create'] as const) : []),
     ...(may('publish') ? (['aeron.publish'] as const) : []),
@@ -70,7 +72,7 @@ function chooseAttack(random: SeededRandom, rights: PermissionsPlan['rights'], s
   return {
     steps: [...opening, ...random.shuffle(others).slice(0, random.nextInt(3) + (opening.length === 0 ? 1 : 0))],
     roundCount: random.pick([120, 320, 640]),
-    topic: random.pick(rights.length === 0 || random.chance(slipRate) ? TOPICS : usable),
+    topic: random.pick(permissions.length === 0 || random.chance(slipRate) ? TOPICS : usable),
     consumer: random.chance(slipRate) ? 'billing' : 'c#',
     mutations: MUTATIONS.filter((mutation) => random.chance(mutation === 'lists' ? 0.6 : slipRate)),
   };
@@ -78,20 +80,20 @@ function chooseAttack(random: SeededRandom, rights: PermissionsPlan['rights'], s
 
 export function choosePermissionsPlan(seed: number): PermissionsPlan {
   const random = new SeededRandom(-seed);
-  const rights = random.pick(RIGHTS);
+  const permissions = random.pick(PERMISSIONS);
   // The leader slows a key down after an invalid request. So the first attack is careful, or no seed would fill a
   // resource.
-  const careful = chooseAttack(random, rights, rights.length === 0 ? SLIP_RATE : 0);
+  const careful = chooseAttack(random, permissions, permissions.length === 0 ? SLIP_RATE : 0);
   // Each seed also tries each row of the table.
-  const base = chooseAttack(random, rights, SLIP_RATE);
+  const base = chooseAttack(random, permissions, SLIP_RATE);
   const sweep = { ...base, steps: [...base.steps, ...random.shuffle([...CALL_NAMES])], roundCount: 2 };
   return {
     nodes: random.pick([1, 1, 1, 3]),
     role: random.chance(0.1) ? 'replica' : 'client',
-    rights,
+    rights: permissions,
     disk: random.pick(['large', 'large', 'small', 'filling', 'full']),
     hasRestart: random.chance(0.3),
-    attacks: [{ ...careful, isGreedy: random.chance(0.5) }, sweep, chooseAttack(random, rights, SLIP_RATE)],
+    attacks: [{ ...careful, isGreedy: random.chance(0.5) }, sweep, chooseAttack(random, permissions, SLIP_RATE)],
   };
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The course of the scenario `rights`, and its invariants. They use only responses, counters and the free disk space.
+ * The course of the scenario `permissions`, and its invariants. They use only responses, counters and the free disk
+ * space.
  */
 
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
@@ -118,13 +119,13 @@ export async function runScript(
   };
   const operator = await connect(await startMachine(cluster, OPERATOR, STEP_MS));
   const owner = await connect();
-  const rights = plan.rights.filter((right) => plan.role === 'client' || right === 'read');
+  const permissions = plan.rights.filter((right) => plan.role === 'client' || right === 'read');
   await operator.admin.grant(OWNER, ['create'], '*');
   if (plan.rights.length > 0) {
     await operator.admin.grant(HOSTILE_HOST, plan.rights, 'open*');
   }
   const diary = await furnish(cluster, owner);
-  const before = await protectedState(operator, rights);
+  const before = await protectedState(operator, permissions);
   const session = await cluster.connect({
     ...(await startMachine(cluster, HOSTILE_HOST, STEP_MS)),
     ingressChannel: 'aeron:udp?term-length=256k|mtu=8k',
@@ -157,12 +158,12 @@ export async function runScript(
   if (plan.disk === 'small') {
     await judge('messages', () => expectFewMessages(operator));
   }
-  if (rights.every((right) => right === 'read')) {
+  if (permissions.every((right) => right === 'read')) {
     await judge('invalid requests', () =>
       expectFewInvalidRequests(commitPositionOf(cluster) - startPosition, cluster.nowMs - startMs),
     );
   }
-  await judge('served', () => expectRejections(hostile, rights));
+  await judge('served', () => expectRejections(hostile, permissions));
   await cluster.advance(1500); // The short deadlines end, which makes dead letters.
   isOver = true;
   await watched;
@@ -179,7 +180,7 @@ export async function runScript(
       .then(Boolean, () => false),
   );
   await judge('changed', async () => {
-    const after = await protectedState(operator, rights);
+    const after = await protectedState(operator, permissions);
     expectThat(after === before, () => `the key has changed what it may not: before=${before} after=${after}`);
   });
   await judge('dead letters', () => expectFewDeadLetters(operator));
@@ -206,17 +207,17 @@ async function furnish(cluster: SimulatedCluster, owner: Client): Promise<Topic>
 }
 
 /** All that the permissions of the hostile key don't let it change, as a member sees it. */
-async function protectedState(operator: Client, rights: readonly TopicPermission[]): Promise<string> {
+async function protectedState(operator: Client, permissions: readonly TopicPermission[]): Promise<string> {
   const state: unknown[] = [(await operator.status()).memoryLimits, await operator.admin.grants()];
-  const mayAdd = rights.includes('create') || rights.includes('consume');
+  const mayAdd = permissions.includes('create') || permissions.includes('consume');
   for (const { name, firstOffset, nextOffset, bytes, ...settings } of await operator.topics()) {
     if (name === 'open') {
-      state.push(settings, rights.includes('publish') || nextOffset);
+      state.push(settings, permissions.includes('publish') || nextOffset);
     } else if (!['diary', 'probe'].includes(name) && !(mayAdd && name.startsWith('open'))) {
       state.push(name, firstOffset, nextOffset, bytes, settings);
     }
   }
-  for (const name of rights.includes('consume') ? ['private'] : ['private', 'open']) {
+  for (const name of permissions.includes('consume') ? ['private'] : ['private', 'open']) {
     const consumers = await (await operator.topic(name)).consumers();
     state.push(consumers.map((consumer) => ({ ...consumer, lagMs: 0, overdueMs: 0 })));
   }
@@ -232,9 +233,9 @@ function expectFewInvalidRequests(length: number, durationMs: number): void {
 }
 
 /** Every key may read the events. All else needs the grant. */
-function expectRejections({ successes }: HostileCaller, rights: readonly TopicPermission[]): void {
+function expectRejections({ successes }: HostileCaller, permissions: readonly TopicPermission[]): void {
   for (const { name, topic } of successes) {
-    const granted = topic.startsWith('open') ? rights : [];
+    const granted = topic.startsWith('open') ? permissions : [];
     const isAllowed = READING_CALLS.includes(name)
       ? topic === EVENTS_TOPIC || granted.includes('read') || (name === 'aeron.topic' && granted.length > 0)
       : FREE_CALLS.includes(name) || granted.some((right) => right !== 'read');

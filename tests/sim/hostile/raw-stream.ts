@@ -67,14 +67,14 @@ export class RawStream {
   fragment(payload: Uint8Array, flags: number): void {
     const length = HEADER_LENGTH + payload.length;
     const aligned = Math.ceil(length / HEADER_LENGTH) * HEADER_LENGTH;
-    this.#makeRoom(aligned);
+    this.#freeSpace(aligned);
     const bytes = this.#header(aligned, FrameType.DATA, flags, length);
     bytes.set(payload, HEADER_LENGTH);
     this.#enqueue(bytes, aligned);
   }
 
   message(bytes: Uint8Array): void {
-    this.#makeRoom(Math.ceil(bytes.length / PAYLOAD_LENGTH) * MTU_LENGTH);
+    this.#freeSpace(Math.ceil(bytes.length / PAYLOAD_LENGTH) * MTU_LENGTH);
     for (let at = 0; at < bytes.length; at += PAYLOAD_LENGTH) {
       const flags = (at === 0 ? FLAGS.BEGIN : 0) | (at + PAYLOAD_LENGTH >= bytes.length ? FLAGS.END : 0);
       this.fragment(bytes.subarray(at, at + PAYLOAD_LENGTH), flags);
@@ -92,7 +92,7 @@ export class RawStream {
     }
   }
 
-  #makeRoom(length: number): void {
+  #freeSpace(length: number): void {
     const { termLength } = this.spec;
     if ((this.#position % termLength) + length > termLength) {
       this.pad(termLength);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The scenario `rights` must notice a missing defence. Each test takes one away, and searches the ordinary seeds. */
+/**
+ * The scenario `permissions` must notice a missing defence. Each test takes one away, and searches the ordinary seeds.
+ */
 import { StorageReserve } from '@aeron/cluster/module/operating/storage-reserve';
 import { CallerQuotas } from '@aeron/typed/machine/caller-quotas';
 import { Validation } from '@aeron/typed/service/validation';
@@ -31,9 +33,9 @@ async function expectFinding(invariant: string, suits: (plan: PermissionsPlan) =
   expect(failures).toContain(`[${invariant}]`);
 }
 
-const hasNoRights = ({ rights }: PermissionsPlan): boolean => rights.length === 0;
-const takes = ({ rights, attacks }: PermissionsPlan): boolean =>
-  rights.includes('consume') && attacks[0]?.isGreedy === true && attacks[0].steps.includes('aeron.take');
+const hasNoPermissions = ({ rights: permissions }: PermissionsPlan): boolean => permissions.length === 0;
+const takes = ({ rights: permissions, attacks }: PermissionsPlan): boolean =>
+  permissions.includes('consume') && attacks[0]?.isGreedy === true && attacks[0].steps.includes('aeron.take');
 /** A key that can't create topics fails the long messages of the owner. */
 const buries = (plan: PermissionsPlan): boolean =>
   takes(plan) && !plan.rights.includes('create') && plan.attacks[0]?.steps.includes('aeron.receive') === true;
@@ -42,7 +44,7 @@ const hoards = (plan: PermissionsPlan): boolean =>
 
 it('notices invalid requests that are not rejected', () => {
   replace(Validation.prototype, 'isInvalid', () => false);
-  return expectFinding('invalid requests', hasNoRights);
+  return expectFinding('invalid requests', hasNoPermissions);
 });
 
 it.each([
@@ -51,7 +53,7 @@ it.each([
   ['aeron.grant', 'changed'],
 ])('notices that %s needs no permission', (call, invariant) => {
   replace(Guard.prototype, 'requirePermission', (require, name, subject) => name === call || require(name, subject));
-  return expectFinding(invariant, hasNoRights);
+  return expectFinding(invariant, hasNoPermissions);
 });
 
 // Few ordinary seeds publish this much, so the plan is written by hand.

@@ -150,8 +150,8 @@ export class ClientNode {
     this.pending.push({ kind, registrationId, rejection, sentNs: nowNs, waitsSinceNs: nowNs });
   }
 
-  askedForSubscription(registrationId: number, wishes: SubscriberOptions): void {
-    this.subscribers.push(new Subscriber(registrationId, wishes));
+  askedForSubscription(registrationId: number, requirements: SubscriberOptions): void {
+    this.subscribers.push(new Subscriber(registrationId, requirements));
     this.asked('subscription', registrationId);
   }
 
@@ -213,8 +213,8 @@ export class ClientNode {
   }
 
   #countTimeout(): void {
-    const asked = this.pending.filter(({ rejection }) => rejection === undefined);
-    if (!this.isServed || (!this.isKnown && asked.length === 0)) {
+    const requested = this.pending.filter(({ rejection }) => rejection === undefined);
+    if (!this.isServed || (!this.isKnown && requested.length === 0)) {
       return;
     }
     if (this.isKnown) {
@@ -223,7 +223,7 @@ export class ClientNode {
         this.#noteLastCommand();
       }
     } else {
-      this.driver.clientTimeouts.onStoppedWithoutResponse(Math.min(...asked.map(({ sentNs }) => sentNs)));
+      this.driver.clientTimeouts.onStoppedWithoutResponse(Math.min(...requested.map(({ sentNs }) => sentNs)));
     }
   }
 

@@ -36,9 +36,9 @@ export class Subscriber {
   /** Checked bytes of payload of closed images. */
   checkedLength = 0;
 
-  constructor(registrationId: number, wishes: SubscriberOptions) {
+  constructor(registrationId: number, requirements: SubscriberOptions) {
     this.registrationId = registrationId;
-    this.wishes = wishes;
+    this.wishes = requirements;
   }
 
   wants(model: StreamModel): boolean {
@@ -67,7 +67,7 @@ export class Subscriber {
     if (subscription === undefined) {
       return 0;
     }
-    const count = WAYS[way](this, subscription, limit);
+    const count = MODES[way](this, subscription, limit);
     for (const follower of this.followers.values()) {
       follower.onPolled();
     }
@@ -129,7 +129,7 @@ export const POLL_METHODS: readonly PollMethod[] = [
 const { ABORT, BREAK, COMMIT, CONTINUE } = ControlledAction;
 const BLOCK_LENGTH_PER_FRAGMENT = 512;
 
-const WAYS: Readonly<
+const MODES: Readonly<
   Record<PollMethod, (subscriber: Subscriber, subscription: Subscription, limit: number) => number>
 > = {
   poll: ({ onFragment }, subscription, limit) => subscription.poll(onFragment, limit),

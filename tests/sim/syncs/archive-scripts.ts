@@ -39,9 +39,9 @@ async function recordAcrossSegments(archive: PowerLossArchive, cuts: PowerCuts, 
     const position = await archive.send(letters);
     const confirmed = archive.client[mode === 'level0' ? 'awaitDurable' : 'awaitRecorded'](0, position);
     confirmations.push(confirmed.then(() => cuts.confirm(`a{${position / FRAME_LENGTH},10}`)));
-    await (letters.length > 2 ? archive.stage.settle(confirmed) : archive.stage.advance(6));
+    await (letters.length > 2 ? archive.fixture.settle(confirmed) : archive.fixture.advance(6));
   }
-  await archive.stage.settle(Promise.all(confirmations));
+  await archive.fixture.settle(Promise.all(confirmations));
 }
 
 /** Zeroes the first segment from a message on, as if the disk had never written that part. */
@@ -113,7 +113,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
       archive.faults.syncMs = Number.POSITIVE_INFINITY;
       await archive.send('bb');
       await archive.rest();
-      await cuts.change('a{7}bb', () => archive.stage.stopArchive());
+      await cuts.change('a{7}bb', () => archive.fixture.stopArchive());
       if (mode === 'protected') {
         archive.corruption = (disk) => [CATALOG, SECOND_SEGMENT].map((path) => disk.loseFile(path));
         cuts.confirm('a{7}b damaged');
@@ -147,8 +147,8 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
       await archive.begin();
       await archive.store('aa');
       await archive.rest();
-      archive.stage.host.disk.loseFile(FIRST_SEGMENT);
-      await archive.stage.until(() => archive.stage.host.disk.find(FIRST_SEGMENT) !== undefined, 60_000, 50);
+      archive.fixture.host.disk.loseFile(FIRST_SEGMENT);
+      await archive.fixture.until(() => archive.fixture.host.disk.find(FIRST_SEGMENT) !== undefined, 60_000, 50);
       cuts.confirm('aa');
     },
   ),
@@ -159,7 +159,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
     archive.faults.syncMs = Number.POSITIVE_INFINITY;
     await archive.send('bb');
     await archive.rest();
-    const { disk } = archive.stage.host;
+    const { disk } = archive.fixture.host;
     disk.file('sync', SECOND_SEGMENT).sync();
     disk.syncDirectory(ARCHIVE_DIRECTORY);
     archive.faults.failNext({ operation: 'sync', pathIncludes: FIRST_SEGMENT }, 'EIO');
@@ -176,10 +176,10 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
     async (archive, cuts) => {
       await archive.begin();
       cuts.confirm('a?');
-      const commitFile = archive.stage.host.disk.file('sync', `${ARCHIVE_DIRECTORY}/0.commit`);
+      const commitFile = archive.fixture.host.disk.file('sync', `${ARCHIVE_DIRECTORY}/0.commit`);
       archive.faults.failNext({ operation: 'sync', pathIncludes: '.commit' }, 'EIO');
       await archive.send('a');
-      await archive.stage.until(() => commitFile.hasUnsynced);
+      await archive.fixture.until(() => commitFile.hasUnsynced);
       commitFile.sync(); // A sync may store its data, and fail nevertheless.
       await cuts.change('', () => archive.end());
     },
@@ -204,7 +204,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
     await archive.store('a');
     await archive.store('b');
     await archive.restart('lost', () => {
-      archive.stage.host.disk.file('write', FIRST_SEGMENT).flip(FRAME_LENGTH + 100, 1);
+      archive.fixture.host.disk.file('write', FIRST_SEGMENT).flip(FRAME_LENGTH + 100, 1);
       cuts.confirm('a damaged');
     });
     cuts.confirm('a damaged');
@@ -379,7 +379,7 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
       await archive.store('c');
       cuts.confirm('(a{8},-{8}|,a{8})bc');
       await archive.end();
-      await archive.stage.settle(migration);
+      await archive.fixture.settle(migration);
       cuts.confirm(',a{8}bc');
       await archive.rest();
     },
@@ -387,8 +387,8 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
 
   inModes('a recording that becomes protected keeps its earlier messages', { level0: [] }, async (archive, cuts) => {
     await archive.add('a');
-    await archive.stage.stopArchive();
-    await archive.stage.startArchive({ protectRecordings: true });
+    await archive.fixture.stopArchive();
+    await archive.fixture.startArchive({ protectRecordings: true });
     await archive.connect();
     cuts.confirm('a');
     await archive.extend();

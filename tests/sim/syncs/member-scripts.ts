@@ -196,9 +196,9 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       );
       const codes: string[] = [];
       const reporting = { logger: { log: (code: string) => codes.push(code) }, membership: { memberId: 0 } };
-      const room = new RepairSpace({ platform, config, memberFiles, recordingLog, archive, ...reporting } as never);
-      room.spareRecordingIds = [SNAPSHOT.recordingId];
-      const task = room.onFailedCopy(new ArchiveError('STORAGE_SPACE', 'the disk is full'));
+      const capacity = new RepairSpace({ platform, config, memberFiles, recordingLog, archive, ...reporting } as never);
+      capacity.spareRecordingIds = [SNAPSHOT.recordingId];
+      const task = capacity.onFailedCopy(new ArchiveError('STORAGE_SPACE', 'the disk is full'));
       await cuts.change('vote=-1', () => expect(() => finish(task, world)).toThrow('the first use of the archive'));
       expect(codes).toEqual(['DATA_DISCARDED']);
     },

@@ -22,8 +22,8 @@ const NO_SNAPSHOT = 'vote=\\S+( term:\\S+)+';
 
 const readMember = (platform: Platform): string => describeMember(openMember(platform, CLUSTER));
 
-async function runTool({ stage }: BackupHost, command: string): Promise<void> {
-  expect(await stage.tool('node0', CLUSTER, [command])).toMatch(/^0 /);
+async function runTool({ stage: fixture }: BackupHost, command: string): Promise<void> {
+  expect(await fixture.tool('node0', CLUSTER, [command])).toMatch(/^0 /);
 }
 
 /** Runs a script on a single node that has a service's file and a snapshot. The node's record is watched. */
@@ -68,18 +68,21 @@ export const NODE_SCRIPTS: readonly Script[] = [
       title: `a listed snapshot has waited for the sync of ${slowPath}, even at sync level 0`,
       needs: [],
       run: (cuts) =>
-        onBackupHost({ seed: 1, properties: { 'aeron.archive.file.sync.level': '0' } }, async ({ stage }, site) => {
-          const { cluster, leader } = site;
-          leader.host.disk.faults.extraSyncMs = (path) => (path === slowPath ? 2000 : 0);
-          await site.append('a', 1000);
-          await cluster.until(() => cluster.requestSnapshot());
-          await cluster.until(() => stage.entries('node0', CLUSTER).some(({ type }) => type === 'SNAPSHOT'));
-          cuts.watch(
-            leader.host,
-            (platform) => `${readSnapshots(platform)} fileLength=${platform.files.length(pathOf('a'))}`,
-          );
-          cuts.confirm('sets=1 fileLength=1000');
-        }),
+        onBackupHost(
+          { seed: 1, properties: { 'aeron.archive.file.sync.level': '0' } },
+          async ({ stage: fixture }, site) => {
+            const { cluster, leader } = site;
+            leader.host.disk.faults.extraSyncMs = (path) => (path === slowPath ? 2000 : 0);
+            await site.append('a', 1000);
+            await cluster.until(() => cluster.requestSnapshot());
+            await cluster.until(() => fixture.entries('node0', CLUSTER).some(({ type }) => type === 'SNAPSHOT'));
+            cuts.watch(
+              leader.host,
+              (platform) => `${readSnapshots(platform)} fileLength=${platform.files.length(pathOf('a'))}`,
+            );
+            cuts.confirm('sets=1 fileLength=1000');
+          },
+        ),
     }),
   ),
   {
@@ -178,11 +181,11 @@ export const NODE_SCRIPTS: readonly Script[] = [
   {
     title: 'the snapshots that a ClusterBackup has copied survive',
     needs: [],
-    run: afterSnapshot(async ({ stage, host }, cuts) => {
-      await stage.startArchive();
-      stage.turnMs = 16; // The script must see the copies before the backup's next change, which would sync them too.
-      await stage.startBackup();
-      await stage.cluster.until(() => stage.entries(VAULT, BACKUP).length > 0);
+    run: afterSnapshot(async ({ stage: fixture, host }, cuts) => {
+      await fixture.startArchive();
+      fixture.turnMs = 16; // The script must see the copies before the backup's next change, which would sync them too.
+      await fixture.startBackup();
+      await fixture.cluster.until(() => fixture.entries(VAULT, BACKUP).length > 0);
       cuts.watch(host, (platform) => `${openMember(platform, BACKUP).recordingLog.snapshots.length}`);
       cuts.confirm('2');
     }),
@@ -192,15 +195,15 @@ export const NODE_SCRIPTS: readonly Script[] = [
     needs: [],
     run: afterSnapshot(
       async (vault, cuts) => {
-        const { stage, site } = vault;
+        const { stage: fixture, site } = vault;
         const { cluster, leader } = site;
-        const entries = () => stage.entries('node0', CLUSTER);
+        const entries = () => fixture.entries('node0', CLUSTER);
         await runTool(vault, 'standby-snapshot');
         await site.append('a', 100);
         // The member's own archive stands in for that of the standby.
         const place = { logPosition: leader.counter('COMMIT_POSITION')?.get() ?? 0, archiveEndpoint: 'node0:9001' };
         const snapshots = entries().flatMap((entry) => (entry.type === 'SNAPSHOT' ? { ...entry, ...place } : []));
-        await stage.startArchive();
+        await fixture.startArchive();
         const aeron = await Aeron.connect({ platform: cluster.world.platform(VAULT) });
         const responseChannel = `aeron:udp?endpoint=${VAULT}:8030`;
         await aeron.addSubscription(responseChannel, 1);

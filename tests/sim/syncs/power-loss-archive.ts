@@ -33,14 +33,14 @@ export class PowerLossArchive extends ProtectedFixture {
   #active!: { readonly publication: Publication; readonly recordingId: number };
 
   static async open(cuts: PowerCuts, options: ArchiveOptions): Promise<PowerLossArchive> {
-    const stage = new ArchiveFixture(new SimulatedWorld(1), { ipcTermBufferLength: '64k' });
-    await stage.startDriver();
-    await stage.startArchive({ ...SETTINGS, ...options });
-    const archive = new PowerLossArchive(stage, false);
+    const fixture = new ArchiveFixture(new SimulatedWorld(1), { ipcTermBufferLength: '64k' });
+    await fixture.startDriver();
+    await fixture.startArchive({ ...SETTINGS, ...options });
+    const archive = new PowerLossArchive(fixture, false);
     await archive.connect();
-    const config = resolveArchiveConfig({ options: { ...SETTINGS, ...options } }, stage.platform());
+    const config = resolveArchiveConfig({ options: { ...SETTINGS, ...options } }, fixture.platform());
     archive.faults.syncMs = SYNC_MS;
-    cuts.watch(stage.host, (platform, { disk }) => {
+    cuts.watch(fixture.host, (platform, { disk }) => {
       archive.corruption?.(disk);
       return readArchive(platform, config);
     });
@@ -48,11 +48,11 @@ export class PowerLossArchive extends ProtectedFixture {
   }
 
   get faults() {
-    return this.stage.host.disk.faults;
+    return this.fixture.host.disk.faults;
   }
 
   ask<Response>(request: (client: ArchiveClient) => Promise<Response>): Promise<Response> {
-    return this.stage.settle(request(this.client));
+    return this.fixture.settle(request(this.client));
   }
 
   /** Starts a recording at a message of a segment. */
@@ -68,7 +68,7 @@ export class PowerLossArchive extends ProtectedFixture {
 
   /** @returns the position after the messages. */
   async send(letters: string): Promise<number> {
-    await publish(this.stage, this.#active.publication, Array.from(letters, messageOf));
+    await publish(this.fixture, this.#active.publication, Array.from(letters, messageOf));
     return this.#active.publication.position;
   }
 
@@ -80,7 +80,7 @@ export class PowerLossArchive extends ProtectedFixture {
 
   async end(): Promise<void> {
     this.#active.publication.close();
-    await this.stage.poll(async () => (await this.client.getStopPosition(this.#active.recordingId)) >= 0);
+    await this.fixture.poll(async () => (await this.client.getStopPosition(this.#active.recordingId)) >= 0);
     await this.rest();
   }
 
@@ -93,7 +93,7 @@ export class PowerLossArchive extends ProtectedFixture {
 
   /** Lets the power be cut during the work that the archive does in the background. */
   rest(): Promise<void> {
-    return this.stage.advance(200, 4);
+    return this.fixture.advance(200, 4);
   }
 }
 

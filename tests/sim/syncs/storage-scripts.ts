@@ -223,9 +223,9 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
     title: 'the version in the mark file survives, so that no tool takes the archive for an old one',
     needs: ['mark-file.ts signalReady sync'],
     async run(cuts) {
-      const stage = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY, catalogCapacity: 1024 });
+      const fixture = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY, catalogCapacity: 1024 });
       cuts.watch(
-        stage.host,
+        fixture.host,
         ({ files }) => `${majorVersion(new AtomicBuffer(files.read(MARK_FILE)).getInt32(MARK_FILE_LAYOUT.version))}`,
       );
       cuts.confirm('3');

@@ -17,21 +17,21 @@ async function restartWith({ cluster }: TopicsFixture, stepMs: number, hasSnapsh
 it.each([1, 3])('starts with a clock that is 30 days ahead delete nothing, and are logged: nodes=%i', (nodes) => {
   const lines: string[] = [];
   return run(
-    async (stage) => {
-      const orders = await stage.client.topic('orders', { maxAge: '7d' });
+    async (fixture) => {
+      const orders = await fixture.client.topic('orders', { maxAge: '7d' });
       await Promise.all(range(10).map((index) => orders.publish(`order ${index}`)));
-      await restartWith(stage, 30 * DAY_MS);
+      await restartWith(fixture, 30 * DAY_MS);
       expect(lines.filter((line) => /jumped ahead by more than a day: stepMs=25920\d{5} /.test(line))).toHaveLength(1);
       const count = async (): Promise<number> => {
-        const topic = await (await stage.connect()).topic('orders');
+        const topic = await (await fixture.connect()).topic('orders');
         // A change of the limit makes the topic check the age of its messages.
         await topic.configure({ maxAge: `${10 + lines.length}h` as '1h' });
         return (await texts(topic.read({ from: 'start', end: 'now' }))).length;
       };
       expect(await count()).toBe(10);
-      await restartWith(stage, 0, true);
+      await restartWith(fixture, 0, true);
       expect(await count()).toBe(10);
-      await restartWith(stage, -30 * DAY_MS);
+      await restartWith(fixture, -30 * DAY_MS);
       expect(await count()).toBe(10);
     },
     { nodes, stepMs: 8, log: (line) => void lines.push(line) },
@@ -40,11 +40,11 @@ it.each([1, 3])('starts with a clock that is 30 days ahead delete nothing, and a
 
 it('a job with `at` runs at its time once the clock is right again', () =>
   run(
-    async (stage) => {
-      const { cluster } = stage;
+    async (fixture) => {
+      const { cluster } = fixture;
       const { clock } = cluster.world.platform('clients');
       const ranMs = new Map<string, number>();
-      const open = async () => (await stage.connect()).topic('jobs');
+      const open = async () => (await fixture.connect()).topic('jobs');
       const work = async () => {
         const stop = new AbortController();
         const done = (await open()).work(
@@ -62,10 +62,10 @@ it('a job with `at` runs at its time once the clock is right again', () =>
       await (await open()).publish('taken in before', { at: new Date(atMs) });
       await cluster.advance(500);
       await stopFirst();
-      await restartWith(stage, DAY_MS / 12);
+      await restartWith(fixture, DAY_MS / 12);
       await (await open()).publish('during', { at: new Date(atMs) });
-      await restartWith(stage, -DAY_MS / 12);
-      await restartWith(stage, 0, true);
+      await restartWith(fixture, -DAY_MS / 12);
+      await restartWith(fixture, 0, true);
       await work();
       const jobs = await open();
       await jobs.publish('after', { at: new Date(atMs) });

@@ -19,7 +19,7 @@ export interface TopicsFixture extends ServiceSimulation<S> {
 }
 
 export function run(
-  script: (stage: TopicsFixture) => Promise<void>,
+  script: (fixture: TopicsFixture) => Promise<void>,
   options: Partial<ServiceSimulationOptions<S>> = {},
 ) {
   const log = process.env['TRACE'] ? (line: string) => void process.stderr.write(`${line}\n`) : () => undefined;

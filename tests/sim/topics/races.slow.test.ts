@@ -6,10 +6,10 @@ import { follow, range, run } from './fixture.ts';
 it('a live read does not skip silently after a restore', () =>
   run(
     async ({ client, cluster, connect }) => {
-      const stage = new BackupFixture(cluster as never);
+      const fixture = new BackupFixture(cluster as never);
       const topic = await client.topic('t');
       await topic.publish('old0');
-      await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+      await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints]);
       const loop = follow((signal) => topic.read({ signal }));
       let end: unknown = 'runs';
       void loop.ended.then((error) => {
@@ -21,7 +21,7 @@ it('a live read does not skip silently after a restore', () =>
       await cluster.until(() => loop.items.length === 4);
       await cluster.advance(100);
       cluster.permitLoss();
-      await stage.restoreAll();
+      await fixture.restoreAll();
       const other = await (await connect()).topic('t');
       await Promise.all(range(5, 1).map((n) => other.publish(`new${n}`)));
       await cluster.until(() => end !== 'runs');
@@ -36,14 +36,14 @@ it('a live read does not skip silently after a restore', () =>
 it('the first publish after a restore survives a crash, although the backup does not know its client', () =>
   run(
     async ({ client, cluster, connect }) => {
-      const stage = new BackupFixture(cluster as never);
+      const fixture = new BackupFixture(cluster as never);
       await client.topic('t');
-      await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+      await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints]);
       const late = await connect();
       const topic = await late.topic('t');
       const { incarnationId } = late.cluster;
       cluster.permitLoss();
-      await stage.restoreAll();
+      await fixture.restoreAll();
       await cluster.until(() => late.cluster.isConnected && late.cluster.incarnationId !== incarnationId);
       const published = topic.publish('once', { timeoutMs: 60_000 });
       cluster.nodes[0]?.kill();

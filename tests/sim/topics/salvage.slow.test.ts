@@ -102,40 +102,40 @@ const CORRUPTIONS: [string, number, (node: Node) => unknown][] = [
 ];
 const corruptions = variants(CORRUPTIONS, ([name]) => /one wrong bit|cut off/.test(name));
 
-it.each(corruptions)('with %s, salvage keeps %i messages', (_, count, harm) =>
-  run(async (stage) => {
-    const node = await fillAndKill(stage);
-    harm(node);
-    await expectRejection(stage, node);
-    const { text } = await salvage(stage, node);
+it.each(corruptions)('with %s, salvage keeps %i messages', (_, count, corruption) =>
+  run(async (fixture) => {
+    const node = await fillAndKill(fixture);
+    corruption(node);
+    await expectRejection(fixture, node);
+    const { text } = await salvage(fixture, node);
     expect(text).toMatch(count === COUNT ? /discarded: nothing/ : /discarded: lostBytes=\d+/);
-    await expectService(stage, node, count);
+    await expectService(fixture, node, count);
   }, SINGLE),
 );
 
 it('a dry run changes nothing, and an interrupted salvage can be repeated', () =>
-  run(async (stage) => {
-    const node = await fillAndKill(stage);
+  run(async (fixture) => {
+    const node = await fillAndKill(fixture);
     node.disk.overwrite(...placeOf(node, 75), GARBAGE);
-    expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/discarded: lostBytes=\d+/);
-    await expectRejection(stage, node);
-    await stage.cluster.advance('11s'); // a power failure can bring back the last heartbeat in the mark file
+    expect((await salvage(fixture, node, { isDryRun: true })).text).toMatch(/discarded: lostBytes=\d+/);
+    await expectRejection(fixture, node);
+    await fixture.cluster.advance('11s'); // a power failure can bring back the last heartbeat in the mark file
     let killAfterMs = 1;
-    for (; !(await salvage(stage, node, {}, killAfterMs)).isDone && killAfterMs < 200; killAfterMs += 4) {
+    for (; !(await salvage(fixture, node, {}, killAfterMs)).isDone && killAfterMs < 200; killAfterMs += 4) {
       node.losePower();
     }
     expect(killAfterMs).toBeGreaterThan(1);
-    await expectService(stage, node, 75);
-    await stage.cluster.until(() => recordingsOf(node, /rec$/).length === 3);
+    await expectService(fixture, node, 75);
+    await fixture.cluster.until(() => recordingsOf(node, /rec$/).length === 3);
   }, SINGLE));
 
 it('without any intact start, salvage changes nothing, and names the other options @weekly', () =>
-  run(async (stage) => {
-    const node = await fillAndKill(stage);
+  run(async (fixture) => {
+    const node = await fillAndKill(fixture);
     recordingsOf(node, /^[1-4]-0.rec$/).forEach((path) => void node.disk.delete(path));
-    const { isDone, text } = await salvage(stage, node);
+    const { isDone, text } = await salvage(fixture, node);
     expect([isDone, text]).toEqual([false, expect.stringContaining(`${FIXES.RESTORE}. ${FIXES.BOOTSTRAP}`)]);
     node.wipeDisk();
     node.start();
-    expect(await (await stage.connect()).topics()).toEqual([]);
+    expect(await (await fixture.connect()).topics()).toEqual([]);
   }, SINGLE));

@@ -111,7 +111,7 @@ it('a spare takes over from a sink that stops, and from one that has lost its se
 it('a sink continues after a restore, which reverts its position with its effects', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
-    const stage = new BackupFixture(cluster as never);
+    const fixture = new BackupFixture(cluster as never);
     const { client, orders, reports, publish, isDone } = await program(simulation);
     const stop = new AbortController();
     const early = orders.sink('intake', client.place, { signal: stop.signal });
@@ -120,12 +120,12 @@ it('a sink continues after a restore, which reverts its position with its effect
     stop.abort();
     await early;
     await publish([2, 3]);
-    await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+    await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints]);
     void orders.sink('intake', client.place);
     await publish([88, 99]);
     await cluster.poll(isDone);
     cluster.permitLoss();
-    await stage.restoreAll();
+    await fixture.restoreAll();
     const after = await program(simulation);
     await after.publish([4, 5, 6]);
     await cluster.poll(after.isDone);

@@ -12,7 +12,7 @@ import { follow, range, run, type TopicsFixture, texts } from './fixture.ts';
 
 const ONE = { nodes: 1, stepMs: 8 };
 /** The media driver of the simulation is in another process than its clients. That of `connect` is not. */
-const PATIENT_DRIVER = { 'aeron.client.liveness.timeout': '60s', 'aeron.publication.unblock.timeout': '90s' };
+const LONG_TIMEOUT_DRIVER = { 'aeron.client.liveness.timeout': '60s', 'aeron.publication.unblock.timeout': '90s' };
 const QUIET = { onError: () => undefined };
 const NEVER = new Promise<never>(() => undefined);
 
@@ -39,9 +39,9 @@ function computerOf({ cluster }: TopicsFixture, client: TopicClient): (durationM
 }
 
 it('each call of a handler and of onError starts in the async context in which work was called', () =>
-  run(async (stage) => {
+  run(async (fixture) => {
     const storage = new AsyncLocalStorage<string>();
-    const topic = await stage.client.topic('t');
+    const topic = await fixture.client.topic('t');
     const seen: unknown[] = [];
     const enter = (): void => {
       seen.push(storage.getStore());
@@ -54,7 +54,7 @@ it('each call of a handler and of onError starts in the async context in which w
       }),
     );
     await Promise.all(range(6).map((n) => storage.run('a request', () => topic.publish(`${n}`))));
-    await drained(stage, topic);
+    await drained(fixture, topic);
     storage.disable();
     expect(seen).toEqual(Array(6 + 3).fill('own'));
   }, ONE));
@@ -64,24 +64,24 @@ describe('finished work counts', () => {
     ['each reports when it has computed', false],
     ['all report only after the lease', true],
   ])('for ten jobs that block the event loop for longer than a deadline, if %s @weekly', (_, writes) =>
-    run(async (stage) => {
-      const { client, reports } = stage;
-      const own = await stage.connect();
-      const [topic, compute, runs] = [await client.topic('t'), computerOf(stage, own), [] as number[]];
+    run(async (fixture) => {
+      const { client, reports } = fixture;
+      const own = await fixture.connect();
+      const [topic, compute, runs] = [await client.topic('t'), computerOf(fixture, own), [] as number[]];
       await Promise.all(range(10).map((n) => topic.publish(`${n}`)));
       void (await own.topic('t')).work('w', { deadline: 4500, maxDeliveries: 1 }, async ({ offset }) => {
         await compute(600);
         await (writes && new Promise<void>((resolve) => platformOf(own).scheduler.after(5, resolve, true)));
         runs.push(offset);
       });
-      await drained(stage, topic);
+      await drained(fixture, topic);
       expect([runs, (await infoOf(topic))?.deadLetterCount, reports]).toEqual([range(10), 0, []]);
     }, ONE),
   );
 
   it('after its deadline, also while another worker processes it again, and each redelivery has its reason @weekly', () =>
-    run(async (stage) => {
-      const { client, cluster, reports } = stage;
+    run(async (fixture) => {
+      const { client, cluster, reports } = fixture;
       const [topic, output] = [await client.topic('t'), await client.topic('out')];
       const seen: string[] = [];
       await Promise.all(['slow', 'next'].map((text) => topic.publish(text, { key: 'k' })));
@@ -94,7 +94,7 @@ describe('finished work counts', () => {
           publish(output, `${value} ${deliveryCount}`);
         },
       );
-      await drained(stage, topic);
+      await drained(fixture, topic);
       await cluster.advance(1000);
       expect(seen).toEqual(['slow 1 undefined', 'slow 2 deadline', 'next 1 undefined']);
       expect(await texts(output.read({ end: 'now' }))).toEqual(['slow 1', 'next 1']);
@@ -103,8 +103,8 @@ describe('finished work counts', () => {
 
   it('while the disks are full, and the worker waits for them @weekly', () =>
     run(
-      async (stage) => {
-        const { client, cluster, reports } = stage;
+      async (fixture) => {
+        const { client, cluster, reports } = fixture;
         const topic = await client.topic('t');
         let runCount = 0;
         await topic.publish('m');
@@ -115,7 +115,7 @@ describe('finished work counts', () => {
         });
         await Promise.race([working, cluster.until(() => reports.length > 0)]);
         cluster.leader?.freeDisk();
-        await Promise.race([working, drained(stage, topic)]);
+        await Promise.race([working, drained(fixture, topic)]);
         expect([runCount, reports]).toEqual([
           1,
           [expect.stringContaining('are paused until the cluster has disk space')],
@@ -133,12 +133,12 @@ describe('finished work counts', () => {
     ],
   ])('for a consumer with a spare, which %s @weekly', (_, properties, expected) =>
     run(
-      async (stage) => {
-        const { client, cluster, reports } = stage;
+      async (fixture) => {
+        const { client, cluster, reports } = fixture;
         const topic = await client.topic('t');
         const done: string[] = [];
-        for (const own of [await stage.connect(), await stage.connect()]) {
-          const [handle, compute] = [await own.topic('t'), computerOf(stage, own)];
+        for (const own of [await fixture.connect(), await fixture.connect()]) {
+          const [handle, compute] = [await own.topic('t'), computerOf(fixture, own)];
           follow(
             () => handle.consume('mailer'),
             async ({ value }) => {
@@ -149,13 +149,13 @@ describe('finished work counts', () => {
         }
         await Promise.all(['slow', 'next'].map((text) => topic.publish(text)));
         await cluster.until(() => done.length === expected.length);
-        await drained(stage, topic);
+        await drained(fixture, topic);
         expect(done).toEqual(expected);
         expect(reports.some((text) => /may be redelivered.* reason=lost host=clients pid=/.test(text))).toBe(
           done.length > 2,
         );
       },
-      { ...ONE, properties: { ...PATIENT_DRIVER, ...properties } },
+      { ...ONE, properties: { ...LONG_TIMEOUT_DRIVER, ...properties } },
     ),
   );
 
@@ -197,15 +197,15 @@ describe('finished work counts', () => {
 
 describe('a bad message harms only its key', () => {
   it('if it hangs', () =>
-    run(async (stage) => {
-      const topic = await stage.client.topic('t');
+    run(async (fixture) => {
+      const topic = await fixture.client.topic('t');
       const stop = new AbortController();
       const options = { ...QUIET, deadline: 500, backoff: 10, concurrency: 4, signal: stop.signal };
       const working = topic.work('w', options, ({ value }) => `${value}` === 'hang' && NEVER);
       await Promise.all(['hang', 'hang'].map((text) => topic.publish(text)));
-      await drained(stage, topic);
+      await drained(fixture, topic);
       await Promise.all(range(20).map(() => topic.publish('good')));
-      await drained(stage, topic);
+      await drained(fixture, topic);
       stop.abort();
       await working;
       expect(await texts(topic.deadLetters('w').read({ end: 'now' }))).toEqual(['hang', 'hang']);
@@ -214,8 +214,8 @@ describe('a bad message harms only its key', () => {
   it.each([1, 3])(
     'if it kills the process, with another one and maxDeliveries=%d, beside a second consumer @weekly',
     (maxDeliveries) =>
-      run(async (stage) => {
-        const { client, cluster, connect, reports } = stage;
+      run(async (fixture) => {
+        const { client, cluster, connect, reports } = fixture;
         const topic = await client.topic('t');
         const done = new Set<string>();
         await Promise.all(range(30).map((n) => topic.publish(`${n}`, { key: `k${n}` })));
@@ -248,12 +248,12 @@ describe('a bad message harms only its key', () => {
   );
 
   it('if it fails the schema, and its dead letter can be read @weekly', () =>
-    run(async (stage) => {
-      const open = (...kinds: string[]) => stage.client.topic('t', { schema: v.object({ kind: v.picklist(kinds) }) });
+    run(async (fixture) => {
+      const open = (...kinds: string[]) => fixture.client.topic('t', { schema: v.object({ kind: v.picklist(kinds) }) });
       const [newer, topic] = [await open('car', 'bike'), await open('car')];
       await Promise.all(['car', 'bike', 'car'].map((kind) => newer.publish({ kind })));
       void topic.work('w', { ...QUIET, backoff: 10 }, () => undefined);
-      await drained(stage, topic);
+      await drained(fixture, topic);
       expect(await topic.deadLetters('w').last()).toMatchObject({
         value: undefined,
         invalid: { problem: expect.stringContaining('bike'), value: { kind: 'bike' } },
@@ -266,8 +266,8 @@ describe('a bad message harms only its key', () => {
     }, ONE));
 
   it('if it is deleted while it waits @weekly', () =>
-    run(async (stage) => {
-      const { client, cluster, reports } = stage;
+    run(async (fixture) => {
+      const { client, cluster, reports } = fixture;
       const topic = await client.topic('t', { maxAge: '2s' });
       const seen: string[] = [];
       const working = topic.work(
@@ -278,7 +278,7 @@ describe('a bad message harms only its key', () => {
       await Promise.all([topic.publish('bad', { key: 'k' }), topic.publish('late', { delay: '1h' })]);
       await cluster.advance(1500);
       await topic.publish('next', { key: 'k' });
-      await Promise.race([working, drained(stage, topic)]);
+      await Promise.race([working, drained(fixture, topic)]);
       expect([seen, await infoOf(topic)]).toMatchObject([['bad', 'next'], { expiredCount: 2, hasLostMessages: false }]);
       expect(reports).toEqual([expect.stringMatching(/deleted messages that were waiting.* count=2 offset=0/)]);
     }, ONE));
@@ -287,8 +287,8 @@ describe('a bad message harms only its key', () => {
     ['waits for a retry', true],
     ['waits for a worker', false],
   ])('if it was redriven, and its dead letter is deleted while it %s @weekly', (_, isTried) =>
-    run(async (stage) => {
-      const { client, cluster, reports } = stage;
+    run(async (fixture) => {
+      const { client, cluster, reports } = fixture;
       const topic = await client.topic('t', { maxAge: '2s' });
       const stop = new AbortController();
       const handle = ({ redeliveryReason, fail, retry }: WorkMessage<Buffer>) =>
@@ -343,8 +343,8 @@ describe('a bad message harms only its key', () => {
 
 describe('a job', () => {
   it('waits for its delay or its time through a failover, and blocks neither its key nor readers', () =>
-    run(async (stage) => {
-      const { client, cluster } = stage;
+    run(async (fixture) => {
+      const { client, cluster } = fixture;
       const topic = await client.topic('t');
       const { clock } = platformOf(client);
       const atMs = Math.floor(clock.epochMs()) + 4000;
@@ -411,8 +411,8 @@ describe('a job', () => {
 
 describe('a stage', () => {
   it('writes each message once and in order, although its process dies and stays down beyond the duplicate window', () =>
-    run(async (stage) => {
-      const { client, cluster, connect } = stage;
+    run(async (fixture) => {
+      const { client, cluster, connect } = fixture;
       const [input, output] = [await client.topic('in'), await client.topic('out', { duplicateWindow: '1s' })];
       await Promise.all(range(100).map((n) => input.publish(`${n}`, { key: 'k' })));
       let runCount = 0;
@@ -433,15 +433,15 @@ describe('a stage', () => {
         });
         await (lastOffset === 49
           ? cluster.until(() => isDead).then(() => cluster.advance(3000))
-          : drained(stage, input));
+          : drained(fixture, input));
       }
       const expected = range(100).filter((n) => n % 3 !== 1);
       expect([await texts(output.read({ end: 'now' })), runCount > 100]).toEqual([expected.map(String), true]);
     }, ONE));
 
   it('stores all publishes of a handler or none, and a rejection costs the other messages nothing', () =>
-    run(async (stage) => {
-      const { client, cluster, reports } = stage;
+    run(async (fixture) => {
+      const { client, cluster, reports } = fixture;
       const [input, first, second] = await Promise.all([
         client.topic('in'),
         client.topic('first'),
@@ -459,7 +459,7 @@ describe('a stage', () => {
       await cluster.poll(async () => (await infoOf(input))?.lagMessages === 1);
       expect(await texts(first.read({ end: 'now' }))).toEqual(['one']);
       await client.topic('second');
-      await drained(stage, input);
+      await drained(fixture, input);
       const outputs = await Promise.all([first, second].map((topic) => texts(topic.read({ end: 'now' }))));
       expect([outputs, seen.slice(4)]).toEqual([[['one', 'both'], ['both']], ['both rejected']]);
       expect(reports).toContainEqual(
@@ -469,8 +469,8 @@ describe('a stage', () => {
 });
 
 it('a lone message reaches its handler after one entry, and a batch of one key needs few @weekly', () =>
-  run(async (stage) => {
-    const { client, cluster } = stage;
+  run(async (fixture) => {
+    const { client, cluster } = fixture;
     const topic = await client.topic('t');
     const counts: number[] = [];
     void topic.work('w', () => counts.push(cluster.entryCount));
@@ -480,6 +480,6 @@ it('a lone message reaches its handler after one entry, and a batch of one key n
     await cluster.advance(500);
     expect([counts, cluster.entryCount]).toEqual([[entryCount + 1], entryCount + 2]);
     await Promise.all(range(1000).map(() => topic.publish('', { key: 'k' })));
-    await drained(stage, topic);
+    await drained(fixture, topic);
     expect(cluster.entryCount - entryCount).toBeLessThan(30);
   }));

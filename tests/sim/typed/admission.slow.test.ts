@@ -44,13 +44,13 @@ const closed = shop.allow('*', ({ state, caller }) => caller === 'clients' || st
 
 type S = typeof shop extends Definition<infer Shape> ? Shape : never;
 
-interface Stage extends ServiceSimulation<S> {
+interface Fixture extends ServiceSimulation<S> {
   readonly light: ServiceClient<S>;
   readonly heavy: ServiceClient<S>;
   readonly plain: () => Promise<ClusterClient>;
 }
 
-function run(service: typeof shop, script: (stage: Stage) => Promise<void>, stepMs = STAGE.stepMs) {
+function run(service: typeof shop, script: (fixture: Fixture) => Promise<void>, stepMs = STAGE.stepMs) {
   return simulateService({ ...STAGE, service, stepMs }, async (simulation) => {
     const machine = await heavyMachine(simulation.cluster);
     const [light, heavy] = [await simulation.connect(), await simulation.connect(machine)];

@@ -25,7 +25,7 @@ const service = defineService({ version: 1 })
   .query('page', v.void(), () => 'x'.repeat(6000));
 const STEP_MS = 8;
 
-interface Scene {
+interface Fixture {
   readonly cluster: SimulatedCluster;
   readonly reach: Reach;
   /** The warnings of the clients and their driver. */
@@ -36,7 +36,7 @@ interface Scene {
 function run(
   kind: NetworkKind,
   { hasKeys = false, nodes = 3, stepMs = STEP_MS },
-  script: (scene: Scene) => Promise<void>,
+  script: (fixture: Fixture) => Promise<void>,
 ) {
   const complaints: string[] = [];
   const log = (line: string): void => {
@@ -50,7 +50,7 @@ function run(
   };
   const options = { service, nodes, stepMs, log, prepare, properties: hasKeys ? KEY_PROPERTIES : {} };
   return simulateService(options, ({ cluster, connect }) => {
-    const watched: Scene['connect'] = async (given) => {
+    const watched: Fixture['connect'] = async (given) => {
       const client = await connect(given);
       client.cluster.on('sessionLost', ({ message }) => complaints.push(message));
       return client;

@@ -14,7 +14,7 @@ const CALLS_PER_STEP = 4;
 
 export function runRandomBank(seed: number, durationMs = 15_000): Promise<SimulationReport> {
   /** By the id of a transfer: the fee that was acknowledged, or what its error has reported. */
-  const told = new Map<number, bigint | CallError['outcome']>();
+  const notified = new Map<number, bigint | CallError['outcome']>();
   const events: { id: number; fee: bigint }[] = [];
   let lastConfirmedId: number | undefined;
   let consumer: Promise<void> | undefined;
@@ -48,14 +48,14 @@ export function runRandomBank(seed: number, durationMs = 15_000): Promise<Simula
         const timeoutMs = idempotencyKey === undefined ? random.pick([5, 500, 30_000]) : 30_000;
         try {
           const result = await client.transfer(input, { idempotencyKey, timeoutMs });
-          told.set(id, result.fee);
+          notified.set(id, result.fee);
           lastConfirmedId = id;
           if (idempotencyKey !== undefined) {
             deepStrictEqual(await client.transfer(input, { idempotencyKey }), result);
           }
         } catch (error) {
           ok(error instanceof CallError && ['TIMEOUT', 'NO_FUNDS'].includes(error.code), error as Error);
-          told.set(id, told.get(id) ?? error.outcome);
+          notified.set(id, notified.get(id) ?? error.outcome);
         }
       };
       const read = async (id = lastConfirmedId): Promise<void> => {
@@ -71,7 +71,7 @@ export function runRandomBank(seed: number, durationMs = 15_000): Promise<Simula
       }
       const fees = new Map(events.map(({ id, fee }) => [id, fee]));
       equal(fees.size, events.length, 'a transfer has two events');
-      for (const [id, promised] of told) {
+      for (const [id, promised] of notified) {
         if (promised !== 'unknown') {
           equal(fees.get(id) ?? 'not-applied', promised, `id=${id}`);
         }

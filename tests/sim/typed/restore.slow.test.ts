@@ -17,12 +17,12 @@ const service = defineService({ version: 1, state: { rows: table<true, number>()
 
 it('runs commands in the order of their calls, while their client registers again', () =>
   simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
-    const stage = new BackupFixture(cluster as never);
+    const fixture = new BackupFixture(cluster as never);
     const client = await connect({ errorHandler: () => undefined });
     const { incarnationId } = client.cluster;
-    await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+    await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints]);
     cluster.permitLoss();
-    await stage.restoreAll();
+    await fixture.restoreAll();
     await cluster.until(() => client.cluster.isConnected && client.cluster.incarnationId !== incarnationId);
     const calls: Promise<number>[] = [];
     while (calls.length < 20) {
@@ -34,12 +34,12 @@ it('runs commands in the order of their calls, while their client registers agai
 
 it('restore advises the commands of typed services, with and without a snapshot', () =>
   simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
-    const stage = new BackupFixture(cluster as never);
+    const fixture = new BackupFixture(cluster as never);
     await (await connect()).add();
     for (const directory of ['/from-log', '/from-snapshot']) {
-      await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
-      const output = await stage.tool(VAULT, BACKUP, ['restore', `${directory}/cluster`, `${directory}/archive`]);
+      await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints]);
+      const output = await fixture.tool(VAULT, BACKUP, ['restore', `${directory}/cluster`, `${directory}/archive`]);
       expect([directory, output]).toEqual([directory, expect.stringContaining('set-limit')]);
-      await stage.tool('node0', '/data/cluster', ['snapshot']);
+      await fixture.tool('node0', '/data/cluster', ['snapshot']);
     }
   }));

@@ -81,10 +81,10 @@ it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
       await Promise.all(delivered.map(([shard, payment]) => shard.receive(payment)));
       expect(await balances()).toEqual(expected);
 
-      const stranger = ACCOUNTS.find((account) => shardOf(account, 2) === 1) as string;
+      const unknownPeer = ACCOUNTS.find((account) => shardOf(account, 2) === 1) as string;
       const [first, second] = shards as [Shard, Shard];
-      await expect(first.deposit({ to: stranger, amount: 1n })).rejects.toMatchObject({ code: 'WRONG_SHARD' });
-      const early = { source: 0, target: 1, sequence: 1e6, to: stranger, amount: 1n, checkpoint: '' };
+      await expect(first.deposit({ to: unknownPeer, amount: 1n })).rejects.toMatchObject({ code: 'WRONG_SHARD' });
+      const early = { source: 0, target: 1, sequence: 1e6, to: unknownPeer, amount: 1n, checkpoint: '' };
       await expect(second.receive(early)).rejects.toMatchObject({ code: 'GAP' });
     }),
   120_000,

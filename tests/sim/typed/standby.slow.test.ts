@@ -33,14 +33,14 @@ const counter = defineService({ version: 1, state: { counts: table<number>() }, 
 
 type S = typeof counter extends Definition<infer Shape> ? Shape : never;
 
-interface Stage extends ServiceSimulation<S> {
+interface Fixture extends ServiceSimulation<S> {
   readonly standby: SimulatedNode;
   readonly voters: readonly SimulatedNode[];
   readonly client: ServiceClient<S>;
   readonly reader: StandbyClient<S>;
 }
 
-function run(options: Partial<ServiceSimulationOptions<S>>, script: (stage: Stage) => Promise<void>) {
+function run(options: Partial<ServiceSimulationOptions<S>>, script: (fixture: Fixture) => Promise<void>) {
   const log = process.env['TRACE'] ? (line: string) => void process.stderr.write(`${line}\n`) : () => undefined;
   const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
   const prepare = (cluster: SimulatedCluster): void => {

@@ -181,8 +181,8 @@ export class Application {
   }
 
   /** Checks that received data is at most one window ahead of a tethered subscriber. */
-  #checkWindow({ wish }: SubscriptionEnd, subscriber: Subscriber): void {
-    if (!wish.isTether || wish.isSpy || !this.isServed) {
+  #checkWindow({ wish: requirements }: SubscriptionEnd, subscriber: Subscriber): void {
+    if (!requirements.isTether || requirements.isSpy || !this.isServed) {
       return;
     }
     const { counters } = this.driver;
@@ -195,8 +195,8 @@ export class Application {
   }
 
   #maintainPublication(end: PublicationEnd): void {
-    const { wish } = end;
-    if (end.publisher !== undefined && wish.channel() !== end.channel) {
+    const { wish: requirements } = end;
+    if (end.publisher !== undefined && requirements.channel() !== end.channel) {
       this.closePublication(end); // it depends on a stream that was replaced
     } else if (end.publisher !== undefined) {
       end.publisher.check();
@@ -205,13 +205,15 @@ export class Application {
     } else if (end.registrationId !== undefined) {
       this.#settled(end, () => this.#openPublication(end, end.registrationId as number));
     } else if (end.isWanted && this.#dependencies.world.nowNs >= end.retryNs) {
-      const channel = wish.channel();
+      const channel = requirements.channel();
       if (channel !== undefined) {
         end.channel = channel;
-        end.registrationId = wish.isExclusive
-          ? this.aeron.asyncAddExclusivePublication(channel, wish.streamId)
-          : this.aeron.asyncAddPublication(channel, wish.streamId);
-        this.#dependencies.note(`${this.name}: add publication ${channel} ${wish.streamId} id=${end.registrationId}`);
+        end.registrationId = requirements.isExclusive
+          ? this.aeron.asyncAddExclusivePublication(channel, requirements.streamId)
+          : this.aeron.asyncAddPublication(channel, requirements.streamId);
+        this.#dependencies.note(
+          `${this.name}: add publication ${channel} ${requirements.streamId} id=${end.registrationId}`,
+        );
       }
     }
   }
@@ -240,7 +242,7 @@ export class Application {
   }
 
   #maintainSubscription(end: SubscriptionEnd): void {
-    const { wish } = end;
+    const { wish: requirements } = end;
     const { subscriber } = end;
     if (subscriber?.subscription !== undefined) {
       this.#addDestinations(end, subscriber.subscription);
@@ -250,11 +252,11 @@ export class Application {
         subscriber.subscription = this.aeron.getSubscription(subscriber.registrationId) ?? undefined;
       });
     } else if (end.isWanted && this.#dependencies.world.nowNs >= end.retryNs) {
-      end.registrationId = this.aeron.asyncAddSubscription(wish.channel, wish.streamId);
+      end.registrationId = this.aeron.asyncAddSubscription(requirements.channel, requirements.streamId);
       end.lastContactNs = this.#dependencies.world.nowNs;
-      end.subscriber = new Subscriber(end.registrationId, { ...wish, isRejoin: true });
+      end.subscriber = new Subscriber(end.registrationId, { ...requirements, isRejoin: true });
       this.#dependencies.note(
-        `${this.name}: add subscription ${wish.channel} ${wish.streamId} id=${end.registrationId}`,
+        `${this.name}: add subscription ${requirements.channel} ${requirements.streamId} id=${end.registrationId}`,
       );
     }
   }

@@ -35,9 +35,9 @@ export class PublicationEnd extends End {
     | { readonly subscription: SubscriptionEnd; readonly correlationId: number; readonly sessionId: number }
     | undefined;
 
-  constructor(route: Route, wish: PublicationSpec, responses?: PublicationEnd['responses']) {
+  constructor(route: Route, requirements: PublicationSpec, responses?: PublicationEnd['responses']) {
     super(route);
-    this.wish = wish;
+    this.wish = requirements;
     this.responses = responses;
   }
 
@@ -58,9 +58,9 @@ export class SubscriptionEnd extends End {
   /** Virtual time of its request, or of the last check that found an image. */
   lastContactNs = 0;
 
-  constructor(route: Route, wish: SubscriptionSpec) {
+  constructor(route: Route, requirements: SubscriptionSpec) {
     super(route);
-    this.wish = wish;
+    this.wish = requirements;
   }
 
   forget(): void {

@@ -88,14 +88,14 @@ it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))(
     const views = { publisher: drivers.slice(0, 1), subscriber: drivers.slice(-1), both: drivers };
     for (const [view, seen] of Object.entries(views)) {
       const findings = explain(seen).filter(({ flowKey }) => flowKey !== undefined);
-      const scene = `view=${view} reader=${reader} publisher=${publisher} channel=${channel}`;
-      expect({ scene, untrue: findings.filter(({ code }) => !CONDITIONS[code]?.(truth)) }).toEqual({
-        scene,
+      const fixture = `view=${view} reader=${reader} publisher=${publisher} channel=${channel}`;
+      expect({ scene: fixture, untrue: findings.filter(({ code }) => !CONDITIONS[code]?.(truth)) }).toEqual({
+        scene: fixture,
         untrue: [],
       });
       if (reader !== 'quick' && publisher === 'floods') {
         const isSeen = view !== 'publisher' || receiving === sending;
-        expect(`${scene} ${findings[0]?.text} ${findings[0]?.advice}`).toMatch(
+        expect(`${fixture} ${findings[0]?.text} ${findings[0]?.advice}`).toMatch(
           isSeen ? /The subscriber of stream 1001 / : /receiving driver was not observed/,
         );
       }

@@ -120,7 +120,7 @@ function sessionSpecific(ground: RouteContext): Route {
     subscriptions: sessions
       .slice(0, random.nextBetween(1, 2))
       .map((sessionId) => subscription(ground, to, `${endpoint}|session-id=${sessionId}`, how, { sessionId })),
-    receives: ({ wish }, { publisher }) => publisher?.publication.sessionId === wish.sessionId,
+    receives: ({ wish: requirements }, { publisher }) => publisher?.publication.sessionId === requirements.sessionId,
   };
 }
 
@@ -232,16 +232,18 @@ function responses(ground: RouteContext): Route {
   /** Channel for the responses to a client's publication. */
   const own = new Map<PublicationSpec, SubscriptionEnd>();
   const asking: PublicationEnd[] = [];
-  const asked = sending(ground);
+  const requested = sending(ground);
   const publications = clients.map((hostIndex): PublicationSpec => {
-    const wish: PublicationSpec = publication(hostIndex, streamId, '', {
+    const requirements: PublicationSpec = publication(hostIndex, streamId, '', {
       isExclusive: random.chance(0.5),
       channel: () => {
-        const { subscriber } = own.get(wish) ?? {};
-        return subscriber?.subscription && `${requests}${asked}|response-correlation-id=${subscriber.registrationId}`;
+        const { subscriber } = own.get(requirements) ?? {};
+        return (
+          subscriber?.subscription && `${requests}${requested}|response-correlation-id=${subscriber.registrationId}`
+        );
       },
     });
-    return wish;
+    return requirements;
   });
   const completed = sending(ground);
   return {
@@ -255,12 +257,12 @@ function responses(ground: RouteContext): Route {
     ],
     onEnds: (publicationEnds, subscriptionEnds) => {
       asking.push(...publicationEnds);
-      for (const { wish } of publicationEnds) {
+      for (const { wish: requirements } of publicationEnds) {
         const end = subscriptionEnds.find(
-          (each) => each.wish.hostIndex === wish.hostIndex && each.wish.streamId === streamId + 1,
+          (each) => each.wish.hostIndex === requirements.hostIndex && each.wish.streamId === streamId + 1,
         );
         if (end !== undefined) {
-          own.set(wish, end);
+          own.set(requirements, end);
         }
       }
     },
@@ -271,9 +273,9 @@ function responses(ground: RouteContext): Route {
           })
         : undefined,
     // A response goes to the client of the request's session.
-    receives: (subscriptionEnd, { wish, responses: responding }) => {
-      if (subscriptionEnd.wish.streamId !== wish.streamId || responding === undefined) {
-        return subscriptionEnd.wish.streamId === wish.streamId;
+    receives: (subscriptionEnd, { wish: requirements, responses: responding }) => {
+      if (subscriptionEnd.wish.streamId !== requirements.streamId || responding === undefined) {
+        return subscriptionEnd.wish.streamId === requirements.streamId;
       }
       return asking.some(
         ({ publisher, wish: question }) =>

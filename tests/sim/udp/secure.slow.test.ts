@@ -9,7 +9,7 @@ import { type UdpNode, UdpWorld } from './udp-world.ts';
 
 const TO_B = 'aeron:udp?endpoint=10.0.0.2:40123';
 
-async function scene(aOptions: DriverOptions = KEY_OPTIONS, bOptions: DriverOptions = KEY_OPTIONS) {
+async function fixture(aOptions: DriverOptions = KEY_OPTIONS, bOptions: DriverOptions = KEY_OPTIONS) {
   const world = new UdpWorld(1);
   const key = (name: string): TestKey => testKey(world.world.platform('a').cryptography, name);
   const setKeys = (host: string, own: string, ...peers: string[]) =>
@@ -44,7 +44,7 @@ it('all kinds of channel deliver under faults and attacks, and use no nonce twic
 });
 
 it('datagrams are not longer than the MTU of the driver', async () => {
-  const { world, tap, a, b } = await scene();
+  const { world, tap, a, b } = await fixture();
   expect(stream(world, a, b)(500)).toBeGreaterThan(10);
   expect(Math.max(...tap.seen.map(({ content }) => content.length))).toBe(1408);
   expect(() => world.addPublication(a, `${TO_B}|mtu=65504|term-length=1m`, 2)).toThrow(/at most 65472/);
@@ -52,7 +52,7 @@ it('datagrams are not longer than the MTU of the driver', async () => {
 });
 
 it('keys are added, rotated and revoked by their files, and no message is lost', async () => {
-  const { world, setKeys, a, b } = await scene();
+  const { world, setKeys, a, b } = await fixture();
   const send = stream(world, a, b);
   setKeys('b', 'b', 'a', 'a2');
   expect(send(1100)).toBeGreaterThan(40);
@@ -74,7 +74,7 @@ it.each([
 ])(
   'security on one side delivers nothing and is explained, until the channel opts out: %#',
   async (aOptions, bOptions, text) => {
-    const { world, a, b } = await scene(aOptions, bOptions);
+    const { world, a, b } = await fixture(aOptions, bOptions);
     expect(stream(world, a, b)(500)).toBe(0);
     expect(b.errors).toEqual([expect.stringContaining(text)]);
     expect(stream(world, a, b, 'aeron:udp?endpoint=10.0.0.2:40124|security=off')(500)).toBeGreaterThan(10);
@@ -82,7 +82,7 @@ it.each([
 );
 
 it('a driver rejects what it cannot secure, and never shares a socket between kinds of security', async () => {
-  const { world, a, b } = await scene(KEY_OPTIONS, {});
+  const { world, a, b } = await fixture(KEY_OPTIONS, {});
   const group = 'aeron:udp?endpoint=239.1.1.1:40000';
   expect(() => world.addPublication(a, group)).toThrow(/does not support multicast/);
   expect(() => world.addSubscription(a, group)).toThrow(/does not support multicast/);
@@ -112,7 +112,7 @@ it('drivers exchange their names with security', async () => {
     resolverName: name,
     resolverInterface: `${address}:8050`,
   });
-  const { world, tap, a, b } = await scene(resolver('first', '10.0.0.1'), {
+  const { world, tap, a, b } = await fixture(resolver('first', '10.0.0.1'), {
     ...resolver('second', '10.0.0.2'),
     resolverBootstrapNeighbor: '10.0.0.1:8050',
   });

@@ -116,15 +116,18 @@ function pairs({ applications }: UdpSimulation): { publication: PublicationEnd; 
   const subscriptions = applications.flatMap((application) => application.subscriptions);
   return publications.flatMap((publication) =>
     subscriptions
-      .filter(({ route, wish }) => route === publication.route && wish.streamId === publication.wish.streamId)
+      .filter(
+        ({ route, wish: requirements }) =>
+          route === publication.route && requirements.streamId === publication.wish.streamId,
+      )
       .filter((subscription) => publication.route.receives(subscription, publication))
       .map((subscription) => ({ publication, subscription })),
   );
 }
 
-function checkReceived(publication: PublicationEnd, { route, wish, subscriber }: SubscriptionEnd): void {
+function checkReceived(publication: PublicationEnd, { route, wish: requirements, subscriber }: SubscriptionEnd): void {
   const model = open(publication).model;
-  const details = (): string => `route=${route.kind} stream=${model.key} by ${wish.channel}`;
+  const details = (): string => `route=${route.kind} stream=${model.key} by ${requirements.channel}`;
   const follower = [...(subscriber?.followers.values() ?? [])].find((each) => each.model === model);
   expectThat(follower !== undefined, () => `no image: ${details()} ${publication.publisher?.publication}`);
   const missing = follower.missing();
@@ -151,8 +154,11 @@ async function publishMore(simulation: UdpSimulation): Promise<void> {
   }
 }
 
-function open({ publisher, route, wish }: PublicationEnd): Publisher {
-  expectThat(publisher !== undefined, () => `publication did not open: route=${route.kind} channel=${wish.channel()}`);
+function open({ publisher, route, wish: requirements }: PublicationEnd): Publisher {
+  expectThat(
+    publisher !== undefined,
+    () => `publication did not open: route=${route.kind} channel=${requirements.channel()}`,
+  );
   return publisher;
 }
 

@@ -206,8 +206,8 @@ export class UdpSimulation {
   }
 
   #addEnds(route: Route): void {
-    const publications = route.publications.map((wish) => new PublicationEnd(route, wish));
-    const subscriptions = route.subscriptions.map((wish) => new SubscriptionEnd(route, wish));
+    const publications = route.publications.map((requirements) => new PublicationEnd(route, requirements));
+    const subscriptions = route.subscriptions.map((requirements) => new SubscriptionEnd(route, requirements));
     for (const end of publications) {
       this.applications[end.wish.hostIndex]?.publications.push(end);
     }

@@ -205,11 +205,11 @@ class TopicCheck {
       const timeMs = entry.timeMs ?? 0;
       const isOld = maxAge !== undefined && timeMs + maxAge <= at.timeMs + CLOCK_TOLERANCE_MS;
       const restore = this.#history.restores.find((_, index) => index >= era && !this.#isIn(entry, index + 1));
-      const isExcused =
+      const isExempt =
         restore === undefined
           ? remaining.has(call) || (offset < firstOffset && (isOld || wasFull))
           : outcome !== 'stored' || (ended as Moment).step > restore.backupBegan.step;
-      if (!isExcused) {
+      if (!isExempt) {
         const cause = restore === undefined ? 'the topic lacks a message' : 'the backup lacks an earlier message';
         this.#report('lost', `${cause}: offset=${offset} call=${call} outcome=${outcome} firstOffset=${firstOffset}`);
       }

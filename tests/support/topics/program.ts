@@ -72,24 +72,24 @@ export function seenOf(message: Contents & Pick<Message, 'offset' | 'timeMs'>): 
 
 /** Publishes one message, and records its outcome. */
 export async function publish(
-  scene: Pick<WorkloadContext, 'history' | 'now'>,
+  fixture: Pick<WorkloadContext, 'history' | 'now'>,
   topic: Topic,
   { program, key, id, length, delayMs }: Pick<Publish, 'program' | 'key' | 'id' | 'length' | 'delayMs'>,
   isAlive = (): boolean => true,
 ): Promise<void> {
-  const { publishes } = scene.history;
+  const { publishes } = fixture.history;
   const value = Buffer.alloc(length, `${publishes.length} `);
   const options = { key, id, headers: { call: String(publishes.length) }, delay: delayMs };
   const checksum = checksumOf({ ...options, value });
   const info = { topic: topic.name, program, key, id, length, checksum, delayMs };
-  const call: Publish = { ...info, began: scene.now(), outcome: 'unknown' };
+  const call: Publish = { ...info, began: fixture.now(), outcome: 'unknown' };
   publishes.push(call);
   const result = await topic.publish(value, options).then(
     ({ offset, isDuplicate }) => ({ outcome: isDuplicate ? 'duplicate' : 'stored', offset }),
     (error: CallError) => (error.outcome === undefined ? Promise.reject(error) : { outcome: error.outcome }),
   );
   if (isAlive()) {
-    Object.assign(call, result, { ended: scene.now() });
+    Object.assign(call, result, { ended: fixture.now() });
   }
 }
 
@@ -107,10 +107,10 @@ export class Program {
   #blocked: Promise<void> | undefined;
 
   /** @param crash must call `end` immediately. */
-  constructor(scene: WorkloadContext, id: number, client: WorkloadClient, crash: () => void) {
+  constructor(fixture: WorkloadContext, id: number, client: WorkloadClient, crash: () => void) {
     this.#crash = crash;
-    this.#scene = scene;
-    this.#random = scene.random.fork();
+    this.#scene = fixture;
+    this.#random = fixture.random.fork();
     this.id = id;
     this.client = client;
     setMaxListeners(64, this.#abort.signal); // each loop on each topic listens to it
@@ -139,26 +139,26 @@ export class Program {
   }
 
   async produce(topic: Topic, { maxBytes }: TopicPlan): Promise<void> {
-    const scene = this.#scene;
+    const fixture = this.#scene;
     const random = this.#random;
     let pendingCount = 0;
     let failure: unknown;
     const send = (fields: Pick<Publish, 'key' | 'id' | 'length' | 'delayMs'>): void => {
       pendingCount++;
-      publish(scene, topic, { ...fields, program: this.id }, () => !this.#hasCrashed).then(
+      publish(fixture, topic, { ...fields, program: this.id }, () => !this.#hasCrashed).then(
         () => pendingCount--,
         (error) => (failure = error),
       );
     };
-    for (; this.#isRunning && scene.isLoaded; await this.#sleep(random.nextInt(scene.maxPauseMs))) {
+    for (; this.#isRunning && fixture.isLoaded; await this.#sleep(random.nextInt(fixture.maxPauseMs))) {
       if (failure !== undefined) {
         throw failure;
       }
-      scene.unsent.get(topic.name)?.splice(0).forEach(send);
+      fixture.unsent.get(topic.name)?.splice(0).forEach(send);
       for (let count = random.pick([1, 1, 3, 20]); count > 0 && pendingCount < MAX_PENDING_COUNT; count--) {
         send({
           key: random.chance(0.8) ? `k${random.nextInt(KEY_COUNT)}` : undefined,
-          id: random.chance(0.5) ? `id${scene.history.publishes.length}` : undefined,
+          id: random.chance(0.5) ? `id${fixture.history.publishes.length}` : undefined,
           length: maxBytes === undefined ? random.pick([16, 16, 100, 1500]) : LONG_VALUE_LENGTH,
           delayMs: random.chance(0.03) ? random.nextInt(MAX_WAIT_MS) : undefined,
         });
@@ -168,20 +168,20 @@ export class Program {
 
   /** Runs loops from all kinds of start position, one after the other. Once the load has ended, a loop stays. */
   async read(topic: Pick<Topic, 'name' | 'read'>, isAtStandby: boolean): Promise<void> {
-    const scene = this.#scene;
+    const fixture = this.#scene;
     const random = this.#random;
     const { signal } = this.#abort;
     let last: Message | undefined;
     while (this.#isRunning) {
       const [from, position] = this.#chooseStart(last);
-      const loop: Loop = { topic: topic.name, isAtStandby, began: scene.now(), from, messages: [], isOpen: true };
+      const loop: Loop = { topic: topic.name, isAtStandby, began: fixture.now(), from, messages: [], isOpen: true };
       const count = random.pick([3, 50, 1000]);
-      scene.history.loops.push(loop);
+      fixture.history.loops.push(loop);
       this.#loops.add(loop);
       try {
         for await (const message of topic.read({ from: position, signal })) {
           last = message;
-          if (loop.messages.push(seenOf(message)) >= count && scene.isLoaded) {
+          if (loop.messages.push(seenOf(message)) >= count && fixture.isLoaded) {
             break;
           }
           await this.#dawdle();
@@ -215,12 +215,12 @@ export class Program {
    * there.
    */
   async consume(topic: Topic, consumer: Consumer): Promise<void> {
-    const scene = this.#scene;
-    const store = scene.stores.get(consumer);
+    const fixture = this.#scene;
+    const store = fixture.stores.get(consumer);
     let epoch = 0;
     const checkpoint = (grant: { readonly epoch: number }): string | undefined => {
       epoch = grant.epoch;
-      consumer.grants.push({ epoch, at: scene.now() });
+      consumer.grants.push({ epoch, at: fixture.now() });
       Object.assign(store as Store, { epoch: Math.max((store as Store).epoch, epoch) });
       return store?.checkpoint;
     };
@@ -228,13 +228,13 @@ export class Program {
     while (this.#isRunning) {
       try {
         for await (const message of topic.consume(consumer.name, options)) {
-          const handling: Handling = { message: seenOf(message), program: this.id, epoch, began: scene.now() };
+          const handling: Handling = { message: seenOf(message), program: this.id, epoch, began: fixture.now() };
           consumer.handlings.push(handling);
           await this.#dawdle();
           if (this.#hasCrashed || (store !== undefined && store.epoch !== epoch)) {
             break;
           }
-          handling.done = scene.now();
+          handling.done = fixture.now();
           Object.assign(store ?? {}, { checkpoint: message.checkpoint });
         }
       } catch (error) {
@@ -341,21 +341,21 @@ export class Program {
 
   /** Does what docs/reference/TOPICS.md advises. */
   async #onError(topic: string, consumer: Consumer | undefined, error: unknown): Promise<void> {
-    const scene = this.#scene;
+    const fixture = this.#scene;
     if (!this.#isRunning) {
       return;
     }
     const { code, message: text } = error as CallError;
-    scene.history.errors.push({ topic, consumer: consumer?.name, code, text, at: scene.now() });
+    fixture.history.errors.push({ topic, consumer: consumer?.name, code, text, at: fixture.now() });
     const isRejected = code === 'INCARNATION_CHANGED' && text.includes('delete your checkpoint');
     if (consumer !== undefined && (code === 'MESSAGES_DELETED' || isRejected)) {
-      const store = scene.stores.get(consumer);
-      const reset = { began: scene.now() };
+      const store = fixture.stores.get(consumer);
+      const reset = { began: fixture.now() };
       consumer.resets.push(reset);
       // No instance has that epoch, so none stores a checkpoint before it has read the store again.
       Object.assign(store ?? {}, { checkpoint: undefined, epoch: Math.floor(store?.epoch ?? 0) + 0.5 });
-      await scene.reset(consumer, reset);
+      await fixture.reset(consumer, reset);
     }
-    await scene.sleep(100);
+    await fixture.sleep(100);
   }
 }

@@ -22,11 +22,11 @@ const settings = settingsTable({
   }),
 });
 
-const SWITCHING = { usage: '[events]', options: ['aeronDirectoryName', 'timeoutMs', 'component'] };
+const EVENT_COMMAND = { usage: '[events]', options: ['aeronDirectoryName', 'timeoutMs', 'component'] };
 const COMMANDS = {
-  on: { group: 'Switch', doc: 'Enables these events, and keeps those that are already enabled.', ...SWITCHING },
-  set: { group: 'Switch', doc: 'Enables only these events.', ...SWITCHING },
-  off: { group: 'Switch', doc: 'Disables these events.', ...SWITCHING },
+  on: { group: 'Switch', doc: 'Enables these events, and keeps those that are already enabled.', ...EVENT_COMMAND },
+  set: { group: 'Switch', doc: 'Enables only these events.', ...EVENT_COMMAND },
+  off: { group: 'Switch', doc: 'Disables these events.', ...EVENT_COMMAND },
   status: {
     group: 'Inspect',
     doc: 'Shows the enabled events of all components.',
@@ -54,15 +54,15 @@ void runProgram({
     'aeron-agent -d /dev/shm/aeron-me set admin',
     'aeron-agent -d /dev/shm/aeron-me off            all events of the driver',
   ],
-  run: async (call) => {
-    const [action = 'status', events = 'all'] = call.arguments;
-    findCommand(COMMANDS, action, call.arguments.slice(1));
-    const { aeronDirectoryName, component, timeoutMs } = call.resolve();
+  run: async (context) => {
+    const [action = 'status', events = 'all'] = context.arguments;
+    findCommand(COMMANDS, action, context.arguments.slice(1));
+    const { aeronDirectoryName, component, timeoutMs } = context.resolve();
     const platform = nodePlatform();
     const aeronDirectory = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));
     const request = { action: action as ControlAction, component, events };
     const response = await callControl({ platform, aeronDirectory, timeoutMs }, request);
-    call.print(statusText(response), response);
+    context.print(statusText(response), response);
     return undefined;
   },
 });

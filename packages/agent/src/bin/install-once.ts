@@ -82,15 +82,15 @@ export function collectSettings(args: readonly string[], environment: Settings['
 
 /** Properties of event logging set by `-Dname=value` and `-D name=value`, as in aeronmd. */
 function parseDefineArgs(args: readonly string[]): Record<string, string> {
-  const found: Record<string, string> = {};
+  const properties: Record<string, string> = {};
   args.forEach((argument, index) => {
     const define = argument === '-D' ? args[index + 1] : argument.startsWith('-D') ? argument.slice(2) : undefined;
     const match = /^(aeron\.event\.[^=]*)=(.*)$/s.exec(define ?? '');
     if (match !== null) {
-      found[match[1] ?? ''] = match[2] ?? '';
+      properties[match[1] ?? ''] = match[2] ?? '';
     }
   });
-  return found;
+  return properties;
 }
 
 /**

@@ -39,13 +39,13 @@ export function enabledEvents(
   warn: (text: string) => void,
 ): EventMask {
   const rows = Object.entries(agentSettings.rows);
-  const given = (property: string): string | undefined => {
+  const settingOf = (property: string): string | undefined => {
     const key = rows.find(([, row]) => row.property === property)?.[0];
     const option = key === undefined ? undefined : (options as Readonly<Record<string, unknown>>)[key];
     const value = option ?? environment[environmentNameOf(property)] ?? properties[property];
     return value === undefined || value === '@null' ? undefined : String(value);
   };
-  return selectedMask(table, given(table.property), given(`${table.property}.disable`), (token) =>
+  return selectedMask(table, settingOf(table.property), settingOf(`${table.property}.disable`), (token) =>
     warn(`unknown event code: ${token}`),
   );
 }

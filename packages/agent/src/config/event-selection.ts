@@ -24,11 +24,11 @@ const MASK_ALL = 0xffff;
 /** Parses a comma-separated selection of events into a mask. @param onUnknown called with each unknown token. */
 export function selectEvents(table: EventTable, text: string, onUnknown: (token: string) => void): EventMask {
   const ids = text.split(',').flatMap((token) => {
-    const found = resolveEventIds(table, token);
-    if (found === undefined) {
+    const tokenIds = resolveEventIds(table, token);
+    if (tokenIds === undefined) {
       onUnknown(token);
     }
-    return found ?? [];
+    return tokenIds ?? [];
   });
   return maskOf(ids);
 }

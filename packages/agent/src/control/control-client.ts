@@ -65,20 +65,20 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
 async function send(call: ControlCall, file: ControlFile, text: string): Promise<number> {
   const { clock } = call.platform;
   const deadlineMs = clock.epochMs() + call.timeoutMs;
-  let seen = file.requestGeneration;
-  let seenMs = clock.epochMs();
+  let lastGeneration = file.requestGeneration;
+  let lastChangeMs = clock.epochMs();
   for (;;) {
     const generation = file.requestGeneration;
     const nowMs = clock.epochMs();
-    if (generation !== seen) {
-      seen = generation;
-      seenMs = nowMs;
+    if (generation !== lastGeneration) {
+      lastGeneration = generation;
+      lastChangeMs = nowMs;
     }
-    const isWritten = (generation & 1) !== 0;
+    const isBeingWritten = (generation & 1) !== 0;
     const hasResponse = generation === file.responseGeneration;
-    const isAbandoned = nowMs - seenMs >= ABANDONED_MS;
-    if ((!isWritten && hasResponse) || isAbandoned) {
-      const claimed = (generation + (isWritten ? 2 : 1)) | 0;
+    const isAbandoned = nowMs - lastChangeMs >= ABANDONED_MS;
+    if ((!isBeingWritten && hasResponse) || isAbandoned) {
+      const claimed = (generation + (isBeingWritten ? 2 : 1)) | 0;
       if (file.casRequestGeneration(generation, claimed)) {
         file.putRequest(text);
         file.casRequestGeneration(claimed, (claimed + 1) | 0);
@@ -97,7 +97,7 @@ async function awaitResponse(call: ControlCall, file: ControlFile, generation: n
     }
     await sleep(call, deadlineMs);
   }
-  return parseResponse(file.respond());
+  return parseResponse(file.response());
 }
 
 async function sleep({ platform, aeronDirectory, timeoutMs }: ControlCall, deadlineMs: number): Promise<void> {

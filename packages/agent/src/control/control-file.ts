@@ -76,11 +76,11 @@ export class ControlFile {
     const file = mapper.map(controlFilePath(aeronDirectory), { access: 'read-write' });
     const head = new DataView(file.memory, file.memoryOffset, file.length);
     const hasMagic = file.length >= VERSION_OFFSET + 4 && head.getInt32(MAGIC_OFFSET, true) === MAGIC;
-    const newer =
+    const versionError =
       hasMagic && newerVersionError(FORMATS.eventControl, head.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
-    if (newer) {
+    if (versionError) {
       file.unmap();
-      throw newer;
+      throw versionError;
     }
     if (file.length !== CONTROL_FILE_LENGTH) {
       file.unmap();
@@ -150,7 +150,7 @@ export class ControlFile {
   }
 
   /** Reads the response. @throws AeronError INVALID_ARGUMENT if its stored length is invalid. */
-  respond(): string {
+  response(): string {
     return this.#get(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH);
   }
 

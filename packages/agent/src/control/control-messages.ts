@@ -36,24 +36,24 @@ export interface ControlResponse {
 
 /** Parses a JSON control response. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
 export function parseRequest(text: string): ControlRequest {
-  const found = parseObject(text);
-  const action = CONTROL_ACTIONS.find((each) => each === found['action']);
+  const fields = parseObject(text);
+  const action = CONTROL_ACTIONS.find((each) => each === fields['action']);
   if (action === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', withFields`unknown action: action=${String(found['action'])}`);
+    throw new AeronError('INVALID_ARGUMENT', withFields`unknown action: action=${String(fields['action'])}`);
   }
-  return { action, component: requireString(found, 'component'), events: requireString(found, 'events') };
+  return { action, component: requireString(fields, 'component'), events: requireString(fields, 'events') };
 }
 
 /** Parses a JSON control response. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
 export function parseResponse(text: string): ControlResponse {
-  const found = parseObject(text);
-  const { components, problem } = found;
+  const fields = parseObject(text);
+  const { components, problem } = fields;
   if (!Array.isArray(components)) {
     throw new AeronError('INVALID_ARGUMENT', 'invalid reply: components are missing');
   }
   return {
     ...(typeof problem === 'string' && { problem }),
-    pid: requireNumber(found, 'pid'),
+    pid: requireNumber(fields, 'pid'),
     components: components.map((each: unknown) => {
       const component = asObject(each);
       const events: unknown = component['events'];
@@ -62,10 +62,10 @@ export function parseResponse(text: string): ControlResponse {
         events: Array.isArray(events) ? events.map(String) : [],
       };
     }),
-    droppedCount: requireNumber(found, 'droppedCount'),
-    failedCount: requireNumber(found, 'failedCount'),
-    malformedCount: requireNumber(found, 'malformedCount'),
-    output: requireString(found, 'output'),
+    droppedCount: requireNumber(fields, 'droppedCount'),
+    failedCount: requireNumber(fields, 'failedCount'),
+    malformedCount: requireNumber(fields, 'malformedCount'),
+    output: requireString(fields, 'output'),
   };
 }
 

@@ -24,7 +24,7 @@ interface ControlledDirectory {
 
 export class ControlServer {
   readonly #options: ControlServerOptions;
-  readonly #served = new Map<number, ControlledDirectory>();
+  readonly #directoriesById = new Map<number, ControlledDirectory>();
 
   constructor(options: ControlServerOptions) {
     this.#options = options;
@@ -35,7 +35,7 @@ export class ControlServer {
     this.#syncDirectories();
     const nowMs = this.#options.platform.clock.epochMs();
     let count = 0;
-    for (const directory of this.#served.values()) {
+    for (const directory of this.#directoriesById.values()) {
       directory.file?.touch(nowMs);
       count += this.#respond(directory);
     }
@@ -43,21 +43,21 @@ export class ControlServer {
   }
 
   close(): void {
-    for (const id of [...this.#served.keys()]) {
+    for (const id of [...this.#directoriesById.keys()]) {
       this.#removeDirectory(id);
     }
   }
 
   #syncDirectories(): void {
-    const now = this.#options.memory.directories();
-    for (const id of [...this.#served.keys()]) {
-      if (!now.some((directory) => directory.id === id)) {
+    const directories = this.#options.memory.directories();
+    for (const id of [...this.#directoriesById.keys()]) {
+      if (!directories.some((directory) => directory.id === id)) {
         this.#removeDirectory(id);
       }
     }
-    for (const { id, path } of now) {
-      if (!this.#served.has(id)) {
-        this.#served.set(id, { file: this.#create(path), seenGeneration: 0 });
+    for (const { id, path } of directories) {
+      if (!this.#directoriesById.has(id)) {
+        this.#directoriesById.set(id, { file: this.#create(path), seenGeneration: 0 });
       }
     }
   }
@@ -73,8 +73,8 @@ export class ControlServer {
 
   /** Stops serving the directory of a driver that has stopped. Deleting the directory is left to the driver. */
   #removeDirectory(id: number): void {
-    const file = this.#served.get(id)?.file;
-    this.#served.delete(id);
+    const file = this.#directoriesById.get(id)?.file;
+    this.#directoriesById.delete(id);
     file?.touch(0);
     file?.close();
   }
@@ -140,8 +140,8 @@ export class ControlActions {
     const { memory, catalogue } = this.#options;
     const table = catalogue.tables.find(({ context }) => context.toLowerCase() === component.toLowerCase());
     if (table === undefined) {
-      const known = catalogue.tables.map(({ context }) => context.toLowerCase()).join(', ');
-      return `unknown component: ${component}; expected one of ${known}`;
+      const componentNames = catalogue.tables.map(({ context }) => context.toLowerCase()).join(', ');
+      return `unknown component: ${component}; expected one of ${componentNames}`;
     }
     const unknown: string[] = [];
     const selected = selectEvents(table, events, (token) => unknown.push(token));

@@ -39,9 +39,11 @@ export function decodeRecord(
   const input = new CborInput(buffer, offset, length);
   input.expectHead(MajorType.ARRAY, ENTRIES);
   const timeNs = Number(input.number());
-  const ownTypeId = Number(input.number());
-  if (ownTypeId !== typeId) {
-    throw new MalformedRecordError(`type id mismatch between message and record: typeId=${typeId} record=${ownTypeId}`);
+  const recordTypeId = Number(input.number());
+  if (recordTypeId !== typeId) {
+    throw new MalformedRecordError(
+      `type id mismatch between message and record: typeId=${typeId} record=${recordTypeId}`,
+    );
   }
   const name = input.text();
   input.expectHead(MajorType.MAP, INDEFINITE);

@@ -22,7 +22,7 @@ export class EventLog {
   readonly memory: EventMemory;
   readonly #platform: Platform;
   readonly #thread: ThreadHandle;
-  readonly #waiting = new Map<number, (response: Extract<ReaderResponse, { kind: 'response' }>) => void>();
+  readonly #pendingRequests = new Map<number, (response: Extract<ReaderResponse, { kind: 'response' }>) => void>();
   readonly #warn: (text: string) => void;
   #isReaderRunning = true;
   #lastId = 0;
@@ -142,12 +142,12 @@ export class EventLog {
       const timer = scheduler.after(
         RESPONSE_TIMEOUT_MS,
         () => {
-          this.#waiting.delete(id);
+          this.#pendingRequests.delete(id);
           reject(new AeronError('TIMEOUT', withFields`event reader timed out: timeoutMs=${RESPONSE_TIMEOUT_MS}`));
         },
         true,
       );
-      this.#waiting.set(id, ({ problem, value }) => {
+      this.#pendingRequests.set(id, ({ problem, value }) => {
         scheduler.cancel(timer);
         if (problem === undefined) {
           resolve(value);
@@ -162,8 +162,8 @@ export class EventLog {
 
   #onMessage(message: ReaderResponse): void {
     if (message.kind === 'response') {
-      const settle = this.#waiting.get(message.id);
-      this.#waiting.delete(message.id);
+      const settle = this.#pendingRequests.get(message.id);
+      this.#pendingRequests.delete(message.id);
       settle?.(message);
     } else if (message.kind === 'warning') {
       this.#warn(message.text);

@@ -89,8 +89,8 @@ export function commandFields(event: string, bytes: Uint8Array): DissectedFields
   }
   switch (event) {
     case 'CMD_IN_TERMINATE_DRIVER': {
-      const { token: _, ...known } = fields;
-      return { ...known, tokenBufferLength: buffer.getInt32(TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET) };
+      const { token: _, ...otherFields } = fields;
+      return { ...otherFields, tokenBufferLength: buffer.getInt32(TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET) };
     }
     case 'CMD_IN_ADD_COUNTER':
       return { ...fields, ...counterOffsets(buffer) };

@@ -108,13 +108,13 @@ function resolutionText(buffer: AtomicBuffer): string {
   const end = Math.min(frameLength, buffer.capacity);
   let text = `type=RES flags=${flags} frameLength=${frameLength}`;
   for (let at = FRAME_HEADER_BLOCK_LENGTH; at < end; ) {
-    const left = end - at;
+    const remaining = end - at;
     const entry = resolutionEntryFlyweight(buffer.getInt8(at));
     if (entry === undefined) {
       return `${text} ${TRUNCATION_MARK} invalid resType=${buffer.getInt8(at)}`;
     }
-    if (entry.wrap(buffer, at).validate(left) !== undefined) {
-      return `${text} ${TRUNCATION_MARK} ${left} bytes left`;
+    if (entry.wrap(buffer, at).validate(remaining) !== undefined) {
+      return `${text} ${TRUNCATION_MARK} ${remaining} bytes left`;
     }
     text += ` [resType=${entry.resolutionType} flags=${formatBits(entry.flags)} port=${entry.udpPort} ageInMs=${entry.ageInMs} address=${modernAddress(entry.address)} name=${printable(entry.hostName)}]`;
     at += Math.max(entry.encodedLength, 1);

@@ -15,10 +15,10 @@ export interface LineFormat {
 /** Formats a time as `2026-08-01 12:34:56.789+0200`, in the time zone of the machine. */
 export function dateTimeText(epochMs: number): string {
   const date = new Date(epochMs);
-  const two = (value: number): string => String(value).padStart(2, '0');
-  const day = `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;
-  const time = `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
+  const pad2 = (value: number): string => String(value).padStart(2, '0');
+  const day = `${date.getFullYear()}-${pad2(date.getMonth() + 1)}-${pad2(date.getDate())}`;
+  const time = `${pad2(date.getHours())}:${pad2(date.getMinutes())}:${pad2(date.getSeconds())}`;
   const offset = -date.getTimezoneOffset();
-  const zone = `${offset < 0 ? '-' : '+'}${two(Math.floor(Math.abs(offset) / 60))}${two(Math.abs(offset) % 60)}`;
+  const zone = `${offset < 0 ? '-' : '+'}${pad2(Math.floor(Math.abs(offset) / 60))}${pad2(Math.abs(offset) % 60)}`;
   return `${day} ${time}.${String(date.getMilliseconds()).padStart(3, '0')}${zone}`;
 }

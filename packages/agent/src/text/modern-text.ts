@@ -25,8 +25,8 @@ export class ModernText implements LineFormat {
   /** Formats an event. */
   line(event: LogEvent): string {
     const fields = event.fields.map(({ name, value }) => ` ${name}=${this.#valueText(event, value)}`);
-    const cut = event.isTruncated ? ' (truncated)' : '';
-    return `${timestamp(event.timeNs)} ${event.context}: ${event.name}${fields.join('')}${cut}`;
+    const suffix = event.isTruncated ? ' (truncated)' : '';
+    return `${timestamp(event.timeNs)} ${event.context}: ${event.name}${fields.join('')}${suffix}`;
   }
 
   started(timeNs: number, dateTime: string): string {

@@ -17,7 +17,7 @@ import { Archive } from '../server/archive.ts';
 const settings = joinSettings(launcherSettings, healthSettings, archiveSettings);
 
 /** The running archive, with or without a media driver. */
-interface Launched {
+interface RunningArchive {
   readonly archive: Archive;
   readonly closed: Promise<void>;
   close(): Promise<void>;
@@ -41,38 +41,38 @@ void runProgram({
   isServer: true,
   logsEvents: () => true,
   onlyLogs: true,
-  run: async (call) => {
+  run: async (context) => {
     preferArenas(); // avoids a GC pause for each large log buffer
-    const launched = await launch(call);
-    if (launched === undefined) {
+    const server = await launch(context);
+    if (server === undefined) {
       return undefined;
     }
-    const { archiveDirectoryName, aeronDirectoryName, controlChannelEnabled, controlChannel } = launched.archive.config;
-    const { archiveId } = launched.archive;
-    const health = await serveDriverProbes(call.resolve().health, call.logger, aeronDirectoryName, {
+    const { archiveDirectoryName, aeronDirectoryName, controlChannelEnabled, controlChannel } = server.archive.config;
+    const { archiveId } = server.archive;
+    const health = await serveDriverProbes(context.resolve().health, context.logger, aeronDirectoryName, {
       archiveId,
       archiveDirectoryName,
     }).catch(async (error) => {
-      await launched.close();
+      await server.close();
       throw error;
     });
     const channel = controlChannelEnabled ? withFields` controlChannel=${controlChannel}` : '';
-    call.programLogger.log(
+    context.programLogger.log(
       'STARTED',
       withFields`Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`,
     );
-    await Promise.race([launched.closed, aborted(call.signal)]);
+    await Promise.race([server.closed, aborted(context.signal)]);
     await health?.close();
-    await launched.close();
+    await server.close();
     return undefined;
   },
 });
 
 /** @returns undefined if a signal aborted the launch. */
-async function launch(call: ProgramContext<typeof settings>): Promise<Launched | undefined> {
-  const { existingDriver, threadingMode } = call.resolve();
+async function launch(context: ProgramContext<typeof settings>): Promise<RunningArchive | undefined> {
+  const { existingDriver, threadingMode } = context.resolve();
   rejectInvoker('aeron.archive.threading.mode', threadingMode);
-  const { sources, signal, logger } = call;
+  const { sources, signal, logger } = context;
   try {
     if (existingDriver) {
       const archive = await Archive.launch({ ...sources, signal, logger });

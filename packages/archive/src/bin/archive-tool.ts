@@ -62,9 +62,9 @@ void runProgram(
       'archive-tool /data/archive verify 7 -a',
       'archive-tool /data/archive retain --max-bytes 10g --dry-run',
     ],
-    run: async (call) => {
-      const [directory = '', name = '', ...args] = call.arguments;
-      const options = call.resolve();
+    run: async (context) => {
+      const [directory = '', name = '', ...args] = context.arguments;
+      const options = context.resolve();
       const platform = nodePlatform();
       const path = platform.files.canonical(directory);
       const command = findCommand(COMMANDS, name, args);
@@ -72,25 +72,25 @@ void runProgram(
         throw new AeronError('FILE_ACCESS', withFields`archive directory not found: path=${path}`);
       }
       // With --json, questions go to standard error, so that standard output holds only the results.
-      const ask = (question: string) =>
-        respond(question, call.has('--json') ? process.stderr : process.stdout, call.signal);
+      const prompt = (question: string) =>
+        respond(question, context.has('--json') ? process.stderr : process.stdout, context.signal);
       let isDeclined = false;
-      const toolCall: ArchiveToolContext = {
+      const toolContext: ArchiveToolContext = {
         platform,
         directory: path,
-        print: call.print,
+        print: context.print,
         printProgress: printOnTerminal,
         confirm: async (question) => {
-          const isConfirmed = options.yes || (await ask(`${question} (type yes)`)) === 'yes';
+          const isConfirmed = options.yes || (await prompt(`${question} (type yes)`)) === 'yes';
           isDeclined ||= !isConfirmed;
           return isConfirmed;
         },
         promptToContinue: async (question) =>
-          options.yes || ['', 'y', 'yes'].includes((await ask(question)).toLowerCase()),
+          options.yes || ['', 'y', 'yes'].includes((await prompt(question)).toLowerCase()),
         isForced: options.force,
       };
       const isSuccess = await Promise.resolve(
-        command.run(toolCall, args, {
+        command.run(toolContext, args, {
           isComplete: options.all,
           checksum: options.checksum,
           isDryRun: options.dryRun,

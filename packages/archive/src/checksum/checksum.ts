@@ -64,20 +64,20 @@ export function isBuiltIn(checksum: Checksum | undefined): boolean {
  * Resolves the checksum that a setting or an option names.
  *
  * @param property the setting or option, for errors.
- * @param given the name of a built-in checksum, a module that exports `createChecksum`, or the function itself.
+ * @param source the name of a built-in checksum, a module that exports `createChecksum`, or the function itself.
  * @throws ConfigurationError if the module can't be loaded, or does not provide a checksum.
  */
-export async function loadChecksum(property: string, given: string | Checksum): Promise<Checksum> {
+export async function loadChecksum(property: string, source: string | Checksum): Promise<Checksum> {
   const compute =
-    typeof given === 'string'
-      ? (BUILT_IN.get(given.toLowerCase()) ?? (await createConfigured<Checksum>(property, given, 'createChecksum')))
-      : given;
+    typeof source === 'string'
+      ? (BUILT_IN.get(source.toLowerCase()) ?? (await createConfigured<Checksum>(property, source, 'createChecksum')))
+      : source;
   if (isBuiltIn(compute)) {
     return compute;
   }
   const sample = AtomicBuffer.allocate(FRAME_ALIGNMENT);
   if (typeof compute !== 'function' || !Number.isInteger(compute(sample, 0, sample.capacity))) {
-    throw new ConfigurationError(`a checksum must be a function that returns an integer: ${property}=${given}`);
+    throw new ConfigurationError(`a checksum must be a function that returns an integer: ${property}=${source}`);
   }
   return (buffer, offset, length) => compute(buffer, offset, length) | 0; // Files hold the signed value.
 }

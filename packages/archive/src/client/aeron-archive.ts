@@ -247,7 +247,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
         withFields`publication already added for channel=${channel} streamId=${streamId}`,
       );
     }
-    return this.#recorded(publication, options);
+    return this.#recordPublication(publication, options);
   }
 
   /**
@@ -261,7 +261,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     options?: ArchiveWaitOptions,
   ): Promise<ExclusivePublication> {
     checkOptions('options', options, WAIT_OPTIONS);
-    return this.#recorded(await this.aeron.addExclusivePublication(channel, streamId), options);
+    return this.#recordPublication(await this.aeron.addExclusivePublication(channel, streamId), options);
   }
 
   /**
@@ -285,8 +285,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayChannel: string,
     replayStreamId: number,
   ): Promise<bigint>;
-  async startReplay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<bigint> {
-    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, given);
+  async startReplay(recordingId: number, ...args: ReplayByParams | ReplayByRange): Promise<bigint> {
+    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, args);
     checkOptions('options', options, WAIT_OPTIONS);
     if (ChannelUri.parse(replayChannel).hasControlModeResponse) {
       return await this.#startResponseReplay({ recordingId, replayChannel, replayStreamId, params }, options);
@@ -338,8 +338,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     replayChannel: string,
     replayStreamId: number,
   ): Promise<Replay>;
-  async replay(recordingId: number, ...given: ReplayByParams | ReplayByRange): Promise<Replay> {
-    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, given);
+  async replay(recordingId: number, ...args: ReplayByParams | ReplayByRange): Promise<Replay> {
+    const [replayChannel, replayStreamId, params = {}, options] = replayArgsFromParams(recordingId, args);
     checkOptions<Pick<ArchiveWaitOptions, 'signal'>>('options', options, { signal: Expect.signal });
     checkReplayChannel(replayChannel, this.#session.config.channels);
     const target = { recordingId, replayChannel, replayStreamId, params };
@@ -383,7 +383,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     );
   }
 
-  async #recorded<P extends ConcurrentPublication | ExclusivePublication>(
+  async #recordPublication<P extends ConcurrentPublication | ExclusivePublication>(
     publication: P,
     options: ArchiveWaitOptions = {},
   ): Promise<P> {
@@ -408,8 +408,8 @@ type ReplayByParams = [
 type ReplayByRange = [position: number, length: number, channel: string, streamId: number];
 
 /** Normalises and validates the arguments early, because a replay may add a subscription before its request. */
-function replayArgsFromParams(recordingId: number, given: ReplayByParams | ReplayByRange): ReplayByParams {
-  const result = typeof given[0] === 'string' ? (given as ReplayByParams) : replayArgsFromRange(given as ReplayByRange);
+function replayArgsFromParams(recordingId: number, args: ReplayByParams | ReplayByRange): ReplayByParams {
+  const result = typeof args[0] === 'string' ? (args as ReplayByParams) : replayArgsFromRange(args as ReplayByRange);
   const [replayChannel, replayStreamId, params] = result;
   checkArgument('recordingId', recordingId, Expect.safeInteger);
   checkArgument('replayChannel', replayChannel, Expect.ascii);
@@ -429,9 +429,9 @@ function checkRange(position: number, length: number): void {
   checkArgument('length', length, REPLAY_PARAMS.length);
 }
 
-function recordOptionsOf(sourceLocation: SourceLocationName, given: boolean | RecordOptions): RecordOptions {
+function recordOptionsOf(sourceLocation: SourceLocationName, args: boolean | RecordOptions): RecordOptions {
   checkArgument('sourceLocation', sourceLocation, SOURCE_LOCATION);
-  const options = typeof given === 'boolean' ? { autoStop: given } : given;
+  const options = typeof args === 'boolean' ? { autoStop: args } : args;
   checkOptions('autoStopOrOptions', options, RECORD_OPTIONS);
   return options;
 }

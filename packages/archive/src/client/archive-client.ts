@@ -119,8 +119,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #link: ArchiveLink;
   readonly #saves = new SaveQueue();
   readonly #runner: SessionRunner;
-  readonly #recorded = new RecordedWaits(this, () => this.#runner.wake());
-  readonly #publications = new RecordedPublications(this, this.#recorded);
+  readonly #positionWaits = new RecordedWaits(this, () => this.#runner.wake());
+  readonly #publications = new RecordedPublications(this, this.#positionWaits);
   #connectError: Error | undefined;
   #hasConnected = false;
   /** When the connection was lost. Set only if the loss was reported to the error handler. */
@@ -286,10 +286,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     checkOptions('options', options, { ...AUTO_RECOVER_OPTIONS, extendLatest: Expect.boolean });
     const wait = pickWaitOptions(options);
     const add = async () => {
-      const found = options.extendLatest ? await findRecordingOf(this, channel, streamId, wait) : undefined;
-      return found === undefined
+      const latestId = options.extendLatest ? await findRecordingOf(this, channel, streamId, wait) : undefined;
+      return latestId === undefined
         ? addRecordedPublication(this, channel, streamId, wait)
-        : addExtendingPublication(this, await awaitStopped(this, found, wait), { ...wait, channel });
+        : addExtendingPublication(this, await awaitStopped(this, latestId, wait), { ...wait, channel });
     };
     return await this.#publications.add(options as Partial<AutoRecoverOptions>, add);
   }
@@ -399,7 +399,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#isClosed = true;
     this.#publications.close();
     this.#link.close();
-    this.#recorded.close();
+    this.#positionWaits.close();
     this.#runner.stop();
     await this.#link.closeOwnAeron();
   }
@@ -411,7 +411,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /** @internal Called by the event loop. */
   poll(): number {
-    const workCount = this.#link.poll() + this.#recorded.poll();
+    const workCount = this.#link.poll() + this.#positionWaits.poll();
     this.#runner.checkConditions(); // also needed when the runner is not the caller
     return workCount;
   }
@@ -451,7 +451,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /** @internal */
   get isAwaited(): boolean {
-    return this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
+    return this.#positionWaits.isAwaited || this.#link.session?.isAwaited === true;
   }
 
   #awaitPosition(stage: 'recorded' | 'durable', recordingId: number, position: number, options: PositionWaitOptions) {
@@ -469,7 +469,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const end = publication.closedPosition;
     if (
       !isSettled() &&
-      !(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end, isSettled)))
+      !(await (isRemote ? this.#awaitAck(recordingId, end) : this.#awaitCounter(recordingId, end, isSettled)))
     ) {
       const text = withFields`archive client closed with unrecorded messages: recordingId=${recordingId} position=${end}`;
       this.config.errorHandler(new AeronError('NOT_DELIVERED', withFields`${text}. Call awaitRecorded before closing`));
@@ -477,7 +477,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /** Waits until the recording's position counter reaches `end`, or until its stop signal settles the outcome. */
-  async #isCounted(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
+  async #awaitCounter(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
     const { aeron } = this.#link;
     const counterId = aeron.isClosed
       ? NULL_COUNTER_ID
@@ -497,9 +497,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /** Waits until the archive acknowledges the recording up to `end`. Also true if it has stopped or was deleted. */
-  #isConfirmed(recordingId: number, end: number): Promise<boolean> {
+  #awaitAck(recordingId: number, end: number): Promise<boolean> {
     const timeoutMs = this.#link.aeron.deliveries.closeTimeoutNs / NS_PER_MS;
-    return this.#recorded.wait('recorded', recordingId, end, { timeoutMs }).then(
+    return this.#positionWaits.wait('recorded', recordingId, end, { timeoutMs }).then(
       () => true,
       (error) => isAeronError(error, 'ARCHIVE'),
     );

@@ -22,7 +22,7 @@ it('the counters of an archive are metrics of its media driver', async () => {
   const publication = await stage.settle(client.aeron.addExclusivePublication(CHANNEL, 1001));
   const { recordingId } = await client.messageFor('RecordingSignalEvent', request);
   await stage.until(() => publication.offer('recorded') > 0);
-  while ((await client.ask('RecordingPositionRequest', { recordingId })) < publication.position) {
+  while ((await client.requestOk('RecordingPositionRequest', { recordingId })) < publication.position) {
     await stage.tick();
   }
   const lines = (await registry.metrics()).split('\n');
@@ -67,7 +67,7 @@ it('syncs are a histogram, and requests are counted', async () => {
   expect((await read('sync_latency_seconds_sum')) / count).toBeCloseTo(0.035, 1.5);
   expect(await registry.metrics()).toContain('# TYPE aeron_archive_sync_latency_seconds histogram');
   const requestCount = await read('requests_total');
-  await client.ask('StopPositionRequest', { recordingId });
+  await client.requestOk('StopPositionRequest', { recordingId });
   expect((await read('requests_total')) - requestCount).toBe(1);
 });
 

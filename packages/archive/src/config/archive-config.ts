@@ -110,7 +110,7 @@ function withAnyPort({ controlChannelEnabled, controlChannel }: Settings): strin
 }
 
 function mediaProblem(channel: string, media: 'udp' | 'ipc'): MessageText | undefined {
-  const uri = parsed(channel);
+  const uri = tryParse(channel);
   if (typeof uri === 'string') {
     return uri;
   }
@@ -126,12 +126,12 @@ function recordingEventsProblem({ recordingEventsEnabled, recordingEventsChannel
   if (recordingEventsChannel === undefined) {
     return 'aeron.archive.recording.events.enabled=true requires aeron.archive.recording.events.channel';
   }
-  const uri = parsed(recordingEventsChannel);
+  const uri = tryParse(recordingEventsChannel);
   return typeof uri === 'string' ? uri : undefined;
 }
 
 /** Parses a channel. @returns the URI, or the error message if the channel can't be parsed. */
-function parsed(channel: string): ChannelUri | string {
+function tryParse(channel: string): ChannelUri | string {
   try {
     return ChannelUri.parse(channel);
   } catch (error) {
@@ -147,6 +147,8 @@ function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Setting
 }
 
 function retentionStreamsProblem({ retentionStreamIds = [] }: Settings): string | undefined {
-  const wrong = retentionStreamIds.find((text) => !/^-?\d{1,10}$/.test(text));
-  return wrong === undefined ? undefined : `aeron.archive.retention.stream.ids contains an invalid stream id: ${wrong}`;
+  const invalidId = retentionStreamIds.find((text) => !/^-?\d{1,10}$/.test(text));
+  return invalidId === undefined
+    ? undefined
+    : `aeron.archive.retention.stream.ids contains an invalid stream id: ${invalidId}`;
 }

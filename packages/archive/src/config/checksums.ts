@@ -7,9 +7,9 @@ import type { ArchiveConfig } from './archive-config.ts';
 export type ArchiveChecksums = Readonly<Record<'recorder' | 'replayer', Checksum | undefined>>;
 
 /** Loads the configured checksums, unless the `checksum` option overrides both. @throws ConfigurationError. */
-export async function loadChecksums(config: ArchiveConfig, given?: Checksum): Promise<ArchiveChecksums> {
-  if (given !== undefined) {
-    const checksum = await loadChecksum('checksum', given);
+export async function loadChecksums(config: ArchiveConfig, override?: Checksum): Promise<ArchiveChecksums> {
+  if (override !== undefined) {
+    const checksum = await loadChecksum('checksum', override);
     return { recorder: checksum, replayer: checksum };
   }
   const load = (property: string, name: string | undefined) => (name ? loadChecksum(property, name) : undefined);

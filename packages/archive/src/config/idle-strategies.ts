@@ -23,7 +23,7 @@ type ThreadConfig = SettingsConfig<typeof threadSettings>;
 const DEDICATED_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 
 /** Creates the idle strategy of a thread. Recorder and replayer use the conductor's, unless they have their own. */
-export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, use?: ThreadSharing): IdleStrategy {
+export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, sharing?: ThreadSharing): IdleStrategy {
   const name = thread === 'conductor' ? undefined : config[`${thread}IdleStrategy`];
   const initArgs =
     thread === 'conductor' || name === undefined
@@ -31,16 +31,18 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
       : config[`${thread}IdleStrategyInitArgs`];
   const strategy = createIdleStrategy(name ?? config.idleStrategy, { initArgs });
   const isDefaultBackoff = strategy instanceof BackoffIdleStrategy && initArgs === undefined;
-  return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(DEDICATED_BACKOFF, strategy.alias) : strategy;
+  return isDefaultBackoff && sharing === 'owner'
+    ? new BackoffIdleStrategy(DEDICATED_BACKOFF, strategy.alias)
+    : strategy;
 }
 
-const WOKEN_PARK_NS = 100_000_000;
+const PARK_WITH_WAKE_UPS_NS = 100_000_000;
 /** The maximum park time with a Java or C driver, which sends no wake-up signals. */
-const UNWOKEN_PARK_NS = 20_000_000;
+const PARK_WITHOUT_WAKE_UPS_NS = 20_000_000;
 
 /** The maximum park time of an idle conductor. It can delay timers, but not syncs. */
 export function maxParkNs(isWoken: boolean): number {
-  return isWoken ? WOKEN_PARK_NS : UNWOKEN_PARK_NS;
+  return isWoken ? PARK_WITH_WAKE_UPS_NS : PARK_WITHOUT_WAKE_UPS_NS;
 }
 
 /** Rules that check that each idle strategy accepts the arguments given for it. */

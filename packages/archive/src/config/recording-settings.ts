@@ -253,8 +253,8 @@ export function clusterRetentionProblem(
   const key = (['retentionMaxAgeNs', 'retentionMaxBytes', 'retentionMaxCount'] as const).find(
     (each) => config[each] !== undefined,
   );
-  const isReached = config.retentionStreamIds?.some((id) => clusterStreamIds.includes(Number(id))) ?? true;
-  if (key === undefined || !isReached || config.retentionDryRun) {
+  const isAffected = config.retentionStreamIds?.some((id) => clusterStreamIds.includes(Number(id))) ?? true;
+  if (key === undefined || !isAffected || config.retentionDryRun) {
     return undefined;
   }
   const row = retentionSettings.rows[key];

@@ -3,7 +3,7 @@
 import { LogBuffers } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
-import { type StageOptions, StorageFixture, type TestRecording } from '../testing/storage-fixture.ts';
+import { StorageFixture, type StorageFixtureOptions, type TestRecording } from '../testing/storage-fixture.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from '../testing/test-stream.ts';
 import type { RecorderReply } from './recorder-commands.ts';
 
@@ -34,7 +34,7 @@ beforeEach(() => {
   platform = world.platform('archive');
 });
 
-function startStage(options: StageOptions = {}): StorageFixture {
+function startFixture(options: StorageFixtureOptions = {}): StorageFixture {
   return new StorageFixture(platform, DIRECTORY, options);
 }
 
@@ -72,7 +72,7 @@ const ofType = (stage: StorageFixture, type: RecorderReply['type']) =>
   stage.recorderReplies.filter((reply) => reply.type === type);
 
 it('a recording whose image is gone ends only when it has all frames of the log', () => {
-  const stage = startStage({ fileSyncLevel: 1 });
+  const stage = startFixture({ fileSyncLevel: 1 });
   const stream = newStream(stage);
   stage.record(stream, RECORDING);
   stream.offerMany(20_000, new SeededRandom(1));
@@ -86,7 +86,7 @@ it('a recording whose image is gone ends only when it has all frames of the log'
 
 describe('background syncs', () => {
   it('wait briefly for the end of a message, but not forever', () => {
-    const stage = startStage({ fileSyncLevel: 1 });
+    const stage = startFixture({ fileSyncLevel: 1 });
     const stream = newStream(stage);
     const counter = stage.record(stream, RECORDING);
     const last = stream.offer(4000).at(-1) as SentFrame;
@@ -104,7 +104,7 @@ describe('background syncs', () => {
   });
 
   it('report how far a recording is durable, segment by segment', () => {
-    const stage = startStage({ fileSyncIntervalNs: 50 * NS_PER_MS });
+    const stage = startFixture({ fileSyncIntervalNs: 50 * NS_PER_MS });
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     publish(stage, stream, 300_000);
@@ -115,7 +115,7 @@ describe('background syncs', () => {
   });
 
   it('continue after a recording has stopped, until all of it is durable', () => {
-    const stage = startStage({ fileSyncIntervalNs: 60_000 * NS_PER_MS });
+    const stage = startFixture({ fileSyncIntervalNs: 60_000 * NS_PER_MS });
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     publish(stage, stream, 10_000);
@@ -128,7 +128,7 @@ describe('background syncs', () => {
   });
 
   it('that fail end the recording, since what was written may be lost', () => {
-    const stage = startStage({ fileSyncIntervalNs: 10 * NS_PER_MS });
+    const stage = startFixture({ fileSyncIntervalNs: 10 * NS_PER_MS });
     const [failing, healthy] = [newStream(stage, 101), newStream(stage, 102)];
     stage.record(failing, RECORDING);
     stage.record(healthy, { ...RECORDING, recordingId: 4 });
@@ -143,7 +143,7 @@ describe('background syncs', () => {
 
 describe('a segment that is purged before it was synced', () => {
   it('does not end the recording', () => {
-    const stage = startStage({ fileSyncIntervalNs: 50 * NS_PER_MS });
+    const stage = startFixture({ fileSyncIntervalNs: 50 * NS_PER_MS });
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     publish(stage, stream, 300_000);
@@ -158,7 +158,7 @@ describe('a segment that is purged before it was synced', () => {
 
 describe('a disk that fills up', () => {
   it('does not count as free again because a new segment starts', () => {
-    const stage = startStage({ lowStorageSpaceThreshold: 0 });
+    const stage = startFixture({ lowStorageSpaceThreshold: 0 });
     const stream = newStream(stage);
     stage.record(stream, { ...RECORDING, segmentFileLength: 8 * MIB });
     while (ofType(stage, 'recordingStopped').length === 0) {
@@ -169,7 +169,7 @@ describe('a disk that fills up', () => {
   });
 
   it('is noticed before data is lost, and leaves a clean prefix', () => {
-    const stage = startStage({ lowStorageSpaceThreshold: 4 * MIB });
+    const stage = startFixture({ lowStorageSpaceThreshold: 4 * MIB });
     const stream = newStream(stage);
     const recording = { ...RECORDING, segmentFileLength: 4 * MIB };
     stage.record(stream, recording);
@@ -196,7 +196,7 @@ describe('a disk that fills up', () => {
   });
 
   it('is reported again after it has had free space', () => {
-    const stage = startStage({ lowStorageSpaceThreshold: 20 * MIB });
+    const stage = startFixture({ lowStorageSpaceThreshold: 20 * MIB });
     wait(stage, 1);
     host.disk.volumeOf('/').capacity = 100 * MIB;
     wait(stage, 550);
@@ -206,7 +206,7 @@ describe('a disk that fills up', () => {
 
 describe('the next segment', () => {
   it('is prepared from the middle of the current segment, and removed if unused', () => {
-    const stage = startStage();
+    const stage = startFixture();
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     publish(stage, stream, 0.4 * RECORDING.segmentFileLength);
@@ -221,7 +221,7 @@ describe('the next segment', () => {
 
 describe('a segment that is deleted while it is written', () => {
   it('is restored at the next attempt if the disk fails at first, and is durable again', () => {
-    const stage = startStage({ fileSyncIntervalNs: 10 * NS_PER_MS });
+    const stage = startFixture({ fileSyncIntervalNs: 10 * NS_PER_MS });
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     publish(stage, stream, 50_000);
@@ -238,7 +238,7 @@ describe('a segment that is deleted while it is written', () => {
   });
 
   it('may also be the next one', () => {
-    const stage = startStage();
+    const stage = startFixture();
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     publish(stage, stream, 0.7 * RECORDING.segmentFileLength);
@@ -249,7 +249,7 @@ describe('a segment that is deleted while it is written', () => {
   });
 
   it('is restored, and nothing is lost', () => {
-    const stage = startStage();
+    const stage = startFixture();
     const stream = newStream(stage);
     stage.record(stream, RECORDING);
     const sent = publish(stage, stream, 50_000);
@@ -277,8 +277,8 @@ describe('one duty cycle with two streams that have eight blocks waiting', () =>
   const BLOCK_LENGTH = 2048;
 
   function recordedShares(isRecorderAlone: boolean, clockStepNs: number): number[] {
-    const stage = startStage({ fileIoMaxLength: BLOCK_LENGTH });
-    stage.isRecorderAlone = isRecorderAlone;
+    const stage = startFixture({ fileIoMaxLength: BLOCK_LENGTH });
+    stage.hasRecorderThread = isRecorderAlone;
     const recordings = [1, 2].map((recordingId) => {
       const stream = newStream(stage, recordingId);
       const counter = stage.record(stream, { ...RECORDING, recordingId });

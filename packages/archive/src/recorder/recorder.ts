@@ -79,13 +79,13 @@ export class Recorder implements Agent {
   /** By recording id. */
   readonly #recordings = new Map<number, RecordingEntry>();
   /** The jobs of the recordings that are waiting for a sync. */
-  readonly #syncing: Job[] = [];
+  readonly #syncingJobs: Job[] = [];
   readonly #watchJob: Job;
   readonly #stopListening: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
   /** The cleanup tasks of failed recordings. Each step blocks on a sync, so only one runs per duty cycle. */
-  readonly #failedEnds: Task<void>[] = [];
-  readonly #failedEndJob: Job;
+  readonly #cleanupTasks: Task<void>[] = [];
+  readonly #cleanupJob: Job;
   #lastWatchNs = 0;
   #nextWatchNs = 0;
   #isSpaceLow = false;
@@ -107,12 +107,12 @@ export class Recorder implements Agent {
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
     const commandJob = this.schedule.add({ doWork: () => this.#takeCommands() });
     this.#watchJob = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
-    this.#failedEndJob = this.schedule.add({ doWork: () => this.#advanceFailedEnds() });
+    this.#cleanupJob = this.schedule.add({ doWork: () => this.#pollCleanup() });
     queues.commands.registerJob(commandJob);
     queues.replies.registerRetryJob(commandJob);
     this.#stopListening = dependencies.files.onSyncEnd(() => {
-      while (this.#syncing.length > 0) {
-        this.#syncing.pop()?.wake();
+      while (this.#syncingJobs.length > 0) {
+        this.#syncingJobs.pop()?.wake();
       }
     });
   }
@@ -134,7 +134,7 @@ export class Recorder implements Agent {
     for (const session of this.#sessions()) {
       this.#end(session);
     }
-    while (this.#advanceFailedEnds() > 0) {
+    while (this.#pollCleanup() > 0) {
       // Finish the failed recordings before closing, because the conductor needs their stop positions.
     }
     for (const { sync } of this.#recordings.values()) {
@@ -206,8 +206,8 @@ export class Recorder implements Agent {
       this.#removeRecording(recording);
     }
     const { isSyncing, nextDeadlineNs } = sync;
-    if (isSyncing && !this.#syncing.includes(job)) {
-      this.#syncing.push(job);
+    if (isSyncing && !this.#syncingJobs.includes(job)) {
+      this.#syncingJobs.push(job);
     }
     if (nextDeadlineNs < job.deadlineNs) {
       job.wakeAt(nextDeadlineNs, NS_PER_MS);
@@ -271,16 +271,16 @@ export class Recorder implements Agent {
     }
   }
 
-  #advanceFailedEnds(): number {
-    const [task] = this.#failedEnds;
+  #pollCleanup(): number {
+    const [task] = this.#cleanupTasks;
     if (task?.next().done === true) {
-      this.#failedEnds.shift();
+      this.#cleanupTasks.shift();
     }
     return task === undefined ? 0 : 1;
   }
 
   /** Removes the data that a failed write or sync has left beyond the end of the recording, and reports that end. */
-  *#endFailed({ recordingId, sync }: RecordingSession, position: number, error: ArchiveFailure): Task<void> {
+  *#cleanUpFailed({ recordingId, sync }: RecordingSession, position: number, error: ArchiveFailure): Task<void> {
     try {
       if (sync.writtenPosition > position) {
         this.#dependencies.store.removeFollowing(sync.recording, position);
@@ -305,21 +305,21 @@ export class Recorder implements Agent {
     if (error === undefined) {
       this.#queues.replies.send({ type: 'recordingStopped', recordingId, position });
     } else {
-      this.#failedEnds.push(this.#endFailed(session, position, error));
-      this.#failedEndJob.wake();
+      this.#cleanupTasks.push(this.#cleanUpFailed(session, position, error));
+      this.#cleanupJob.wake();
     }
   }
 
   /** Finds or creates a recording's state, and wakes its job. `position` is a lower bound of the written position. */
-  #recordingOf(described: SyncedRecording, position: number): RecordingEntry {
-    const recording: RecordingEntry = this.#recordings.get(described.recordingId) ?? {
-      sync: new RecordingSync(this.#dependencies, described),
+  #recordingOf(state: SyncedRecording, position: number): RecordingEntry {
+    const recording: RecordingEntry = this.#recordings.get(state.recordingId) ?? {
+      sync: new RecordingSync(this.#dependencies, state),
       job: this.schedule.add({ doWork: ({ ns }) => this.#pollRecording(recording, ns) }, { stage: 1, repeats: false }),
       session: undefined,
       isOver: false,
     };
-    this.#recordings.set(described.recordingId, recording);
-    recording.sync.update(described, position);
+    this.#recordings.set(state.recordingId, recording);
+    recording.sync.update(state, position);
     recording.job.wake();
     return recording;
   }

@@ -84,9 +84,9 @@ export class RecordingSession {
   readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
   /** Wakes the threads that wait for the counter `rec-pos`. */
-  readonly #recorded: WaitQueue;
+  readonly #recordedQueue: WaitQueue;
   /** Wakes the publisher each time the subscriber position has advanced by a step. */
-  readonly #consumed: WaitQueue;
+  readonly #consumedQueue: WaitQueue;
   readonly #stepLength: number;
   /** Wakes the recorder for new data. */
   readonly #data: Watch;
@@ -115,8 +115,8 @@ export class RecordingSession {
       this.#log.close();
       throw error;
     }
-    this.#recorded = signallingCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
-    this.#consumed = logWaitQueue(wakeFile, metadata, 'consumed');
+    this.#recordedQueue = signallingCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
+    this.#consumedQueue = logWaitQueue(wakeFile, metadata, 'consumed');
     this.#stepLength = consumedStepLength(metadata);
     this.#job = job;
     sync.segment = this.writer;
@@ -161,7 +161,7 @@ export class RecordingSession {
     this.publishPosition(endNs);
     this.isEnded = !this.#subscriberPosition.set(writer.position, endNs);
     if ((offset ^ (offset + length)) >= this.#stepLength) {
-      this.#consumed.signal(); // This signal must come after the subscriber position was moved past the block.
+      this.#consumedQueue.signal(); // This signal must come after the subscriber position was moved past the block.
     }
     this.writtenNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
@@ -193,7 +193,7 @@ export class RecordingSession {
     if (position > this.#publishedPosition) {
       this.#publishedPosition = position;
       this.#recordingPosition.set(position, nowNs);
-      this.#recorded.signal();
+      this.#recordedQueue.signal();
     }
   }
 

@@ -75,7 +75,7 @@ export class RecordingSync {
   #awaitedEnd = 0;
   #syncedPosition: number;
   /** Up to this position, each sync starts without waiting for the interval. */
-  #target = 0;
+  #targetPosition = 0;
   #nextStartNs = Number.POSITIVE_INFINITY;
   #nextCheckpointNs = Number.NEGATIVE_INFINITY;
   #syncs: readonly FileSync[] | undefined;
@@ -100,7 +100,7 @@ export class RecordingSync {
       this.isStopped &&
       this.#syncs === undefined &&
       this.#storedPosition >= this.#syncedPosition &&
-      this.checkpointPosition >= Math.max(this.#target, this.#syncedPosition)
+      this.checkpointPosition >= Math.max(this.#targetPosition, this.#syncedPosition)
     );
   }
 
@@ -111,7 +111,7 @@ export class RecordingSync {
 
   /** The time by which `doWork` must be called even if nothing wakes the thread. */
   get nextDeadlineNs(): number {
-    const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#target);
+    const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#targetPosition);
     return Math.min(
       hasUnsynced ? this.#nextStartNs : Number.POSITIVE_INFINITY,
       this.checkpointPosition < this.durablePosition ? this.#nextCheckpointNs : Number.POSITIVE_INFINITY,
@@ -127,7 +127,7 @@ export class RecordingSync {
       this.#storedPosition = durablePosition;
       this.#markerDueNs = Number.POSITIVE_INFINITY;
       this.#markerPosition = this.#markerEnd = this.#awaitedEnd = 0;
-      this.#syncEnd = this.#target = this.#directorySyncedEnd = 0;
+      this.#syncEnd = this.#targetPosition = this.#directorySyncedEnd = 0;
       this.close();
     }
     this.recording = recording;
@@ -156,7 +156,7 @@ export class RecordingSync {
 
   /** Syncs what has been written, without delay. */
   request(): void {
-    this.#target = this.writtenPosition;
+    this.#targetPosition = this.writtenPosition;
   }
 
   /** Advances the syncs, and returns the work count. If it throws, data after the durable position may be lost. */
@@ -167,7 +167,7 @@ export class RecordingSync {
       this.#finishSync();
       workCount++;
     }
-    workCount += this.#confirm(nowNs);
+    workCount += this.#pollMarker(nowNs);
     if (this.#syncs === undefined && this.#isDue(nowNs)) {
       this.#syncStartNs = nowNs;
       workCount += this.#startSync();
@@ -209,17 +209,17 @@ export class RecordingSync {
   }
 
   #isDue(nowNs: number): boolean {
-    const position = Math.max(this.#syncedPosition, this.#target);
+    const position = Math.max(this.#syncedPosition, this.#targetPosition);
     const length = this.writtenPosition - position;
     const { fileSyncBytes = Number.MAX_VALUE } = this.#dependencies.config;
     const isAwaited = this.#syncLevel > 0 && this.partialMessagePosition > position;
     if (length > 0 && (isAwaited || nowNs >= this.#nextStartNs || length >= fileSyncBytes)) {
-      this.#target = this.writtenPosition;
+      this.#targetPosition = this.writtenPosition;
       this.#scheduleNext(nowNs);
     } else if (length > 0 && this.#syncLevel > 0) {
       this.#nextStartNs = Math.min(this.#nextStartNs, nowNs + FRAGMENT_DELAY_NS);
     }
-    return this.#syncedPosition < this.#target;
+    return this.#syncedPosition < this.#targetPosition;
   }
 
   #startSync(): number {
@@ -263,7 +263,7 @@ export class RecordingSync {
   }
 
   /** Writes and syncs the sync marker, and advances the durable position. @returns the work count. */
-  #confirm(nowNs: number): number {
+  #pollMarker(nowNs: number): number {
     const { durablePosition } = this;
     const storedPosition = this.#storedPosition;
     const position = this.#syncedPosition;

@@ -59,7 +59,7 @@ export class ReplaySession {
   readonly #deadlineNs: number;
   #verifier: FrameVerifier | undefined;
   /** The position of the last individually verified frame, which is not verified again while the replay waits on it. */
-  #heldPosition = -1;
+  #verifiedPosition = -1;
   #limitCounter: GuardedCounter | undefined;
   /** The recording may be read up to here. */
   #readLimit: number;
@@ -226,10 +226,10 @@ export class ReplaySession {
   /** Verifies a frame that is not read as a part of a block. */
   #isFrameCorrupt(): boolean {
     const position = this.#position;
-    if (this.#verifier === undefined || position === this.#heldPosition) {
+    if (this.#verifier === undefined || position === this.#verifiedPosition) {
       return false;
     }
-    this.#heldPosition = position;
+    this.#verifiedPosition = position;
     return verifyFrames(this.#store, this.#command, this.#verifier.spans, position, position + 1).problem !== undefined;
   }
 
@@ -347,8 +347,8 @@ export class ReplaySession {
   #fail(problem: string, code: ArchiveFailure['code'] = 'GENERIC'): number {
     const { recordingId, replaySessionId } = this.#command;
     const segmentFile = this.#reader.nameOf(this.#position);
-    const where = `recordingId=${recordingId}, replaySessionId=${replaySessionId}, segmentFile=${segmentFile}`;
-    this.#failure = { code, message: `${problem}, ${where}` };
+    const details = `recordingId=${recordingId}, replaySessionId=${replaySessionId}, segmentFile=${segmentFile}`;
+    this.#failure = { code, message: `${problem}, ${details}` };
     this.#state = 'ENDED';
     return 1;
   }

@@ -44,9 +44,9 @@ describe('an archive', () => {
     expect(signal).toMatchObject({ recordingId: 0, subscriptionId, position: 0, signal: RecordingSignal.START });
     let position = 0;
     while (position < publication.position) {
-      position = await client.ask('RecordingPositionRequest', { recordingId: 0 });
+      position = await client.requestOk('RecordingPositionRequest', { recordingId: 0 });
     }
-    await client.ask('StopRecordingRequest', { streamId: STREAM_ID, channel: CHANNEL });
+    await client.requestOk('StopRecordingRequest', { streamId: STREAM_ID, channel: CHANNEL });
     expect(await client.messageFor('RecordingSignalEvent', start)).toMatchObject({
       signal: RecordingSignal.STOP,
       position,
@@ -56,7 +56,7 @@ describe('an archive', () => {
     expect(descriptor).toMatchObject({ recordingId: 0, startPosition: 0, stopPosition: position, streamId: STREAM_ID });
 
     const replay = await stage.settle(client.aeron.addSubscription(CHANNEL, REPLAY_STREAM_ID));
-    await client.ask('ReplayRequest', {
+    await client.requestOk('ReplayRequest', {
       recordingId: 0,
       position: FROM_START,
       length: ALL_AND_STOP,

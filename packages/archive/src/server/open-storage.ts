@@ -149,27 +149,27 @@ function weakSettingsWarner(
     isBuiltIn(checksum) &&
       `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums, and does not cover frame headers`,
   ].filter((text) => text !== false);
-  const name = (): void => {
+  const warn = (): void => {
     for (const text of texts.splice(0)) {
       logger.log('WEAK_DURABILITY', text);
     }
   };
   if (config.protectRecordings) {
-    name();
+    warn();
   }
-  return name;
+  return warn;
 }
 
 /** Deletes everything but the mark file, which shows that the directory belongs to this archive. */
 function deleteRecordings(files: Files, archiveDirectory: string): void {
-  for (const name of files.list(archiveDirectory).filter((each) => !each.startsWith(MARK_FILES_PREFIX))) {
-    files.deleteTree(`${archiveDirectory}/${name}`);
+  for (const warn of files.list(archiveDirectory).filter((each) => !each.startsWith(MARK_FILES_PREFIX))) {
+    files.deleteTree(`${archiveDirectory}/${warn}`);
   }
 }
 
 function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): MessageText {
   const outcome = loss === undefined ? 'it ends at its last complete frame' : `trailing data was truncated: ${loss}`;
-  const before =
+  const previousState =
     oldStopPosition === NULL_POSITION ? withFields`wasActive=${true}` : withFields`oldStopPosition=${oldStopPosition}`;
-  return withFields`recording repaired: recordingId=${recordingId} stopPosition=${stopPosition} ${before}: ${outcome}`;
+  return withFields`recording repaired: recordingId=${recordingId} stopPosition=${stopPosition} ${previousState}: ${outcome}`;
 }

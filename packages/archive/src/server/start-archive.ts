@@ -45,11 +45,11 @@ export async function startArchive(
  */
 export async function startInCallingThread(
   setup: ArchiveSetup,
-  use: ThreadSharing,
+  sharing: ThreadSharing,
 ): Promise<RunningArchive & { readonly server: Awaited<ReturnType<typeof runServer>> }> {
   const platform = threadPlatform(setup.platform);
-  const assembled = await assembleArchiveServer({ ...setup, platform, threadUse: use });
-  return { server: await runServer(assembled, platform, use), archiveId: assembled.archiveId };
+  const assembled = await assembleArchiveServer({ ...setup, platform, threadUse: sharing });
+  return { server: await runServer(assembled, platform, sharing), archiveId: assembled.archiveId };
 }
 
 async function startInWorkerThread({ platform, config, hooks }: ArchiveSetup): Promise<RunningArchive> {

@@ -47,7 +47,7 @@ export class CatalogFile {
   /** The sequence number of the last change. The initial 1 covers whatever the previous run left unsynced. */
   #changeCount = 1;
   #durableCount = 0;
-  #background: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
+  #backgroundSync: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
   /** Whether a sync may have failed. If so, the operating system may never write the data that the sync covered. */
   #mayHaveFailedSync = false;
   #writtenLength = 0;
@@ -96,8 +96,8 @@ export class CatalogFile {
     const { version, length, alignment, nextRecordingId } = this.header;
     const isCompatible = majorVersion(version) === majorVersion(ARCHIVE_FILES_VERSION) && alignment > 0;
     const hasValidId = nextRecordingId >= 0 && nextRecordingId < MAX_RECORDING_ID / 2;
-    const isUsual = isCompatible && hasValidId && alignment === ENTRY_ALIGNMENT && length === CATALOG_HEADER_LENGTH;
-    if (version === 0 || (isOwnVersion && !isUsual)) {
+    const isStandard = isCompatible && hasValidId && alignment === ENTRY_ALIGNMENT && length === CATALOG_HEADER_LENGTH;
+    if (version === 0 || (isOwnVersion && !isStandard)) {
       this.change(0, CATALOG_HEADER_LENGTH, () =>
         this.header.set({
           version: ARCHIVE_FILES_VERSION,
@@ -152,24 +152,24 @@ export class CatalogFile {
    * Syncs in the background. @returns whether the changes up to `changeCount` are durable. @throws if a sync failed.
    */
   pollDurable(changeCount: number): boolean {
-    const background = this.#background;
-    if (background?.syncs.every(({ state }) => state !== 'pending')) {
-      this.#background = undefined;
-      const error = background.syncs.find(({ state }) => state === 'failed')?.error;
+    const backgroundSync = this.#backgroundSync;
+    if (backgroundSync?.syncs.every(({ state }) => state !== 'pending')) {
+      this.#backgroundSync = undefined;
+      const error = backgroundSync.syncs.find(({ state }) => state === 'failed')?.error;
       if (error !== undefined) {
         throw error;
       }
       this.#mayHaveFailedSync = false;
-      this.#durableCount = Math.max(this.#durableCount, background.changeCount);
+      this.#durableCount = Math.max(this.#durableCount, backgroundSync.changeCount);
     }
-    if (this.#durableCount < changeCount && this.#background === undefined) {
+    if (this.#durableCount < changeCount && this.#backgroundSync === undefined) {
       this.#prepareSync();
       const { catalogFileSyncLevel, archiveDirectoryName } = this.#config;
       const syncs = [
         this.#file.startSync(catalogFileSyncLevel > 1),
         this.#files.startDirectorySync(archiveDirectoryName),
       ];
-      this.#background = { syncs, changeCount: this.#changeCount };
+      this.#backgroundSync = { syncs, changeCount: this.#changeCount };
     }
     return this.#durableCount >= changeCount;
   }
@@ -284,7 +284,7 @@ export class CatalogFile {
 
   #syncContent(): void {
     this.#prepareSync();
-    this.#background = undefined;
+    this.#backgroundSync = undefined;
     if (this.#config.catalogFileSyncLevel > 1) {
       this.#file.sync();
     } else {
@@ -335,9 +335,9 @@ export class CatalogIndex {
   add(recording: Indexed & Pick<RecordingDescriptor, 'sourceIdentity'>): void {
     const { recordingId, streamId, sessionId, originalChannel } = recording;
     const row = { recordingId, streamId, sessionId, originalChannel, owner: ownerOf(recording) };
-    const ofStream = this.#rowsOf(streamId);
-    this.#byStream.set(streamId, ofStream);
-    for (const rows of [this.#all, ofStream]) {
+    const streamRows = this.#rowsOf(streamId);
+    this.#byStream.set(streamId, streamRows);
+    for (const rows of [this.#all, streamRows]) {
       rows.splice(indexFrom(rows, recordingId), 0, row);
     }
   }
@@ -347,11 +347,11 @@ export class CatalogIndex {
     if (row === undefined) {
       return;
     }
-    const ofStream = this.#rowsOf(row.streamId);
-    for (const rows of [this.#all, ofStream]) {
+    const streamRows = this.#rowsOf(row.streamId);
+    for (const rows of [this.#all, streamRows]) {
       rows.splice(indexFrom(rows, recordingId), 1);
     }
-    if (ofStream.length === 0) {
+    if (streamRows.length === 0) {
       this.#byStream.delete(row.streamId);
     }
   }

@@ -118,19 +118,19 @@ export function endOfEntries(entries: readonly CatalogEntry[]): number {
 
 /** Finds all entries. The search continues past a corrupt entry, so that the later entries are not lost. */
 export function scanCatalog(content: AtomicBuffer): CatalogScan {
-  const ownAlignment = content.getInt32(CATALOG_HEADER_ALIGNMENT_OFFSET);
-  const alignment = ownAlignment === 0 ? OLD_ENTRY_LENGTH : ownAlignment;
-  const start = ownAlignment === 0 ? OLD_ENTRY_LENGTH : CATALOG_HEADER_LENGTH;
-  const found: CatalogEntry[] = [];
+  const headerAlignment = content.getInt32(CATALOG_HEADER_ALIGNMENT_OFFSET);
+  const alignment = headerAlignment === 0 ? OLD_ENTRY_LENGTH : headerAlignment;
+  const start = headerAlignment === 0 ? OLD_ENTRY_LENGTH : CATALOG_HEADER_LENGTH;
+  const scannedEntries: CatalogEntry[] = [];
   let offset = start;
   while (offset + ENTRY_HEADER_LENGTH <= content.capacity) {
     const entry = entryAt(content, offset, alignment);
     if (entry !== undefined) {
-      found.push(entry);
+      scannedEntries.push(entry);
     }
     offset += entry?.length ?? alignment;
   }
-  const entries = sortedById(found);
+  const entries = sortedById(scannedEntries);
   return { entries, problems: [...findProblems(entries), ...findGaps(content, start, entries)] };
 }
 

@@ -17,8 +17,10 @@ export function chooseSyncMode(before: RecordingDescriptor, after: RecordingDesc
   const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
   const movesEnd = staysStopped && before.stopPosition !== after.stopPosition;
   const isStartOrStop = !staysStopped && before.stopPosition !== after.stopPosition;
-  const usual = isStartOrStop ? 'later' : 'configured';
-  return movesEnd || before.startPosition !== after.startPosition || before.state !== after.state ? 'always' : usual;
+  const defaultMode = isStartOrStop ? 'later' : 'configured';
+  return movesEnd || before.startPosition !== after.startPosition || before.state !== after.state
+    ? 'always'
+    : defaultMode;
 }
 
 export function checkDescriptor(descriptor: RecordingDescriptor): void {
@@ -76,10 +78,11 @@ export function remainingCorruption(
 }
 
 /** Merges two corruption reports into one. The result has the earlier position, and the worse value of `end`. */
-export function mergeCorruption(known: Corruption | undefined, found: Corruption): Corruption {
-  const first = known !== undefined && known.position <= found.position ? known : found;
+export function mergeCorruption(previous: Corruption | undefined, reported: Corruption): Corruption {
+  const first = previous !== undefined && previous.position <= reported.position ? previous : reported;
   return {
     ...first,
-    end: known === undefined || known.end === 'intact' || found.end === 'unknown' ? found.end : known.end,
+    end:
+      previous === undefined || previous.end === 'intact' || reported.end === 'unknown' ? reported.end : previous.end,
   };
 }

@@ -55,7 +55,7 @@ import { bootTag, type RecoveryMark, readRecoveryMark, writeRecoveryMark } from 
 const descriptorFlyweight = new RecordingDescriptorFlyweight();
 
 /** The number of DELETED entries at which it is worth rewriting the catalog. */
-const MIN_COMPACTED_COUNT = 500;
+const MIN_DELETED_COUNT = 500;
 
 /** The offset of an entry that is not in the file yet. */
 const NO_OFFSET = -1;
@@ -202,7 +202,7 @@ export class Catalog {
     }
   }
 
-  #update(recordingId: number, changes: RecordingChanges, given: CatalogSync | undefined): RecordingDescriptor {
+  #update(recordingId: number, changes: RecordingChanges, requestedSync: CatalogSync | undefined): RecordingDescriptor {
     const entry = this.#entryOf(recordingId);
     if (entry === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
@@ -213,14 +213,15 @@ export class Catalog {
       checkDescriptor(descriptor);
     }
     const commitRecord = this.commitRecords.get(recordingId);
-    const changed = commitRecord && {
+    const newRecord = commitRecord && {
       ...commitRecord,
       spans: nextSpans(commitRecord, before, descriptor),
       corruption: remainingCorruption(commitRecord.corruption, changes),
     };
     const sync =
-      given ?? (changed?.corruption === commitRecord?.corruption ? chooseSyncMode(before, descriptor) : 'always');
-    this.#write(this.#entryWithCapacity(descriptor), descriptor, sync, changed);
+      requestedSync ??
+      (newRecord?.corruption === commitRecord?.corruption ? chooseSyncMode(before, descriptor) : 'always');
+    this.#write(this.#entryWithCapacity(descriptor), descriptor, sync, newRecord);
     return descriptor;
   }
 
@@ -320,7 +321,7 @@ export class Catalog {
   /** Whether the catalog is large and at least half of its entries are DELETED. */
   get needsCompaction(): boolean {
     const { length } = this.#entries;
-    return length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2;
+    return length >= 2 * Math.max(MIN_DELETED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2;
   }
 
   /** Removes DELETED entries. Their ids are not reused. @returns the number removed. */
@@ -368,8 +369,8 @@ export class Catalog {
     const length = entryLength(descriptor, this.#file.header.alignment);
     if (entry === undefined || length > entry.length) {
       const others = this.#entries.filter((each) => each !== entry);
-      const longer = { recordingId, offset: NO_OFFSET, problem: undefined, ...entry, length };
-      this.#rewrite(others.toSpliced(indexFrom(others, recordingId), 0, longer));
+      const resizedEntry = { recordingId, offset: NO_OFFSET, problem: undefined, ...entry, length };
+      this.#rewrite(others.toSpliced(indexFrom(others, recordingId), 0, resizedEntry));
     }
     return this.#entryOf(recordingId) as CatalogEntry;
   }
@@ -393,7 +394,7 @@ export class Catalog {
       if (mark !== undefined) {
         writeRecoveryMark(content, entry, mark);
       }
-      this.#protect(content, entry);
+      this.#putChecksum(content, entry);
     };
     this.#file.change(entry.offset, entry.length, apply, sync);
     this.#put({ ...entry, problem: descriptorProblem(descriptor), changeCount: this.#file.changeCount });
@@ -416,7 +417,7 @@ export class Catalog {
       if (entry.offset !== NO_OFFSET) {
         copyEntry(old, entry.offset, content, target);
       }
-      this.#protect(content, target);
+      this.#putChecksum(content, target);
       offset += entry.length;
       return target;
     });
@@ -425,7 +426,7 @@ export class Catalog {
     this.#file.syncDirectory();
   }
 
-  #protect(content: AtomicBuffer, { offset, length }: CatalogEntry): void {
+  #putChecksum(content: AtomicBuffer, { offset, length }: CatalogEntry): void {
     if (this.#checksum !== undefined) {
       const start = offset + ENTRY_HEADER_LENGTH;
       const checksum = this.#checksum(content, start, length - ENTRY_HEADER_LENGTH);

@@ -155,11 +155,11 @@ export function readCommitFile(files: Files, directory: string, recordingId: num
   };
 }
 
-function lastIntactLine<Value>(form: StoredCodec<Value>, bytes: Buffer): Value | undefined {
+function lastIntactLine<Value>(codec: StoredCodec<Value>, bytes: Buffer): Value | undefined {
   for (const line of bytes.toString().split('\n').reverse()) {
     const json = line.slice(line.indexOf(' ') + 1);
     if (json.startsWith('{') && line.startsWith(`${computeChecksum(json)} `)) {
-      return form.decode(JSON.parse(json, (_key, each) => (each?.bigint === undefined ? each : BigInt(each.bigint))));
+      return codec.decode(JSON.parse(json, (_key, each) => (each?.bigint === undefined ? each : BigInt(each.bigint))));
     }
   }
   return undefined;

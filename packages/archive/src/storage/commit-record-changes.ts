@@ -32,12 +32,12 @@ export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDesc
 }
 
 /** Durably marks a recording as corrupt. The sync runs in the background. */
-export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, found: Corruption): void {
+export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, corruption: Corruption): void {
   const record = commitRecordOf(catalog, descriptor);
-  const corrupt = { ...record, corruption: mergeCorruption(record.corruption, found) };
+  const corruptRecord = { ...record, corruption: mergeCorruption(record.corruption, corruption) };
   // Record the corruption in memory first, because clients must learn of it even if writes to the disk fail.
-  catalog.commitRecords.load(corrupt);
-  catalog.putProtected(corrupt, 'later');
+  catalog.commitRecords.load(corruptRecord);
+  catalog.putProtected(corruptRecord, 'later');
   catalog.pollDurable(descriptor.recordingId);
 }
 

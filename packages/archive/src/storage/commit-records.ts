@@ -105,8 +105,8 @@ export class CommitRecords {
   /** Rewrites the current record if the commit file lacks it. @returns true only if an earlier write was lost. */
   restoreFile(recordingId: number): boolean {
     const record = this.get(recordingId);
-    const found = record && readCommitFile(this.#files, this.#directory, recordingId).record;
-    if (record === undefined || found?.generation === record.generation) {
+    const storedRecord = record && readCommitFile(this.#files, this.#directory, recordingId).record;
+    if (record === undefined || storedRecord?.generation === record.generation) {
       return false;
     }
     const wasWritten = this.#written.has(record) || this.#durable.has(record);

@@ -60,7 +60,7 @@ export class FrameCursor {
   /** The stream position of the first byte in the buffer. The buffer holds `#bufferLength` bytes from there. */
   #bufferPosition = 0;
   #bufferLength = 0;
-  #knowsHoles = false;
+  #reportsHoles = false;
   #trustsHoles = false;
 
   /** Starts at the frame at `position`. Pass a `buffer` from `createFrameBuffer` to reuse it across walks. */
@@ -109,7 +109,7 @@ export class FrameCursor {
     const firstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
     for (let start = firstPage; start < this.frameLength; start += PAGE_LENGTH) {
       this.#load(start + PAGE_LENGTH);
-      const limit = this.#knowsHoles ? this.#bufferLength : this.offset + this.frameLength;
+      const limit = this.#reportsHoles ? this.#bufferLength : this.offset + this.frameLength;
       const end = Math.min(this.offset + start + PAGE_LENGTH, limit);
       if (this.buffer.bytes.subarray(this.offset + start, end).every((byte) => byte === 0)) {
         return true;
@@ -135,8 +135,8 @@ export class FrameCursor {
         this.readsAhead ? READ_LENGTH : length,
         (hole ?? Number.MAX_SAFE_INTEGER) - this.position,
       );
-      this.#knowsHoles = hole !== undefined;
-      this.#trustsHoles = this.#knowsHoles && (!this.needsExactHoles || this.#reader.areHolesExact);
+      this.#reportsHoles = hole !== undefined;
+      this.#trustsHoles = this.#reportsHoles && (!this.needsExactHoles || this.#reader.areHolesExact);
       this.#bufferPosition = this.position;
       this.#bufferLength = 0; // empty the buffer first, in case the read throws
       this.#bufferLength = this.#reader.read(this.position, this.buffer.bytes, 0, readLength);

@@ -71,11 +71,11 @@ export type RecordingInspection = UnprotectedInfo | ProtectedInfo;
 
 export function inspectUnprotected(
   store: SegmentStore,
-  known: Pick<UnprotectedInfo, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
+  baseInfo: Pick<UnprotectedInfo, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
   checksum: Checksum | undefined,
   mayBeAcknowledged = false,
 ): UnprotectedInfo {
-  const { descriptor, mark, boot, lastSegmentPosition } = known;
+  const { descriptor, mark, boot, lastSegmentPosition } = baseInfo;
   const mayHaveMissingBlocks = mark !== undefined && mark.boot !== boot;
   let end: IntactEnd = { position: descriptor.stopPosition, corruption: undefined };
   if (
@@ -90,7 +90,7 @@ export function inspectUnprotected(
     }
     end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum, mayBeAcknowledged);
   }
-  return { ...known, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, fault: end.corruption };
+  return { ...baseInfo, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, fault: end.corruption };
 }
 
 export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartInfo): ProtectedInfo {

@@ -54,11 +54,11 @@ export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry
   if (boot === 0) {
     return undefined;
   }
-  const stored = content.getInt32(offset + GENERATION_OFFSET);
+  const storedGeneration = content.getInt32(offset + GENERATION_OFFSET);
   const check = content.getInt32(offset + CHECK_OFFSET);
-  const generation = [stored, 0].find((each) => check === computeChecksum(content, offset, each));
+  const generation = [storedGeneration, 0].find((each) => check === computeChecksum(content, offset, each));
   return generation === undefined
-    ? { durablePosition: 0, boot: 0, generation: stored }
+    ? { durablePosition: 0, boot: 0, generation: storedGeneration }
     : { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
 }
 

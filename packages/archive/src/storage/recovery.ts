@@ -128,10 +128,10 @@ class Recovery {
   #repairUnprotected(descriptor: RecordingDescriptor, segments: readonly number[]): RecordingRepair | undefined {
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const mark = this.#catalog.recoveryMark(recordingId);
-    const known = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
+    const baseInfo = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
     const { checksum, config } = this.#dependencies;
     // With a sync level above 0, data may be acknowledged as durable before the catalog records that.
-    const info = inspectUnprotected(this.#store, known, checksum, (config.fileSyncLevel ?? 0) > 0);
+    const info = inspectUnprotected(this.#store, baseInfo, checksum, (config.fileSyncLevel ?? 0) > 0);
     const { stopPosition, rewritePosition, isDurable, mayHaveTrailingData } = planUnprotectedRepair(info);
     this.#checkTruncation(descriptor, { position: info.intactPosition, corruption: info.fault });
     if (rewritePosition !== undefined) {
@@ -154,15 +154,17 @@ class Recovery {
     const { descriptor } = record;
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
-    const found = this.#dependencies.commitFiles?.get(recordingId);
-    const current = { ...record, durablePosition };
-    const details = inspectProtected(this.#store, current, {
+    const commitFile = this.#dependencies.commitFiles?.get(recordingId);
+    const currentRecord = { ...record, durablePosition };
+    const details = inspectProtected(this.#store, currentRecord, {
       mayHaveMissingBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
-        this.#boot !== 0 && found?.syncMarker?.boot === this.#boot && found.syncMarker.position === durablePosition,
-      syncMarker: found?.syncMarker ? 'intact' : found?.isBlank === false ? 'corrupt' : 'blank',
-      commitFileGeneration: found?.record?.generation ?? 0,
-      superseded: found?.superseded,
+        this.#boot !== 0 &&
+        commitFile?.syncMarker?.boot === this.#boot &&
+        commitFile.syncMarker.position === durablePosition,
+      syncMarker: commitFile?.syncMarker ? 'intact' : commitFile?.isBlank === false ? 'corrupt' : 'blank',
+      commitFileGeneration: commitFile?.record?.generation ?? 0,
+      superseded: commitFile?.superseded,
     });
     const plan = planProtectedRepair(details);
     const { stopPosition, corruption } = plan;
@@ -174,10 +176,10 @@ class Recovery {
     const intactEnd =
       corruption === undefined
         ? stopPosition
-        : verifyFrames(this.#store, descriptor, current.spans, durablePosition, stopPosition).position;
+        : verifyFrames(this.#store, descriptor, currentRecord.spans, durablePosition, stopPosition).position;
     this.#store.rewrite(descriptor, durablePosition, intactEnd);
     if (stopPosition !== oldStopPosition || durablePosition < stopPosition || corruption !== undefined) {
-      this.#stopProtected(current, plan);
+      this.#stopProtected(currentRecord, plan);
     }
     const keepsTrailingData = this.#catalog.commitRecords.get(recordingId)?.corruption?.end === 'unknown';
     const hadTrailingData = !keepsTrailingData && this.#removeTrailingData(descriptor, stopPosition, segments);

@@ -38,22 +38,22 @@ export function restoreCatalog(
   logger: ComponentLogger,
 ): ReadonlyMap<number, FoundCommitFile> {
   const { files, directory } = store;
-  const marked = catalog.entries
+  const protectedIds = catalog.entries
     .map(({ recordingId }) => recordingId)
     .filter(
       (id) => Boolean(catalog.recoveryMark(id)?.generation) && catalog.describe(id)?.state !== RecordingState.DELETED,
     );
-  const found = new Map<number, FoundCommitFile>();
-  for (const recordingId of new Set([...listCommitFiles(files, directory), ...marked])) {
+  const commitFiles = new Map<number, FoundCommitFile>();
+  for (const recordingId of new Set([...listCommitFiles(files, directory), ...protectedIds])) {
     const content = readCommitFile(files, directory, recordingId);
     const superseded = supersededCopy(catalog, recordingId, content.record);
-    found.set(recordingId, { ...content, superseded });
-    const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
+    commitFiles.set(recordingId, { ...content, superseded });
+    const outcome = restoreEntry(catalog, store, recordingId, ackedRecord(content));
     if (outcome !== undefined) {
       logger.log('FILE_CORRUPT', withFields`${outcome}: recordingId=${recordingId}`);
     }
   }
-  return found;
+  return commitFiles;
 }
 
 function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | undefined): boolean {
@@ -95,7 +95,7 @@ function supersededCopy(
 }
 
 /** Returns the commit record, with its durable position raised to the sync marker of the same epoch. */
-function confirmedRecord({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
+function ackedRecord({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && syncMarker !== undefined && syncMarker.epoch === record.spans.at(-1)?.maxEpoch
     ? { ...record, durablePosition: Math.max(record.durablePosition, syncMarker.position) }
@@ -146,19 +146,20 @@ function recordFromCatalog(
   { generation, durablePosition }: RecoveryMark,
   old: CommitRecord | undefined,
 ): CommitRecord {
-  const same = isSameExtension(descriptor, old) ? old : undefined;
+  const matchingRecord = isSameExtension(descriptor, old) ? old : undefined;
   // Keep the epoch spans if possible, because the sync marker is valid only while its epoch matches the last span. The
   // marker is needed again if this startup is interrupted.
-  const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
+  const hasAllEpochs =
+    matchingRecord !== undefined && descriptor.startPosition >= matchingRecord.descriptor.startPosition;
   const spans = hasAllEpochs
-    ? same.spans
+    ? matchingRecord.spans
     : (old?.spans ?? [spanOf(0, 1)]).map((span) => ({ ...span, maxEpoch: generation }));
   const wasTruncated = descriptor.stopPosition !== old?.descriptor.stopPosition;
   return {
     generation,
     descriptor,
     spans,
-    durablePosition: Math.max(durablePosition, same?.durablePosition ?? 0),
+    durablePosition: Math.max(durablePosition, matchingRecord?.durablePosition ?? 0),
     corruption: wasTruncated ? undefined : old?.corruption,
   };
 }
@@ -218,9 +219,9 @@ function readSpans(store: SegmentStore, record: CommitRecord): readonly EpochSpa
   let position = record.descriptor.startPosition;
   for (const [index, span] of record.spans.entries()) {
     const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endPositionOf(record));
-    for (const run of epochRanges(store, record, Math.max(span.position, position), to)) {
-      spans = mergeSpans(mergeSpans(spans, run.span.position, [run.span]), run.end, record.spans);
-      position = run.end;
+    for (const range of epochRanges(store, record, Math.max(span.position, position), to)) {
+      spans = mergeSpans(mergeSpans(spans, range.span.position, [range.span]), range.end, record.spans);
+      position = range.end;
     }
   }
   return spans;
@@ -261,14 +262,16 @@ function withExternalChanges(store: SegmentStore, record: CommitRecord, entry: R
   if (isExtended(store, record, entry)) {
     return withExtension(store, record, entry);
   }
-  const own = record.descriptor;
+  const committed = record.descriptor;
   const { startPosition, stopPosition, stopTimestamp, state, strippedChannel, originalChannel } = entry;
-  const isStartGone = !store.has(own.recordingId, segmentBasePosition(own, own.startPosition));
-  const isStartReal = startPosition === stopPosition || frameAt(store, own, startPosition).problem === undefined;
-  const isRenamed = CHANNEL_FIELDS.every((name) => entry[name] !== own[name] && /^aeron[ -~]+$/.test(entry[name]));
+  const isStartGone = !store.has(committed.recordingId, segmentBasePosition(committed, committed.startPosition));
+  const isStartValid = startPosition === stopPosition || frameAt(store, committed, startPosition).problem === undefined;
+  const isRenamed = CHANNEL_FIELDS.every(
+    (name) => entry[name] !== committed[name] && /^aeron[ -~]+$/.test(entry[name]),
+  );
   const wasTruncated = isTruncated(store, record, entry);
   const changes = {
-    ...((isStartGone || startPosition < own.startPosition) && isStartReal && { startPosition }),
+    ...((isStartGone || startPosition < committed.startPosition) && isStartValid && { startPosition }),
     ...(wasTruncated && { stopPosition, stopTimestamp }),
     ...((isStartGone || state === RecordingState.VALID) && { state }),
     ...(isRenamed && { strippedChannel, originalChannel }),
@@ -276,7 +279,7 @@ function withExternalChanges(store: SegmentStore, record: CommitRecord, entry: R
   const durablePosition = wasTruncated ? Math.min(stopPosition, record.durablePosition) : record.durablePosition;
   return {
     ...record,
-    descriptor: { ...own, ...changes },
+    descriptor: { ...committed, ...changes },
     durablePosition,
     corruption: remainingCorruption(record.corruption, changes),
   };
@@ -298,16 +301,17 @@ function isTruncated(
 
 function isExtended(
   store: SegmentStore,
-  { descriptor: own, spans }: CommitRecord,
+  { descriptor: committed, spans }: CommitRecord,
   entry: RecordingDescriptor,
 ): boolean {
   const { startPosition, stopPosition } = entry;
-  const hasNewIds = EXTENSION_FIELDS.filter((name) => entry[name] !== own[name]).length > 1;
-  const isLonger = own.stopPosition !== NULL_POSITION && stopPosition > own.stopPosition;
-  if (!hasNewIds && !(isLonger && frameAt(store, own, own.stopPosition).problem === undefined)) {
+  const hasNewIds = EXTENSION_FIELDS.filter((name) => entry[name] !== committed[name]).length > 1;
+  const isLonger = committed.stopPosition !== NULL_POSITION && stopPosition > committed.stopPosition;
+  if (!hasNewIds && !(isLonger && frameAt(store, committed, committed.stopPosition).problem === undefined)) {
     return false;
   }
-  const hidesFrames = stopPosition !== NULL_POSITION && frameAt(store, own, stopPosition, spans).problem === undefined;
+  const hidesFrames =
+    stopPosition !== NULL_POSITION && frameAt(store, committed, stopPosition, spans).problem === undefined;
   return !hidesFrames && (startPosition === stopPosition || frameAt(store, entry, startPosition).problem === undefined);
 }
 
@@ -318,8 +322,8 @@ function withExtension(store: SegmentStore, record: CommitRecord, entry: Recordi
   const first = frameAt(store, entry, position);
   const isCorruption =
     first.problem !== undefined || frameAt(store, entry, first.position, record.spans).lastEpoch !== NO_EPOCH;
-  const ownEnd = Math.max(record.durablePosition, record.descriptor.stopPosition, position);
-  const verifiedEnd = isCorruption ? Math.min(ownEnd, stopPosition) : position;
+  const committedEnd = Math.max(record.durablePosition, record.descriptor.stopPosition, position);
+  const verifiedEnd = isCorruption ? Math.min(committedEnd, stopPosition) : position;
   const stopTimestamp = Math.max(entry.stopTimestamp, entry.startTimestamp);
   return {
     ...record,

@@ -140,13 +140,13 @@ function correctOneBit(
   // checksum, and a candidate must also have the right term offset.
   for (let bit = 0; bit < 8 * length; bit++) {
     const at = offset + ((DATA_HEADER_SESSION_ID_OFFSET + (bit >> 3)) % length);
-    const found = buffer.getUint8(at);
-    buffer.putUint8(at, found ^ (1 << (bit & 7)));
-    const isInPlace = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) === position % termBufferLength;
-    if (isInPlace && verifier.isIntact(buffer, offset, frameLength, position)) {
+    const originalByte = buffer.getUint8(at);
+    buffer.putUint8(at, originalByte ^ (1 << (bit & 7)));
+    const hasValidOffset = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) === position % termBufferLength;
+    if (hasValidOffset && verifier.isIntact(buffer, offset, frameLength, position)) {
       return true;
     }
-    buffer.putUint8(at, found);
+    buffer.putUint8(at, originalByte);
   }
   return false;
 }

@@ -108,7 +108,7 @@ export function readTimes({ files, directory }: SegmentStore, recordingId: numbe
 }
 
 /** The position of the last entry up to `endPosition`; 0 if there is none. */
-export function lastTimedPosition(
+export function lastIndexedPosition(
   { files, directory }: SegmentStore,
   recordingId: number,
   endPosition: number,
@@ -171,8 +171,8 @@ function positionBySegments(store: SegmentStore, recording: SearchRange, epochMs
   const { recordingId, segmentFileLength } = recording;
   const basePositions = store.list().get(recordingId) ?? [];
   const latestMs = epochMs - FILE_TIME_ERROR_MS;
-  const complete = basePositions.findLast((base) => store.modifiedMs(recordingId, base) <= latestMs);
-  return complete === undefined ? 0 : complete + segmentFileLength;
+  const lastOldBase = basePositions.findLast((base) => store.modifiedMs(recordingId, base) <= latestMs);
+  return lastOldBase === undefined ? 0 : lastOldBase + segmentFileLength;
 }
 
 /**

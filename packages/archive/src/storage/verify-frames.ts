@@ -80,9 +80,9 @@ function verifyBlock(
   to: number,
 ): number | FrameFault {
   const length = reader.read(position, buffer.bytes, 0, Math.min(buffer.capacity, to - position + FRAME_BUFFER_BYTES));
-  const cut = { problem: 'the segment file is too short', isUnwritten: false };
+  const tooShortFault = { problem: 'the segment file is too short', isUnwritten: false };
   if (length < DATA_HEADER_BLOCK_LENGTH) {
-    return cut;
+    return tooShortFault;
   }
   const frameLength = buffer.getInt32(0);
   const firstSectorEnd = SECTOR_LENGTH - (position % SECTOR_LENGTH);
@@ -93,7 +93,7 @@ function verifyBlock(
   }
   const storedLength = isPaddingFrame(buffer, 0) ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
   if (storedLength > length) {
-    return cut;
+    return tooShortFault;
   }
   if (!verifier.isIntact(buffer, 0, frameLength, position)) {
     return { problem: 'the checksum does not match', isUnwritten: hasZeroSector(firstSectorEnd, storedLength) };

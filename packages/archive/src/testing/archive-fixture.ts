@@ -48,10 +48,10 @@ export class ArchiveFixture {
 
   /** Creates a fixture with a running archive. */
   static async open(options: ArchiveOptions = {}, seed = 1): Promise<ArchiveFixture> {
-    const stage = new ArchiveFixture(new SimulatedWorld(seed));
-    await stage.startDriver();
-    await stage.startArchive(options);
-    return stage;
+    const fixture = new ArchiveFixture(new SimulatedWorld(seed));
+    await fixture.startDriver();
+    await fixture.startArchive(options);
+    return fixture;
   }
 
   get driver(): MediaDriver {
@@ -178,8 +178,8 @@ export class ArchiveFixture {
   }
 
   /** Adds an agent that is invoked on each tick. */
-  invoke(another: Invoked): void {
-    this.#invoked.add(another);
+  invoke(agent: Invoked): void {
+    this.#invoked.add(agent);
   }
 
   /** Advances the simulated time until the promise settles. @returns its result. */

@@ -9,19 +9,19 @@ import { ARCHIVE_DIRECTORY, type ArchiveFixture } from './archive-fixture.ts';
 import { RECORDED_CHANNEL } from './recorded-streams.ts';
 
 export class ProtectedFixture {
-  readonly stage: ArchiveFixture;
+  readonly fixture: ArchiveFixture;
   /** Replaced by each restart. */
   client!: ArchiveClient;
   readonly #requestsProtection: boolean;
 
-  constructor(stage: ArchiveFixture, requestsProtection = true) {
-    this.stage = stage;
+  constructor(fixture: ArchiveFixture, requestsProtection = true) {
+    this.fixture = fixture;
     this.#requestsProtection = requestsProtection;
   }
 
   async connect(): Promise<void> {
-    this.client = await this.stage.settle(
-      ArchiveClient.connect({ aeron: this.stage.connect(), errorHandler: () => undefined }),
+    this.client = await this.fixture.settle(
+      ArchiveClient.connect({ aeron: this.fixture.connect(), errorHandler: () => undefined }),
     );
     if (this.#requestsProtection) {
       await this.run(protectRecordings);
@@ -30,17 +30,17 @@ export class ProtectedFixture {
 
   /** Ends the archive in the given way, and restarts it. @param meanwhile called while the archive is down. */
   async restart(end: 'stop' | 'kill' | 'lost' | 'random', meanwhile?: () => void): Promise<void> {
-    const { stage } = this;
+    const { fixture } = this;
     if (end === 'stop') {
-      await stage.stopArchive();
+      await fixture.stopArchive();
     } else if (end === 'kill') {
-      stage.killArchive();
+      fixture.killArchive();
     } else {
-      stage.losePower(end);
-      await stage.startDriver();
+      fixture.losePower(end);
+      await fixture.startDriver();
     }
     meanwhile?.();
-    await stage.startArchive();
+    await fixture.startArchive();
     await this.connect();
   }
 
@@ -51,7 +51,7 @@ export class ProtectedFixture {
       if (step.done === true) {
         return step.value;
       }
-      await this.stage.tick();
+      await this.fixture.tick();
       session.poll();
     }
   }
@@ -63,7 +63,7 @@ export class ProtectedFixture {
       extendedId === undefined
         ? client.addRecordedPublication(RECORDED_CHANNEL, 1001)
         : client.extendRecording(extendedId);
-    const { publication, recording } = await this.stage.settle(adding);
+    const { publication, recording } = await this.fixture.settle(adding);
     return { publication, recordingId: recording.recordingId };
   }
 
@@ -75,12 +75,12 @@ export class ProtectedFixture {
       }
       return texts;
     };
-    return this.stage.settle(read());
+    return this.fixture.settle(read());
   }
 
   /** The files of the archive by name. */
   copyFiles(): Map<string, Uint8Array> {
-    const { files } = this.stage.platform();
+    const { files } = this.fixture.platform();
     return new Map(files.list(ARCHIVE_DIRECTORY).map((name) => [name, files.read(`${ARCHIVE_DIRECTORY}/${name}`)]));
   }
 
@@ -88,9 +88,9 @@ export class ProtectedFixture {
   replaceFile(name: string, content: Uint8Array | undefined): void {
     const path = `${ARCHIVE_DIRECTORY}/${name}`;
     if (content === undefined) {
-      this.stage.host.disk.loseFile(path);
+      this.fixture.host.disk.loseFile(path);
     } else {
-      this.stage.host.disk.putDurableFile(path, content, content.length);
+      this.fixture.host.disk.putDurableFile(path, content, content.length);
     }
   }
 }

@@ -66,7 +66,7 @@ export class RawArchiveClient {
   /** The messages received from the archive, oldest first. */
   readonly received: ReceivedMessage[] = [];
   controlSessionId = -1;
-  readonly #stage: ArchiveFixture;
+  readonly #fixture: ArchiveFixture;
   readonly #requests: ExclusivePublication;
   readonly #responses: Subscription;
   readonly #buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
@@ -77,19 +77,19 @@ export class RawArchiveClient {
   readonly #assembler = new FragmentAssembler((buffer, offset, length) => this.#router.route(buffer, offset, length));
 
   private constructor(
-    stage: ArchiveFixture,
+    fixture: ArchiveFixture,
     aeron: Aeron,
     { requests, responses }: { readonly requests: ExclusivePublication; readonly responses: Subscription },
   ) {
     this.aeron = aeron;
-    this.#stage = stage;
+    this.#fixture = fixture;
     this.#requests = requests;
     this.#responses = responses;
   }
 
   /** Creates a client with a control session that the archive has accepted. */
-  static async connect(stage: ArchiveFixture, options: RawClientOptions = {}): Promise<RawArchiveClient> {
-    const client = await RawArchiveClient.open(stage, options.controlStreamId, options.route);
+  static async connect(fixture: ArchiveFixture, options: RawClientOptions = {}): Promise<RawArchiveClient> {
+    const client = await RawArchiveClient.open(fixture, options.controlStreamId, options.route);
     const response = await client.sendConnect(options);
     expectOk(response);
     client.controlSessionId = Number(response.relevantId);
@@ -99,20 +99,20 @@ export class RawArchiveClient {
 
   /** Creates a client without a session. */
   static async open(
-    stage: ArchiveFixture,
+    fixture: ArchiveFixture,
     controlStreamId: number = CONTROL_STREAM_ID,
     { aeron, requestChannel, responseChannel }: RawRoute = {
-      aeron: stage.connect(),
+      aeron: fixture.connect(),
       requestChannel: CONTROL_CHANNEL,
       responseChannel: RESPONSE_CHANNEL,
     },
   ): Promise<RawArchiveClient> {
-    const requests = await stage.settle(aeron.addExclusivePublication(requestChannel, controlStreamId));
+    const requests = await fixture.settle(aeron.addExclusivePublication(requestChannel, controlStreamId));
     // Each client has its own response stream, as real archive clients do.
     const responseStreamId = aeron.nextCorrelationId();
-    const responses = await stage.settle(aeron.addSubscription(responseChannel, responseStreamId));
-    await stage.until(() => requests.isConnected);
-    return new RawArchiveClient(stage, aeron, { requests, responses });
+    const responses = await fixture.settle(aeron.addSubscription(responseChannel, responseStreamId));
+    await fixture.until(() => requests.isConnected);
+    return new RawArchiveClient(fixture, aeron, { requests, responses });
   }
 
   /** Connects with the older `ConnectRequest` message, as aeron-go does. @returns the first response. */
@@ -174,7 +174,7 @@ export class RawArchiveClient {
   }
 
   /** Sends a request that must succeed. @returns its result. */
-  async ask<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>> = {}): Promise<number> {
+  async requestOk<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>> = {}): Promise<number> {
     const response = await this.request(name, fields);
     expectOk(response);
     return Number(response.relevantId);
@@ -195,7 +195,7 @@ export class RawArchiveClient {
         (message) =>
           message.name === name && 'correlationId' in message.fields && message.fields.correlationId === correlationId,
       );
-    await this.#stage.until(() => {
+    await this.#fixture.until(() => {
       this.poll();
       return find() >= 0;
     });

@@ -30,14 +30,14 @@ export function messagesFrom(first: number, count: number): string[] {
 
 /** Publishes messages, and waits while back pressured. @returns the end position of each. */
 export async function publish(
-  stage: ArchiveFixture,
+  fixture: ArchiveFixture,
   publication: Pick<Publication, 'offer'>,
   messages: readonly string[],
 ): Promise<readonly number[]> {
   const positions: number[] = [];
   for (const message of messages) {
     let position = 0;
-    await stage.until(() => {
+    await fixture.until(() => {
       position = publication.offer(message);
       return position > 0;
     });
@@ -48,35 +48,35 @@ export async function publish(
 
 /** Records a new stream with messages from number 0 on, and waits until it has stopped. */
 export async function recordStream(
-  stage: ArchiveFixture,
+  fixture: ArchiveFixture,
   client: RawArchiveClient,
   { streamId = 1000, messageCount = 100, channel = RECORDED_CHANNEL } = {},
 ): Promise<RecordedStream> {
   const location = { streamId, sourceLocation: SourceLocation.LOCAL };
   const request = client.send('StartRecordingRequest2', { ...location, channel });
   await client.responseTo(request);
-  const publication = await stage.settle(client.aeron.addExclusivePublication(channel, streamId));
+  const publication = await fixture.settle(client.aeron.addExclusivePublication(channel, streamId));
   const { recordingId } = await client.messageFor('RecordingSignalEvent', request);
-  const positions = await publish(stage, publication, messagesFrom(0, messageCount));
+  const positions = await publish(fixture, publication, messagesFrom(0, messageCount));
   publication.close();
   const stop = await client.messageFor('RecordingSignalEvent', request);
   if (stop.signal !== RecordingSignal.STOP || stop.position !== positions.at(-1)) {
     throw new Error(`stream was not recorded to its end: position=${stop.position}`);
   }
-  await client.ask('StopRecordingRequest', { streamId, channel });
+  await client.requestOk('StopRecordingRequest', { streamId, channel });
   return { recordingId, stopPosition: stop.position, positions };
 }
 
 /** Replays a recording to its end. @returns its messages. */
 export async function replayMessages(
-  stage: ArchiveFixture,
+  fixture: ArchiveFixture,
   client: RawArchiveClient,
   recordingId: number,
   position: number = FROM_START,
 ): Promise<string[]> {
   const aeron: Aeron = client.aeron;
-  const subscription = await stage.settle(aeron.addSubscription(REPLAY_CHANNEL, REPLAY_STREAM_ID));
-  await client.ask('ReplayRequest', {
+  const subscription = await fixture.settle(aeron.addSubscription(REPLAY_CHANNEL, REPLAY_STREAM_ID));
+  await client.requestOk('ReplayRequest', {
     recordingId,
     position,
     length: REPLAY_ALL_AND_STOP,
@@ -84,9 +84,9 @@ export async function replayMessages(
     replayToken: NO_TOKEN,
     replayChannel: REPLAY_CHANNEL,
   });
-  await stage.until(() => !subscription.hasNoImages);
+  await fixture.until(() => !subscription.hasNoImages);
   const messages: string[] = [];
-  await stage.until(() => {
+  await fixture.until(() => {
     subscription.poll((buffer, offset, length) => messages.push(buffer.getUtf8(offset, length)), FRAGMENT_LIMIT);
     return subscription.hasNoImages;
   });

@@ -20,7 +20,7 @@ const COUNTERS = 256;
 const FILE_IO_MAX_LENGTH = 64 * 1024;
 const CONNECT_TIMEOUT_NS = 5_000_000_000;
 
-export type StageOptions = Partial<
+export type StorageFixtureOptions = Partial<
   RecorderDependencies['config'] &
     ReplayerDependencies['config'] & { fileSyncLevel: number } & Record<
       'recordChecksum' | 'replayChecksum',
@@ -48,7 +48,7 @@ export class StorageFixture {
   readonly replayerReplies: ReplayerReply[] = [];
   readonly errors: Error[] = [];
   /** The value of the recorder's `hasDedicatedThread`. */
-  isRecorderAlone = false;
+  hasRecorderThread = false;
   readonly #platform: Platform;
   readonly #fileIoMaxLength: number;
   readonly #syncLevel: number;
@@ -59,7 +59,7 @@ export class StorageFixture {
   readonly #recorder: Recorder;
   readonly #replayer: Replayer;
 
-  constructor(platform: Platform, archiveDirectory: string, options: StageOptions = {}) {
+  constructor(platform: Platform, archiveDirectory: string, options: StorageFixtureOptions = {}) {
     this.#platform = platform;
     this.archiveDirectory = archiveDirectory;
     this.counters = new CountersManager(AtomicBuffer.allocate(COUNTERS * 512), AtomicBuffer.allocate(COUNTERS * 128), {
@@ -93,7 +93,7 @@ export class StorageFixture {
         counters,
         config,
         checksum: options.recordChecksum && crc32c,
-        hasDedicatedThread: () => this.isRecorderAlone,
+        hasDedicatedThread: () => this.hasRecorderThread,
       },
       { commands: this.#toRecorder, replies: new AgentOutbox(this.#fromRecorder) },
       onError,

@@ -12,7 +12,7 @@ import {
   checkToolContext,
   FRAME_OPTIONS,
   isProtected,
-  listSegmentFiles,
+  segmentStoreOf,
   startProgress,
   whileStopped,
 } from './tool-context.ts';
@@ -32,30 +32,32 @@ export interface AddChecksumsOptions {
  *
  * @throws as `verify`.
  */
-export async function addChecksums(call: ArchiveToolContext, options: AddChecksumsOptions): Promise<void> {
-  checkToolContext(call);
+export async function addChecksums(context: ArchiveToolContext, options: AddChecksumsOptions): Promise<void> {
+  checkToolContext(context);
   checkOptions('options', options, { ...FRAME_OPTIONS, checksum: Expect.required(FRAME_OPTIONS.checksum) });
-  return await whileStopped(call, async () => {
+  return await whileStopped(context, async () => {
     const checksum = await loadChecksum('checksum', options.checksum);
-    const { recordings } = readCatalog(call);
+    const { recordings } = readCatalog(context);
     const { recordingId } = options;
-    const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
-    const segments = listSegmentFiles(call).list();
-    const progress = startProgress(call, chosen, options.isComplete === true);
-    for (const recording of chosen) {
+    const selected = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
+    const segments = segmentStoreOf(context).list();
+    const progress = startProgress(context, selected, options.isComplete === true);
+    for (const recording of selected) {
       const lastBase = segments.get(recording.recordingId)?.at(-1);
-      if (!isBuiltIn(checksum) && isProtected(call, recording.recordingId)) {
-        call.print(`(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums`);
+      if (!isBuiltIn(checksum) && isProtected(context, recording.recordingId)) {
+        context.print(
+          `(recordingId=${recording.recordingId}) skipping: a protected recording keeps its frame checksums`,
+        );
       } else if (lastBase !== undefined) {
         const { startPosition } = recording;
         const from = options.isComplete ? startPosition : Math.max(startPosition, lastBase);
-        protectFrames(call, recording, from, { checksum, progress });
+        protectFrames(context, recording, from, { checksum, progress });
       }
     }
     changeCatalog(
-      call,
+      context,
       (catalog) => {
-        for (const recording of chosen) {
+        for (const recording of selected) {
           catalog.update(recording.recordingId, {});
         }
       },
@@ -65,14 +67,14 @@ export async function addChecksums(call: ArchiveToolContext, options: AddChecksu
 }
 
 function protectFrames(
-  call: ArchiveToolContext,
+  context: ArchiveToolContext,
   recording: RecordingDescriptor,
   from: number,
   { checksum, progress }: { readonly checksum: Checksum; readonly progress: Progress },
 ): void {
   const value = new DataView(new ArrayBuffer(4));
   const bytes = new Uint8Array(value.buffer);
-  const frame = new FrameCursor(listSegmentFiles(call), recording, from);
+  const frame = new FrameCursor(segmentStoreOf(context), recording, from);
   let file: OpenFile | undefined;
   let filePosition = -1;
   try {
@@ -81,7 +83,7 @@ function protectFrames(
       const basePosition = frame.position - frame.fileOffset;
       if (basePosition !== filePosition) {
         file?.close();
-        file = listSegmentFiles(call).open(recording.recordingId, basePosition, 'read-write');
+        file = segmentStoreOf(context).open(recording.recordingId, basePosition, 'read-write');
         filePosition = basePosition;
       }
       // An incomplete frame gets no checksum, so that its corruption is still found.

@@ -29,7 +29,7 @@ export interface ArchiveToolOptions extends RetentionLimits {
 
 interface CommandRow extends CommandInfo {
   /** Runs the command. @returns false, or a promise that resolves to false, if errors were found. */
-  readonly run: (call: ArchiveToolContext, args: readonly string[], options: ArchiveToolOptions) => unknown;
+  readonly run: (context: ArchiveToolContext, args: readonly string[], options: ArchiveToolOptions) => unknown;
 }
 
 const MAX_ENTRIES_NOTICE = 'max-entries is deprecated please use capacity.';
@@ -38,25 +38,25 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   list: {
     group: 'Inspect',
     doc: 'Prints a table of the recordings, with their states, sizes and ages.',
-    run: (call) => list(call),
+    run: (context) => list(context),
   },
   describe: {
     group: 'Inspect',
     usage: '[recordingId]',
     doc: 'Describes the archive and its VALID recordings, or one recording, in the format of the Java tool.',
-    run: (call, [id]) => (id === undefined ? describe(call) : describeRecording(call, parseId(id))),
+    run: (context, [id]) => (id === undefined ? describe(context) : describeRecording(context, parseId(id))),
   },
   'describe-all': {
     group: 'Inspect',
     doc: 'Describes the archive and all its recordings, including those that are not VALID.',
-    run: (call) => describeAll(call),
+    run: (context) => describeAll(context),
   },
   'count-entries': {
     group: 'Inspect',
     doc: 'Prints the number of VALID recordings.',
-    run: (call) => {
-      const valid = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.VALID);
-      call.print(String(valid.length), { count: valid.length });
+    run: (context) => {
+      const valid = readCatalog(context).recordings.filter(({ state }) => state === RecordingState.VALID);
+      context.print(String(valid.length), { count: valid.length });
     },
   },
   dump: {
@@ -64,19 +64,19 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '[limit]',
     doc: 'Prints recordings with their data; asks whether to continue after the given number of fragments.',
     options: ['yes'],
-    run: (call, [limit]) => dump(call, limit === undefined ? undefined : parseId(limit)),
+    run: (context, [limit]) => dump(context, limit === undefined ? undefined : parseId(limit)),
   },
   errors: {
     group: 'Inspect',
     doc: 'Prints the errors of the archive and its media driver.',
-    run: (call) => printErrors(call),
+    run: (context) => printErrors(context),
   },
   pid: {
     group: 'Inspect',
     doc: 'Prints the process id of the archive.',
-    run: (call) => {
-      const { pid } = readOwner(call).header;
-      call.print(String(pid), { pid });
+    run: (context) => {
+      const { pid } = readOwner(context).header;
+      context.print(String(pid), { pid });
     },
   },
   verify: {
@@ -84,50 +84,50 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '[recordingId]',
     doc: 'Verifies the last segment of each recording, or all segments with -a. Hides faulty recordings; mark-valid undoes that.',
     options: ['all', 'checksum', 'yes', 'force'],
-    run: (call, [id], { isComplete, checksum }) =>
-      verify(call, { recordingId: parseOptionalId(id), isComplete, checksum }),
+    run: (context, [id], { isComplete, checksum }) =>
+      verify(context, { recordingId: parseOptionalId(id), isComplete, checksum }),
   },
   checksum: {
     group: 'Check and repair',
     usage: '<name> [recordingId]',
     doc: 'Stores checksums (CRC-32, CRC-32C, or a custom module) in the last segment of each recording, or all segments with -a.',
     options: ['all', 'force'],
-    run: (call, [name = '', id], { isComplete }) =>
-      addChecksums(call, { checksum: name, recordingId: parseOptionalId(id), isComplete }),
+    run: (context, [name = '', id], { isComplete }) =>
+      addChecksums(context, { checksum: name, recordingId: parseOptionalId(id), isComplete }),
   },
   'mark-invalid': {
     group: 'Check and repair',
     usage: '<recordingId>',
     doc: 'Hides a recording from clients.',
     options: ['force'],
-    run: (call, [id = '']) => changeState(call, parseId(id), 'INVALID'),
+    run: (context, [id = '']) => changeState(context, parseId(id), 'INVALID'),
   },
   'mark-valid': {
     group: 'Check and repair',
     usage: '<recordingId>',
     doc: 'Makes a hidden recording visible again.',
     options: ['force'],
-    run: (call, [id = '']) => changeState(call, parseId(id), 'VALID'),
+    run: (context, [id = '']) => changeState(context, parseId(id), 'VALID'),
   },
   retain: {
     group: 'Free disk space',
     doc: 'Deletes the oldest data beyond the limits.',
     options: ['maxAgeNs', 'maxBytes', 'maxCount', 'dryRun', 'yes', 'force'],
-    run: (call, _args, { isDryRun, maxAgeMs, maxBytes, maxCount }) =>
-      retain(call, { isDryRun, maxAgeMs, maxBytes, maxCount }),
+    run: (context, _args, { isDryRun, maxAgeMs, maxBytes, maxCount }) =>
+      retain(context, { isDryRun, maxAgeMs, maxBytes, maxCount }),
   },
   compact: {
     group: 'Free disk space',
     doc: 'Deletes recordings that are not VALID, with their files.',
     options: ['yes', 'force'],
-    run: (call) => compact(call),
+    run: (context) => compact(context),
   },
   'delete-orphaned-segments': {
     group: 'Free disk space',
     usage: '[recordingId]',
     doc: 'Deletes segment files before the start or after the end of their recording.',
     options: ['yes', 'force'],
-    run: (call, [id]) => deleteOrphanedSegments(call, parseOptionalId(id)),
+    run: (context, [id]) => deleteOrphanedSegments(context, parseOptionalId(id)),
   },
   capacity: {
     group: 'Change the catalog',
@@ -140,13 +140,13 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Change the catalog',
     doc: 'Upgrades a directory from an older version.',
     options: ['dryRun', 'yes', 'force'],
-    run: (call, _args, options) => migrate(call, options),
+    run: (context, _args, options) => migrate(context, options),
   },
   'max-entries': {
     group: 'Change the catalog',
     usage: '[count]',
     doc: 'Deprecated: use capacity.',
-    run: (call) => call.print(MAX_ENTRIES_NOTICE),
+    run: (context) => context.print(MAX_ENTRIES_NOTICE),
   },
 };
 
@@ -162,11 +162,11 @@ function parseId(text: string): number {
   return value;
 }
 
-async function changeCapacity(call: ArchiveToolContext, [text]: readonly string[]): Promise<void> {
+async function changeCapacity(context: ArchiveToolContext, [text]: readonly string[]): Promise<void> {
   if (text !== undefined) {
     const catalogCapacity = toByteCount('capacity', text);
-    await whileStopped(call, () => changeCatalog(call, () => undefined, { catalogCapacity }));
+    await whileStopped(context, () => changeCatalog(context, () => undefined, { catalogCapacity }));
   }
-  const { capacity } = readCatalog(call);
-  call.print(String(capacity), { capacity });
+  const { capacity } = readCatalog(context);
+  context.print(String(capacity), { capacity });
 }

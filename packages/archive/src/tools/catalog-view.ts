@@ -17,7 +17,7 @@ import {
 } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
-import { type ArchiveToolContext, listSegmentFiles, unknownRecording } from './tool-context.ts';
+import { type ArchiveToolContext, segmentStoreOf, unknownRecording } from './tool-context.ts';
 
 /** The header fields of a catalog entry, which are not part of the recording's descriptor. */
 export interface EntryInfo {
@@ -45,10 +45,10 @@ export function readCatalog({ platform, directory }: ArchiveToolContext): Catalo
   }
   checkNoNewerFiles(platform.files, directory);
   const content = new AtomicBuffer(platform.files.read(path));
-  const { entries: found, problems } = scanCatalog(content);
-  const recordings = found.map(({ offset }) => readEntry(content, offset));
+  const { entries: scannedEntries, problems } = scanCatalog(content);
+  const recordings = scannedEntries.map(({ offset }) => readEntry(content, offset));
   const entries = new Map(
-    found.map(({ recordingId, offset, length }) => {
+    scannedEntries.map(({ recordingId, offset, length }) => {
       const checksum = content.getInt32(offset + RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET);
       return [recordingId, { length: length - ENTRY_HEADER_LENGTH, checksum }];
     }),
@@ -68,20 +68,20 @@ export function findRecording(recordings: readonly RecordingDescriptor[], record
 
 /** Changes the catalog, which must exist. The archive must not be running. */
 export function changeCatalog<T>(
-  call: ArchiveToolContext,
+  context: ArchiveToolContext,
   change: (catalog: Catalog) => T,
   { catalogCapacity = 0, checksum }: { readonly catalogCapacity?: number; readonly checksum?: Checksum } = {},
 ): T {
-  readCatalog(call);
-  const config = { archiveDirectoryName: call.directory, catalogCapacity, catalogFileSyncLevel: 1 };
-  const catalog = new Catalog(config, { files: call.platform.files, checksum });
+  readCatalog(context);
+  const config = { archiveDirectoryName: context.directory, catalogCapacity, catalogFileSyncLevel: 1 };
+  const catalog = new Catalog(config, { files: context.platform.files, checksum });
   try {
     restoreCatalog(
       catalog,
-      listSegmentFiles(call),
+      segmentStoreOf(context),
       new ComponentLogger(
         'archive',
-        loggerFromSink(({ message }) => call.print(message)),
+        loggerFromSink(({ message }) => context.print(message)),
       ),
     );
     return change(catalog);

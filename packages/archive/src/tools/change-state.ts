@@ -12,15 +12,15 @@ import { type ArchiveToolContext, checkToolContext, unknownRecording, whileStopp
  * @throws ArchiveError if there is no such recording, or it was deleted.
  */
 export async function changeState(
-  call: ArchiveToolContext,
+  context: ArchiveToolContext,
   recordingId: number,
   target: 'VALID' | 'INVALID',
 ): Promise<void> {
-  checkToolContext(call);
+  checkToolContext(context);
   checkArgument('recordingId', recordingId, Expect.nonNegativeInteger);
   checkArgument('target', target, Expect.oneOf('VALID', 'INVALID'));
-  return await whileStopped(call, () =>
-    changeCatalog(call, (catalog) => {
+  return await whileStopped(context, () =>
+    changeCatalog(context, (catalog) => {
       const state = catalog.describe(recordingId)?.state;
       if (state === undefined) {
         throw new ArchiveError('UNKNOWN_RECORDING', unknownRecording(recordingId));
@@ -31,7 +31,7 @@ export async function changeState(
       }
       if (state !== RecordingState[target]) {
         catalog.update(recordingId, { state: RecordingState[target] });
-        call.print(`(recordingId=${recordingId}) changed state to ${target}`, { recordingId, state: target });
+        context.print(`(recordingId=${recordingId}) changed state to ${target}`, { recordingId, state: target });
       }
     }),
   );

@@ -19,10 +19,10 @@ export class ChecksumStats {
   #suspect: { readonly position: number; readonly value: number } | undefined;
   #earlierSessionId: number | undefined;
 
-  constructor(checksum: Checksum, sessionId: number, doesDescriptionMatch: boolean) {
+  constructor(checksum: Checksum, sessionId: number, doesDescriptorMatch: boolean) {
     this.#checksum = checksum;
     this.#sessionId = sessionId;
-    this.isUsed = this.isComplete = doesDescriptionMatch;
+    this.isUsed = this.isComplete = doesDescriptorMatch;
   }
 
   /** The position of the first frame whose checksum is wrong. */

@@ -7,31 +7,31 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolContext, checkToolContext, listSegmentFiles, whileStopped } from './tool-context.ts';
+import { type ArchiveToolContext, checkToolContext, segmentStoreOf, whileStopped } from './tool-context.ts';
 
 /** Removes recordings that are not VALID from the catalog, with their segment files. @throws as `verify`. */
-export async function compact(call: ArchiveToolContext): Promise<void> {
-  checkToolContext(call);
-  const hidden = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.INVALID);
+export async function compact(context: ArchiveToolContext): Promise<void> {
+  checkToolContext(context);
+  const hidden = readCatalog(context).recordings.filter(({ state }) => state === RecordingState.INVALID);
   const details = `hiddenRecordingIds=${hidden.map(({ recordingId }) => recordingId).join() || 'none'}`;
   const question = `All recordings that are not VALID will be deleted with their segment files: ${details}. This cannot be undone. Continue?`;
-  if (!(await call.confirm(question))) {
+  if (!(await context.confirm(question))) {
     return;
   }
-  await whileStopped(call, () => {
-    const names = call.platform.files.list(call.directory);
-    changeCatalog(call, (catalog) => {
+  await whileStopped(context, () => {
+    const names = context.platform.files.list(context.directory);
+    changeCatalog(context, (catalog) => {
       const removed = catalog.entries.filter(
         ({ recordingId }) => catalog.describe(recordingId)?.state !== RecordingState.VALID,
       );
       for (const { recordingId } of removed) {
         catalog.update(recordingId, { state: RecordingState.DELETED });
-        const own = names.filter((name) => isFileOf(recordingId, name));
-        deleteFiles(call, own);
+        const recordingFiles = names.filter((name) => isFileOf(recordingId, name));
+        deleteFiles(context, recordingFiles);
       }
       catalog.compact();
       const length = removed.reduce((sum, entry) => sum + entry.length, 0);
-      call.print(`Compaction result: deleted ${removed.length} records and reclaimed ${length} bytes`, {
+      context.print(`Compaction result: deleted ${removed.length} records and reclaimed ${length} bytes`, {
         deletedCount: removed.length,
         reclaimedBytes: length,
       });
@@ -40,28 +40,28 @@ export async function compact(call: ArchiveToolContext): Promise<void> {
 }
 
 /** Deletes segment files before the start or after the end of their recording. @throws as `verify`. */
-export async function deleteOrphanedSegments(call: ArchiveToolContext, recordingId?: number): Promise<void> {
-  checkToolContext(call);
+export async function deleteOrphanedSegments(context: ArchiveToolContext, recordingId?: number): Promise<void> {
+  checkToolContext(context);
   checkArgument('recordingId', recordingId, Expect.optional(Expect.nonNegativeInteger));
   if (recordingId !== undefined) {
-    findRecording(readCatalog(call).recordings, recordingId);
+    findRecording(readCatalog(context).recordings, recordingId);
   }
   const owner = recordingId === undefined ? '' : ` owned by the RecordingId[${recordingId}]`;
-  if (!(await call.confirm(`All orphaned segment files${owner} will be deleted. Continue?`))) {
+  if (!(await context.confirm(`All orphaned segment files${owner} will be deleted. Continue?`))) {
     return;
   }
-  await whileStopped(call, () => {
-    const segments = listSegmentFiles(call).list();
+  await whileStopped(context, () => {
+    const segments = segmentStoreOf(context).list();
     // Read the catalog after the confirmation, because an archive may have changed it in the meantime. Skip corrupt
     // entries, because their positions can't be trusted.
-    const chosen = readCatalog(call).recordings.filter(
+    const selected = readCatalog(context).recordings.filter(
       (each) =>
         (recordingId === undefined || each.recordingId === recordingId) && descriptorProblem(each) === undefined,
     );
-    for (const recording of chosen) {
+    for (const recording of selected) {
       const orphaned = (segments.get(recording.recordingId) ?? []).filter((base) => isOrphaned(recording, base));
       deleteFiles(
-        call,
+        context,
         orphaned.map((base) => segmentFileName(recording.recordingId, base)),
       );
     }

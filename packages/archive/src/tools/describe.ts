@@ -11,8 +11,8 @@ import {
   type ArchiveToolContext,
   checkToolContext,
   isArchiveRunning,
-  listSegmentFiles,
   readOwner,
+  segmentStoreOf,
 } from './tool-context.ts';
 
 const DESCRIPTOR = {
@@ -45,67 +45,67 @@ export function descriptorInfo(recording: RecordingDescriptor): object {
 }
 
 /** Prints the mark file header and the catalog capacity. */
-export function printArchive(call: ArchiveToolContext): void {
-  const { markFile, header } = readOwner(call);
-  const now = localTime(call.platform.clock.epochMs()).slice(11);
-  const { capacity } = readCatalog(call);
+export function printArchive(context: ArchiveToolContext): void {
+  const { markFile, header } = readOwner(context);
+  const now = localTime(context.platform.clock.epochMs()).slice(11);
+  const { capacity } = readCatalog(context);
   const lines = [
     `INFO: mark file exists: ${markFile}`,
     `${now} (start: ${localTime(header.startTimestamp)}, activity: ${localTime(header.activityTimestamp)})`,
     sbeText(MARK_FILE_HEADER, header),
     `Catalog capacity in bytes: ${capacity}`,
   ];
-  call.print(lines.join('\n'), { markFile, ...header, capacity });
+  context.print(lines.join('\n'), { markFile, ...header, capacity });
 }
 
 /** `describe`: all VALID recordings. */
-export function describe(call: ArchiveToolContext): void {
-  checkToolContext(call);
-  printArchive(call);
-  const { recordings } = readCatalog(call);
+export function describe(context: ArchiveToolContext): void {
+  checkToolContext(context);
+  printArchive(context);
+  const { recordings } = readCatalog(context);
   const valid = recordings.filter(({ state }) => state === RecordingState.VALID);
   for (const recording of valid) {
-    call.print(descriptorText(recording), descriptorInfo(recording));
+    context.print(descriptorText(recording), descriptorInfo(recording));
   }
-  printAbandoned(call, valid);
+  printInterrupted(context, valid);
 }
 
 /** `describe-all`: recordings of all states, and catalog corruption. */
-export function describeAll(call: ArchiveToolContext): void {
-  checkToolContext(call);
-  printArchive(call);
-  const { recordings, problems } = readCatalog(call);
+export function describeAll(context: ArchiveToolContext): void {
+  checkToolContext(context);
+  printArchive(context);
+  const { recordings, problems } = readCatalog(context);
   for (const recording of recordings) {
-    call.print(`${descriptorText(recording)}|${stateName(recording.state)}`, descriptorInfo(recording));
+    context.print(`${descriptorText(recording)}|${stateName(recording.state)}`, descriptorInfo(recording));
   }
-  printCatalogProblems(call, problems);
-  printAbandoned(call, recordings);
+  printCatalogProblems(context, problems);
+  printInterrupted(context, recordings);
 }
 
-export function printCatalogProblems(call: ArchiveToolContext, problems: CatalogView['problems']): void {
+export function printCatalogProblems(context: ArchiveToolContext, problems: CatalogView['problems']): void {
   for (const { recordingId, offset, reason } of problems) {
-    call.print(`corrupt catalog entry: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
+    context.print(`corrupt catalog entry: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
   }
 }
 
 /** `describe <id>`: one recording of any state. */
-export function describeRecording(call: ArchiveToolContext, recordingId: number): void {
-  checkToolContext(call);
+export function describeRecording(context: ArchiveToolContext, recordingId: number): void {
+  checkToolContext(context);
   checkArgument('recordingId', recordingId, Expect.nonNegativeInteger);
-  const recording = findRecording(readCatalog(call).recordings, recordingId);
-  call.print(descriptorText(recording), descriptorInfo(recording));
-  printAbandoned(call, [recording]);
+  const recording = findRecording(readCatalog(context).recordings, recordingId);
+  context.print(descriptorText(recording), descriptorInfo(recording));
+  printInterrupted(context, [recording]);
 }
 
 /** If the archive was killed, prints where its active recordings end. The next start of an archive repairs them. */
-function printAbandoned(call: ArchiveToolContext, recordings: readonly RecordingDescriptor[]): void {
+function printInterrupted(context: ArchiveToolContext, recordings: readonly RecordingDescriptor[]): void {
   const active = recordings.filter(({ stopPosition }) => stopPosition === NULL_POSITION);
-  if (active.length === 0 || isArchiveRunning(call)) {
+  if (active.length === 0 || isArchiveRunning(context)) {
     return;
   }
   for (const recording of active) {
-    const position = findStopPosition(listSegmentFiles(call), recording);
-    call.print(
+    const position = findStopPosition(segmentStoreOf(context), recording);
+    context.print(
       `(recordingId=${recording.recordingId}) active, but the archive is not running: stopPosition=${position} after the next start`,
     );
   }
@@ -151,17 +151,17 @@ export function sbeText(row: SbeTextRow, fields: object): string {
 /**
  * Prints both error logs. @throws AeronError, after printing the archive's log, if the driver's CnC file is missing.
  */
-export function printErrors(call: ArchiveToolContext): void {
-  checkToolContext(call);
-  const { header, errorLog } = readOwner(call);
-  call.print(`Archive error log:\n${formatErrorLog(errorLog).text}`, {
+export function printErrors(context: ArchiveToolContext): void {
+  checkToolContext(context);
+  const { header, errorLog } = readOwner(context);
+  context.print(`Archive error log:\n${formatErrorLog(errorLog).text}`, {
     component: 'ARCHIVE',
     errors: distinctErrors(errorLog),
   });
-  const file = call.platform.mapper.map(cncFilePath(header.aeronDirectory), { access: 'read-only' });
+  const file = context.platform.mapper.map(cncFilePath(header.aeronDirectory), { access: 'read-only' });
   try {
     const driverLog = new CncFile(file).errorLog;
-    call.print(`Aeron driver error log (directory: ${header.aeronDirectory}):\n${formatErrorLog(driverLog).text}`, {
+    context.print(`Aeron driver error log (directory: ${header.aeronDirectory}):\n${formatErrorLog(driverLog).text}`, {
       component: 'DRIVER',
       errors: distinctErrors(driverLog),
     });

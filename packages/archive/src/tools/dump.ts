@@ -14,7 +14,7 @@ import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { type EntryInfo, readCatalog } from './catalog-view.ts';
 import { descriptorInfo, descriptorText, printArchive, stateName } from './describe.ts';
-import { type ArchiveToolContext, checkToolContext, listSegmentFiles } from './tool-context.ts';
+import { type ArchiveToolContext, checkToolContext, segmentStoreOf } from './tool-context.ts';
 
 /** The largest int64, as Java Aeron prints it. */
 const NO_LIMIT_TEXT = '9223372036854775807';
@@ -26,49 +26,49 @@ const NO_LIMIT_TEXT = '9223372036854775807';
  * all frames are printed.
  * @throws AeronError INVALID_ARGUMENT if `limit` is less than 1.
  */
-export async function dump(call: ArchiveToolContext, limit?: number): Promise<void> {
-  checkToolContext(call);
+export async function dump(context: ArchiveToolContext, limit?: number): Promise<void> {
+  checkToolContext(context);
   checkArgument('limit', limit, Expect.optional(Expect.limit(1)));
   const frameLimit = limit ?? Number.POSITIVE_INFINITY;
-  printArchive(call);
-  call.print(`\nDumping up to ${limit ?? NO_LIMIT_TEXT} fragments per recording`, { limit: limit ?? null });
-  const { recordings, entries } = readCatalog(call);
+  printArchive(context);
+  context.print(`\nDumping up to ${limit ?? NO_LIMIT_TEXT} fragments per recording`, { limit: limit ?? null });
+  const { recordings, entries } = readCatalog(context);
   for (const recording of recordings) {
-    printHeading(call, recording, entries.get(recording.recordingId) as EntryInfo);
-    await dumpRecording(call, recording, frameLimit);
+    printHeading(context, recording, entries.get(recording.recordingId) as EntryInfo);
+    await dumpRecording(context, recording, frameLimit);
   }
 }
 
 async function dumpRecording(
-  call: ArchiveToolContext,
+  context: ArchiveToolContext,
   recording: RecordingDescriptor,
   frameLimit: number,
 ): Promise<void> {
   const { recordingId, startPosition, stopPosition } = recording;
   const streamLength = streamLengthOf(recording);
   if (streamLength === 0) {
-    call.print('Recording is empty');
+    context.print('Recording is empty');
     return;
   }
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
-  const frame = new FrameCursor(listSegmentFiles(call), recording, startPosition);
+  const frame = new FrameCursor(segmentStoreOf(context), recording, startPosition);
   frame.mayGrow = stopPosition === NULL_POSITION;
   let count = 0;
   while (frame.endPosition < end && frame.next()) {
-    printFrame(call, recordingId, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));
+    printFrame(context, recordingId, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));
     count++;
     if (count % frameLimit === 0) {
       if (streamLength !== NULL_POSITION) {
         const remaining = end - frame.endPosition;
-        call.print(`${remaining} bytes of (from ${streamLength}) remaining in recording id ${recordingId}`);
+        context.print(`${remaining} bytes of (from ${streamLength}) remaining in recording id ${recordingId}`);
       }
-      if (!(await call.promptToContinue(`Specified frame limit ${frameLimit} reached. Continue? (y/n)`))) {
+      if (!(await context.promptToContinue(`Specified frame limit ${frameLimit} reached. Continue? (y/n)`))) {
         break;
       }
     }
   }
   if (frame.problem !== undefined) {
-    call.print(`Frame at position [${frame.position}] cannot be read: ${frame.problem}`);
+    context.print(`Frame at position [${frame.position}] cannot be read: ${frame.problem}`);
   }
   frame.close();
 }
@@ -78,7 +78,7 @@ function streamLengthOf({ startPosition, stopPosition }: RecordingDescriptor): n
   return stopPosition === NULL_POSITION ? NULL_POSITION : stopPosition - startPosition;
 }
 
-function printHeading(call: ArchiveToolContext, recording: RecordingDescriptor, entry: EntryInfo): void {
+function printHeading(context: ArchiveToolContext, recording: RecordingDescriptor, entry: EntryInfo): void {
   const state = stateName(recording.state);
   const ids = `sbeTemplateId=21|sbeSchemaId=${ARCHIVE_SCHEMA.id}|sbeSchemaVersion=${ARCHIVE_SCHEMA.version}|sbeBlockLength=32`;
   const lines = [
@@ -91,7 +91,7 @@ function printHeading(call: ArchiveToolContext, recording: RecordingDescriptor, 
     `[RecordingDescriptorHeader](${ids}):length=${entry.length}|state=${state}|checksum=${entry.checksum}|reserved=0`,
     descriptorText(recording),
   ];
-  call.print(lines.join('\n'), descriptorInfo(recording));
+  context.print(lines.join('\n'), descriptorInfo(recording));
 }
 
 function printFrame({ print }: ArchiveToolContext, recordingId: number, frame: FrameCursor, termOffset: number): void {

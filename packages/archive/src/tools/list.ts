@@ -6,18 +6,18 @@ import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../s
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { readCatalog } from './catalog-view.ts';
 import { descriptorInfo, printCatalogProblems } from './describe.ts';
-import { type ArchiveToolContext, checkToolContext, isArchiveRunning, listSegmentFiles } from './tool-context.ts';
+import { type ArchiveToolContext, checkToolContext, isArchiveRunning, segmentStoreOf } from './tool-context.ts';
 
 const HEADING = ['ID', 'STREAM', 'STATE', 'SIZE', 'STARTED', 'STOPPED', 'CHANNEL'];
 
 /** Prints each recording that is not deleted, with its size and its age. */
-export function list(call: ArchiveToolContext): void {
-  checkToolContext(call);
-  const { recordings, problems } = readCatalog(call);
-  const store = listSegmentFiles(call);
+export function list(context: ArchiveToolContext): void {
+  checkToolContext(context);
+  const { recordings, problems } = readCatalog(context);
+  const store = segmentStoreOf(context);
   const segments = store.list();
-  const isRunning = recordings.some(isActive) && isArchiveRunning(call);
-  const nowMs = call.platform.clock.epochMs();
+  const isRunning = recordings.some(isActive) && isArchiveRunning(context);
+  const nowMs = context.platform.clock.epochMs();
   const ago = (timeMs: number): string =>
     timeMs < 0 ? '-' : `${formatHumanDuration(Math.max(0, Math.round(nowMs - timeMs)))} ago`;
   const rows: unknown[][] = [];
@@ -44,12 +44,12 @@ export function list(call: ArchiveToolContext): void {
   }
   const [heading, ...lines] = alignColumns([HEADING, ...rows]);
   for (const [index, line] of lines.entries()) {
-    call.print(index === 0 ? `${heading}\n${line}` : line, infos[index]);
+    context.print(index === 0 ? `${heading}\n${line}` : line, infos[index]);
   }
   if (lines.length === 0) {
-    call.print('the archive has no recordings');
+    context.print('the archive has no recordings');
   }
-  printCatalogProblems(call, problems);
+  printCatalogProblems(context, problems);
 }
 
 function isActive({ stopPosition }: RecordingDescriptor): boolean {

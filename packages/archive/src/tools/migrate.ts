@@ -59,38 +59,38 @@ type Rename = readonly [from: string, to: string];
  * @throws AeronError FILE_ACCESS if a step can't be done; nothing has changed then.
  */
 export async function migrate(
-  call: ArchiveToolContext,
+  context: ArchiveToolContext,
   { isDryRun = false }: { readonly isDryRun?: boolean } = {},
 ): Promise<void> {
   const question = 'Older versions cannot read the archive after the migration. Back up the directory first. Continue?';
   if (isDryRun) {
-    forEachStep(call, () => call.print('skipped: dry run'));
-  } else if (await call.confirm(question)) {
-    await whileStopped(call, () => forEachStep(call, (from, step) => runStep(call, from, step)));
+    forEachStep(context, () => context.print('skipped: dry run'));
+  } else if (await context.confirm(question)) {
+    await whileStopped(context, () => forEachStep(context, (from, step) => runStep(context, from, step)));
   }
 }
 
-function forEachStep(call: ArchiveToolContext, onStep: (fromVersion: number, step: MigrationStep) => void): void {
-  let version = readMarkVersion(call);
-  call.print(`MarkFile version=${describeVersion(version)}`);
-  call.print(`Catalog version=${describeVersion(readCatalog(call).version)}`);
-  call.print(`Latest version=${describeVersion(ARCHIVE_FILES_VERSION)}`);
+function forEachStep(context: ArchiveToolContext, onStep: (fromVersion: number, step: MigrationStep) => void): void {
+  let version = readMarkVersion(context);
+  context.print(`MarkFile version=${describeVersion(version)}`);
+  context.print(`Catalog version=${describeVersion(readCatalog(context).version)}`);
+  context.print(`Latest version=${describeVersion(ARCHIVE_FILES_VERSION)}`);
   for (const step of STEPS.filter((each) => each.version > version)) {
-    call.print(`Migration step to ${describeVersion(step.version)}`);
+    context.print(`Migration step to ${describeVersion(step.version)}`);
     onStep(version, step);
     version = step.version;
   }
 }
 
 function runStep(
-  call: ArchiveToolContext,
+  context: ArchiveToolContext,
   from: number,
   { version, newPosition, convertsCatalog }: MigrationStep,
 ): void {
-  const { platform, directory } = call;
+  const { platform, directory } = context;
   const journal = `${directory}/migration-${from}-to-${version}.dat`;
   const isInterrupted = platform.files.kind(journal) === 'file';
-  const renames = isInterrupted ? readJournal(call, journal) : planRenames(call, newPosition);
+  const renames = isInterrupted ? readJournal(context, journal) : planRenames(context, newPosition);
   if (!isInterrupted) {
     replaceFile(platform.files, journal, encodeVersionedJson(FORMATS.migration, renames));
   }
@@ -98,22 +98,22 @@ function runStep(
     // The renames are ordered so that each target is free. If it exists, an interrupted run already did this rename.
     if (platform.files.kind(`${directory}/${target}`) === 'none') {
       platform.files.rename(`${directory}/${source}`, `${directory}/${target}`);
-      call.print(`renamed ${source} to ${target}`);
+      context.print(`renamed ${source} to ${target}`);
     }
   }
   // Sync the renames first, because some file systems could otherwise persist the new catalog before them.
   platform.files.syncDirectory(directory);
-  updateCatalog(call, version, convertsCatalog === true);
-  writeMarkVersion(call, version);
+  updateCatalog(context, version, convertsCatalog === true);
+  writeMarkVersion(context, version);
 }
 
 /** Lists the renames in descending order, because a file's new name can be the old name of the next file. */
-function planRenames(call: ArchiveToolContext, newPosition: MigrationStep['newPosition']): readonly Rename[] {
+function planRenames(context: ArchiveToolContext, newPosition: MigrationStep['newPosition']): readonly Rename[] {
   if (newPosition === undefined) {
     return [];
   }
-  const names = call.platform.files.list(call.directory);
-  const renames = readCatalog(call).recordings.flatMap((recording) => {
+  const names = context.platform.files.list(context.directory);
+  const renames = readCatalog(context).recordings.flatMap((recording) => {
     const pattern = new RegExp(`^${recording.recordingId}-(\\d+)\\.rec$`);
     const numbers = names.flatMap((name) => pattern.exec(name)?.[1] ?? []).map(Number);
     return numbers
@@ -124,15 +124,15 @@ function planRenames(call: ArchiveToolContext, newPosition: MigrationStep['newPo
       })
       .filter(([source, target]) => source !== target);
   });
-  const free = new Set<string>();
+  const vacatedNames = new Set<string>();
   for (const [source, target] of renames) {
-    if (names.includes(target) && !free.has(target)) {
+    if (names.includes(target) && !vacatedNames.has(target)) {
       throw new AeronError(
         'FILE_ACCESS',
         `cannot rename segment file, the target already exists: ${source} to ${target}`,
       );
     }
-    free.add(source);
+    vacatedNames.add(source);
   }
   return renames;
 }
@@ -159,28 +159,28 @@ function readJournal({ platform }: ArchiveToolContext, journal: string): readonl
   }
 }
 
-function updateCatalog(call: ArchiveToolContext, version: number, isConverted: boolean): void {
-  const path = `${call.directory}/${CATALOG_FILE_NAME}`;
-  const content = new AtomicBuffer(call.platform.files.read(path));
+function updateCatalog(context: ArchiveToolContext, version: number, isConverted: boolean): void {
+  const path = `${context.directory}/${CATALOG_FILE_NAME}`;
+  const content = new AtomicBuffer(context.platform.files.read(path));
   if (content.getInt32(CATALOG_HEADER_VERSION_OFFSET) >= version) {
     return; // an interrupted run has already updated the catalog
   }
   const updated = isConverted ? convertOldCatalog(content) : content;
   updated.putInt32(CATALOG_HEADER_VERSION_OFFSET, version);
-  replaceFile(call.platform.files, path, updated.bytes);
+  replaceFile(context.platform.files, path, updated.bytes);
 }
 
-function readMarkVersion(call: ArchiveToolContext): number {
-  const content = new AtomicBuffer(call.platform.files.read(markFilePath(call)));
+function readMarkVersion(context: ArchiveToolContext): number {
+  const content = new AtomicBuffer(context.platform.files.read(markFilePath(context)));
   return content.getInt32(existingLayout(content).version);
 }
 
-function writeMarkVersion(call: ArchiveToolContext, version: number): void {
-  const path = markFilePath(call);
-  const content = new AtomicBuffer(call.platform.files.read(path));
+function writeMarkVersion(context: ArchiveToolContext, version: number): void {
+  const path = markFilePath(context);
+  const content = new AtomicBuffer(context.platform.files.read(path));
   const { version: offset } = existingLayout(content);
   content.putInt32(offset, version);
-  const file = call.platform.files.open(path, 'read-write');
+  const file = context.platform.files.open(path, 'read-write');
   try {
     file.write(offset, content.bytes, offset, Int32Array.BYTES_PER_ELEMENT);
     file.sync();

@@ -12,7 +12,7 @@ import {
 } from '../storage/retention-plan.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolContext, checkToolContext, listSegmentFiles, whileStopped } from './tool-context.ts';
+import { type ArchiveToolContext, checkToolContext, segmentStoreOf, whileStopped } from './tool-context.ts';
 
 /** Options of `retain`. */
 export interface RetainOptions extends RetentionLimits {
@@ -26,35 +26,38 @@ export interface RetainOptions extends RetentionLimits {
  * @returns the planned deletions, also if nothing was deleted.
  * @throws ArchiveError if the catalog has changed during the confirmation; otherwise as `verify`.
  */
-export async function retain(call: ArchiveToolContext, options: RetainOptions): Promise<readonly RetentionDeletion[]> {
-  checkToolContext(call);
+export async function retain(
+  context: ArchiveToolContext,
+  options: RetainOptions,
+): Promise<readonly RetentionDeletion[]> {
+  checkToolContext(context);
   checkOptions('options', options, {
     isDryRun: Expect.required(Expect.boolean),
     maxAgeMs: Expect.number(0, Number.MAX_SAFE_INTEGER),
     maxBytes: Expect.nonNegativeInteger,
     maxCount: Expect.nonNegativeInteger,
   });
-  const { recordings } = readCatalog(call);
-  const deletions = plan(call, recordings, options);
+  const { recordings } = readCatalog(context);
+  const deletions = plan(context, recordings, options);
   for (const { recordingId, newStartPosition, deletedBytes } of deletions) {
-    const remains = newStartPosition === undefined ? 'all data' : `data up to position ${newStartPosition}`;
-    call.print(`(recordingId=${recordingId}) to delete: ${remains}, ${deletedBytes} bytes`, {
+    const range = newStartPosition === undefined ? 'all data' : `data up to position ${newStartPosition}`;
+    context.print(`(recordingId=${recordingId}) to delete: ${range}, ${deletedBytes} bytes`, {
       recordingId,
       newStartPosition: newStartPosition ?? null,
       deletedBytes,
     });
   }
   if (deletions.length === 0) {
-    call.print('nothing to delete');
-  } else if (!options.isDryRun && (await call.confirm('This data will be deleted. Continue?'))) {
-    await whileStopped(call, () => {
-      if (JSON.stringify(readCatalog(call).recordings) !== JSON.stringify(recordings)) {
+    context.print('nothing to delete');
+  } else if (!options.isDryRun && (await context.confirm('This data will be deleted. Continue?'))) {
+    await whileStopped(context, () => {
+      if (JSON.stringify(readCatalog(context).recordings) !== JSON.stringify(recordings)) {
         throw new ArchiveError(
           'GENERIC',
           'the recordings changed concurrently. Nothing was deleted. Run retain again.',
         );
       }
-      applyDeletions(call, deletions);
+      applyDeletions(context, deletions);
     });
   }
   return deletions;
@@ -65,7 +68,7 @@ function plan(
   descriptors: readonly RecordingDescriptor[],
   limits: RetentionLimits,
 ): readonly RetentionDeletion[] {
-  const store = listSegmentFiles({ platform, directory });
+  const store = segmentStoreOf({ platform, directory });
   const segments = store.list();
   const recordings = descriptors
     .filter((each) => each.state === RecordingState.VALID && descriptorProblem(each) === undefined)
@@ -79,9 +82,9 @@ function plan(
 }
 
 /** Updates the catalog before it deletes the files, so that an interruption leaves only harmless unused files. */
-function applyDeletions(call: ArchiveToolContext, deletions: readonly RetentionDeletion[]): void {
-  const { files } = call.platform;
-  changeCatalog(call, (catalog) => {
+function applyDeletions(context: ArchiveToolContext, deletions: readonly RetentionDeletion[]): void {
+  const { files } = context.platform;
+  changeCatalog(context, (catalog) => {
     for (const { recordingId, newStartPosition } of deletions) {
       catalog.update(
         recordingId,
@@ -89,16 +92,16 @@ function applyDeletions(call: ArchiveToolContext, deletions: readonly RetentionD
       );
     }
   });
-  const segments = listSegmentFiles(call).list();
+  const segments = segmentStoreOf(context).list();
   for (const { recordingId, newStartPosition, basePositions } of deletions) {
     const isWhole = newStartPosition === undefined;
-    const timeIndex = `${call.directory}/${timeIndexFileName(recordingId)}`;
+    const timeIndex = `${context.directory}/${timeIndexFileName(recordingId)}`;
     if (isWhole && files.kind(timeIndex) === 'file') {
       files.deleteFile(timeIndex);
     }
     // The detached segments of a deleted recording are deleted too.
     for (const basePosition of isWhole ? (segments.get(recordingId) ?? []) : basePositions) {
-      listSegmentFiles(call).remove(recordingId, basePosition);
+      segmentStoreOf(context).remove(recordingId, basePosition);
     }
   }
 }

@@ -67,8 +67,8 @@ export const FRAME_OPTIONS = {
 };
 
 /** Validates the context of a public command. @throws AeronError INVALID_ARGUMENT. */
-export function checkToolContext(call: ArchiveToolContext): void {
-  checkOptions('call', call, TOOL_CONTEXT);
+export function checkToolContext(context: ArchiveToolContext): void {
+  checkOptions('context', context, TOOL_CONTEXT);
 }
 
 /** The error message for a recording id that does not exist, worded as in Java Aeron. */
@@ -76,7 +76,7 @@ export function unknownRecording(recordingId: number): string {
   return `no recording found with recordingId: ${recordingId}`;
 }
 
-export function listSegmentFiles({
+export function segmentStoreOf({
   platform,
   directory,
 }: Pick<ArchiveToolContext, 'platform' | 'directory'>): SegmentStore {
@@ -90,12 +90,12 @@ export function isProtected({ platform, directory }: ArchiveToolContext, recordi
 
 /** Starts showing the progress of reading recordings. @param isComplete false if only their last segments are read. */
 export function startProgress(
-  call: ArchiveToolContext,
+  context: ArchiveToolContext,
   recordings: readonly RecordingDescriptor[],
   isComplete: boolean,
 ): Progress {
-  const progress = new Progress(call.platform.clock, (line) => call.printProgress?.(line));
-  const segments = listSegmentFiles(call).list();
+  const progress = new Progress(context.platform.clock, (line) => context.printProgress?.(line));
+  const segments = segmentStoreOf(context).list();
   progress.begin('reading recordings');
   for (const { recordingId, startPosition, stopPosition, segmentFileLength } of recordings) {
     const lastBase = segments.get(recordingId)?.at(-1);
@@ -121,9 +121,9 @@ export function markFilePath({ platform, directory }: ArchiveToolContext): strin
 }
 
 /** @throws AeronError FILE_ACCESS if no archive has run in the directory. */
-export function readOwner(call: ArchiveToolContext): ArchiveOwner {
-  const { files } = call.platform;
-  const markFile = markFilePath(call);
+export function readOwner(context: ArchiveToolContext): ArchiveOwner {
+  const { files } = context.platform;
+  const markFile = markFilePath(context);
   if (files.kind(markFile) !== 'file') {
     throw new AeronError('FILE_ACCESS', `no archive has run in this directory: missing ${markFile}`);
   }
@@ -139,8 +139,8 @@ export function readOwner(call: ArchiveToolContext): ArchiveOwner {
 }
 
 /** Whether an archive appears to be running in the directory. */
-export function isArchiveRunning(call: ArchiveToolContext): boolean {
-  const unlock = lockDirectory(call);
+export function isArchiveRunning(context: ArchiveToolContext): boolean {
+  const unlock = lockDirectory(context);
   unlock?.();
   return unlock === undefined;
 }
@@ -151,24 +151,24 @@ export function isArchiveRunning(call: ArchiveToolContext): boolean {
  *
  * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
  */
-export async function whileStopped<T>(call: ArchiveToolContext, act: () => T | Promise<T>): Promise<T> {
-  checkNoNewerFiles(call.platform.files, call.directory);
-  const unlock = lockDirectory(call);
-  if (unlock === undefined && !call.isForced) {
-    const path = markFilePath(call);
+export async function whileStopped<T>(context: ArchiveToolContext, action: () => T | Promise<T>): Promise<T> {
+  checkNoNewerFiles(context.platform.files, context.directory);
+  const unlock = lockDirectory(context);
+  if (unlock === undefined && !context.isForced) {
+    const path = markFilePath(context);
     throw new AeronError(
       'ACTIVE_MARK_FILE',
       withFields`an archive is running in this directory: path=${path}: stop it first, or use --force at your own risk`,
     );
   }
   try {
-    return await act();
+    return await action();
   } finally {
     unlock?.();
   }
 }
 
 /** Locks the mark file. @returns a function that unlocks it; undefined if an archive is running. */
-function lockDirectory(call: ArchiveToolContext): (() => void) | undefined {
-  return lockUnusedMarkFile(call.platform, markFilePath(call), existingLayout);
+function lockDirectory(context: ArchiveToolContext): (() => void) | undefined {
+  return lockUnusedMarkFile(context.platform, markFilePath(context), existingLayout);
 }

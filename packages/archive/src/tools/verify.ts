@@ -23,7 +23,7 @@ import {
   checkToolContext,
   FRAME_OPTIONS,
   isProtected,
-  listSegmentFiles,
+  segmentStoreOf,
   startProgress,
   whileStopped,
 } from './tool-context.ts';
@@ -43,17 +43,22 @@ export interface VerifyOptions {
  * @throws AeronError ACTIVE_MARK_FILE if an archive runs in the directory, FILE_ACCESS, FORMAT_TOO_NEW; ArchiveError
  * for an unknown recording or an unreadable catalog.
  */
-export async function verify(call: ArchiveToolContext, options: VerifyOptions = {}): Promise<boolean> {
-  checkToolContext(call);
+export async function verify(context: ArchiveToolContext, options: VerifyOptions = {}): Promise<boolean> {
+  checkToolContext(context);
   checkOptions('options', options, FRAME_OPTIONS);
-  return await whileStopped(call, async () => {
-    const { recordings } = readCatalog(call);
+  return await whileStopped(context, async () => {
+    const { recordings } = readCatalog(context);
     const { recordingId } = options;
-    const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
+    const selected = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
     const checksum = options.checksum === undefined ? undefined : await loadChecksum('checksum', options.checksum);
-    const verifier = new Verifier(call, options, checksum, startProgress(call, chosen, options.isComplete === true));
+    const verifier = new Verifier(
+      context,
+      options,
+      checksum,
+      startProgress(context, selected, options.isComplete === true),
+    );
     let errorCount = 0;
-    for (const recording of chosen) {
+    for (const recording of selected) {
       errorCount += (await verifier.verify(recording)) ? 0 : 1;
     }
     return errorCount === 0;
@@ -61,42 +66,44 @@ export async function verify(call: ArchiveToolContext, options: VerifyOptions = 
 }
 
 class Verifier {
-  readonly #call: ArchiveToolContext;
+  readonly #context: ArchiveToolContext;
   readonly #isComplete: boolean;
   readonly #checksum: Checksum | undefined;
   readonly #segments: ReadonlyMap<number, readonly number[]>;
-  readonly #unmatchedDescriptions: ReadonlyMap<number, number | undefined>;
+  readonly #mismatchedDescriptors: ReadonlyMap<number, number | undefined>;
   readonly #progress: Progress;
   readonly #buffer = createFrameBuffer();
 
   constructor(
-    call: ArchiveToolContext,
+    context: ArchiveToolContext,
     { isComplete = false }: VerifyOptions,
     checksum: Checksum | undefined,
     progress: Progress,
   ) {
     this.#progress = progress;
-    this.#call = call;
+    this.#context = context;
     this.#isComplete = isComplete;
     this.#checksum = checksum;
-    this.#segments = listSegmentFiles(call).list();
-    this.#unmatchedDescriptions = new Map(this.#checksum === undefined ? [] : findUnmatched(call, this.#checksum));
+    this.#segments = segmentStoreOf(context).list();
+    this.#mismatchedDescriptors = new Map(
+      this.#checksum === undefined ? [] : findChecksumMismatches(context, this.#checksum),
+    );
   }
 
   /** @returns whether the recording has no error. */
   async verify(recording: RecordingDescriptor): Promise<boolean> {
     const { recordingId, state, stopPosition } = recording;
     if (state !== RecordingState.VALID && state !== RecordingState.INVALID) {
-      this.#call.print(`(recordingId=${recordingId}) skipping: ${stateName(state)}`);
+      this.#context.print(`(recordingId=${recordingId}) skipping: ${stateName(state)}`);
       return true;
     }
-    const checksum = isProtected(this.#call, recordingId) ? undefined : this.#checksum;
+    const checksum = isProtected(this.#context, recordingId) ? undefined : this.#checksum;
     const checksumStats =
-      checksum && new ChecksumStats(checksum, recording.sessionId, !this.#unmatchedDescriptions.has(recordingId));
+      checksum && new ChecksumStats(checksum, recording.sessionId, !this.#mismatchedDescriptors.has(recordingId));
     const problem = this.#problemOf(recording, checksumStats) ?? this.#checksumProblemOf(recording, checksumStats);
     if (problem !== undefined) {
-      this.#call.print(problem, { recordingId, isValid: false, problem });
-      const undo = `archive-tool ${this.#call.directory} mark-valid ${recordingId}`;
+      this.#context.print(problem, { recordingId, isValid: false, problem });
+      const undo = `archive-tool ${this.#context.directory} mark-valid ${recordingId}`;
       const effect = `the recording is hidden from clients, and compact would delete it. To read its intact part, run: ${undo}`;
       this.#change(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
@@ -105,38 +112,42 @@ class Verifier {
       const missingText = `${checksumStats.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of this type`;
       const advice =
         'Nothing was changed. Verify it without --checksum, or with the checksum that it was recorded with';
-      this.#call.print(`(recordingId=${recordingId}) NOT VERIFIED: ${missingText}. ${advice}`, {
+      this.#context.print(`(recordingId=${recordingId}) NOT VERIFIED: ${missingText}. ${advice}`, {
         recordingId,
         problem: missingText,
       });
       return false;
     }
-    const computed = await this.#computeStopPosition(recording, checksum);
-    if (computed !== stopPosition) {
-      const effect = `the stop position now matches the segment files: stopPosition=${computed} oldStopPosition=${stopPosition}`;
-      this.#change(recordingId, { stopPosition: computed, stopTimestamp: this.#call.platform.clock.epochMs() }, effect);
+    const computedValue = await this.#computeStopPosition(recording, checksum);
+    if (computedValue !== stopPosition) {
+      const effect = `the stop position now matches the segment files: stopPosition=${computedValue} oldStopPosition=${stopPosition}`;
+      this.#change(
+        recordingId,
+        { stopPosition: computedValue, stopTimestamp: this.#context.platform.clock.epochMs() },
+        effect,
+      );
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
       this.#change(recordingId, { state: RecordingState.VALID }, 'the hidden recording is visible to clients again');
     }
-    this.#call.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
+    this.#context.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
     return true;
   }
 
   #checksumProblemOf(recording: RecordingDescriptor, checksumStats: ChecksumStats | undefined): string | undefined {
     const { recordingId } = recording;
     // A stored value of 0 means that the descriptor has no checksum.
-    if (checksumStats?.isUsed && (this.#unmatchedDescriptions.get(recordingId) ?? 0) !== 0) {
+    if (checksumStats?.isUsed && (this.#mismatchedDescriptors.get(recordingId) ?? 0) !== 0) {
       return `(recordingId=${recordingId}) ERR: invalid Catalog checksum`;
     }
     const position = checksumStats?.corruptPosition;
     return position === undefined
       ? undefined
-      : this.#textAt(recording, position, `checksum failed at position=${position}`);
+      : this.#formatProblem(recording, position, `checksum failed at position=${position}`);
   }
 
-  #textAt(recording: RecordingDescriptor, position: number, problem: string): string {
-    const file = listSegmentFiles(this.#call).pathOf(recording.recordingId, segmentBasePosition(recording, position));
+  #formatProblem(recording: RecordingDescriptor, position: number, problem: string): string {
+    const file = segmentStoreOf(this.#context).pathOf(recording.recordingId, segmentBasePosition(recording, position));
     return `(recordingId=${recording.recordingId}, file=${file}) ERR: ${problem}`;
   }
 
@@ -165,11 +176,11 @@ class Verifier {
 
   /** Verifies all acknowledged frames of a protected recording. Returns the problem, or undefined if there is none. */
   #commitFileProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
-    const store = listSegmentFiles(this.#call);
+    const store = segmentStoreOf(this.#context);
     if (readCommitFile(store.files, store.directory, recordingId).record === undefined) {
       return undefined;
     }
-    const commitRecord = changeCatalog(this.#call, (catalog) => catalog.commitRecords.get(recordingId));
+    const commitRecord = changeCatalog(this.#context, (catalog) => catalog.commitRecords.get(recordingId));
     if (commitRecord === undefined) {
       return undefined;
     }
@@ -186,7 +197,7 @@ class Verifier {
     checksumStats: ChecksumStats | undefined,
   ): string | undefined {
     const { stopPosition } = recording;
-    const frame = new FrameCursor(listSegmentFiles(this.#call), recording, from, this.#buffer);
+    const frame = new FrameCursor(segmentStoreOf(this.#context), recording, from, this.#buffer);
     let missingData: string | undefined;
     while (frame.next()) {
       this.#progress.advance(alignFrame(frame.frameLength));
@@ -202,7 +213,7 @@ class Verifier {
     const problem =
       frame.problem ?? (position < stopPosition ? (missingData ?? `no frame at position=${position}`) : undefined);
     frame.close();
-    return problem && this.#textAt(recording, position, problem);
+    return problem && this.#formatProblem(recording, position, problem);
   }
 
   /** Finds the end of the frames in the last segment. Asks the user before truncating an incomplete frame. */
@@ -212,13 +223,13 @@ class Verifier {
     if (lastBase === undefined) {
       return startPosition;
     }
-    const store = listSegmentFiles(this.#call);
+    const store = segmentStoreOf(this.#context);
     const { position, corruption, frameEnd } = findIntactEnd(store, recording, lastBase, false, checksum);
     if (corruption === undefined) {
       return position;
     }
     const path = store.pathOf(recordingId, lastBase);
-    if (!(await this.#call.confirm(`${corruption}: position=${position} file=${path}. Truncate it?`))) {
+    if (!(await this.#context.confirm(`${corruption}: position=${position} file=${path}. Truncate it?`))) {
       return stopPosition === NULL_POSITION ? frameEnd : stopPosition;
     }
     store.clearTail(recording, position);
@@ -228,22 +239,22 @@ class Verifier {
   #change(recordingId: number, changes: Partial<RecordingDescriptor>, effect: string): void {
     const checksum = this.#checksum;
     changeCatalog(
-      this.#call,
+      this.#context,
       (catalog) => catalog.update(recordingId, changes),
       checksum === undefined ? {} : { checksum },
     );
-    this.#call.print(`(recordingId=${recordingId}) CHANGED: ${effect}`, { recordingId, effect });
+    this.#context.print(`(recordingId=${recordingId}) CHANGED: ${effect}`, { recordingId, effect });
   }
 }
 
 /** The id and the stored checksum of each recording whose descriptor does not match that checksum. */
-function findUnmatched(call: ArchiveToolContext, checksum: Checksum): [number, number | undefined][] {
-  const content = new AtomicBuffer(call.platform.files.read(`${call.directory}/${CATALOG_FILE_NAME}`));
-  const { entries } = readCatalog(call);
+function findChecksumMismatches(context: ArchiveToolContext, checksum: Checksum): [number, number | undefined][] {
+  const content = new AtomicBuffer(context.platform.files.read(`${context.directory}/${CATALOG_FILE_NAME}`));
+  const { entries } = readCatalog(context);
   return scanCatalog(content)
     .entries.filter(({ recordingId, offset, length }) => {
-      const computed = checksum(content, offset + ENTRY_HEADER_LENGTH, length - ENTRY_HEADER_LENGTH);
-      return computed !== entries.get(recordingId)?.checksum;
+      const computedValue = checksum(content, offset + ENTRY_HEADER_LENGTH, length - ENTRY_HEADER_LENGTH);
+      return computedValue !== entries.get(recordingId)?.checksum;
     })
     .map(({ recordingId }) => [recordingId, entries.get(recordingId)?.checksum]);
 }

@@ -141,19 +141,19 @@ export function checkOptions<Options extends object>(
   kinds: OptionKinds<NoInfer<Options>>,
 ): void {
   const table = kinds as Readonly<Record<string, ArgumentKind>>;
-  const given = (options ?? {}) as Readonly<Record<string, unknown>>;
+  const values = (options ?? {}) as Readonly<Record<string, unknown>>;
   if (options !== undefined || hasRequired(table)) {
     checkArgument(name, options, Expect.record);
   }
-  for (const key in given) {
+  for (const key in values) {
     if (!Object.hasOwn(table, key)) {
-      throw new AeronError('INVALID_ARGUMENT', unknownOption(key, given[key], Object.keys(table)));
+      throw new AeronError('INVALID_ARGUMENT', unknownOption(key, values[key], Object.keys(table)));
     }
   }
   for (const key in table) {
     const kind = table[key] as ArgumentKind;
-    if (given[key] !== undefined || kind.isRequired === true) {
-      checkArgument(key, given[key], kind);
+    if (values[key] !== undefined || kind.isRequired === true) {
+      checkArgument(key, values[key], kind);
     }
   }
 }
@@ -202,10 +202,11 @@ export function pickWaitOptions<Timeout>(options: {
 }
 
 /** Returns the error message for an unknown option. It hides string values, because the option may hold a password. */
-export function unknownOption(name: string, value: unknown, known: readonly string[]): string {
-  const nearest = nearestName(name, known) ?? known.find((each) => each.toLowerCase().startsWith(name.toLowerCase()));
+export function unknownOption(name: string, value: unknown, validNames: readonly string[]): string {
+  const nearest =
+    nearestName(name, validNames) ?? validNames.find((each) => each.toLowerCase().startsWith(name.toLowerCase()));
   const advice = nearest === undefined ? '' : `. Did you mean ${nearest}?`;
-  const list = nearest === undefined && known.length <= 12 ? `. Valid options are ${known.join(', ')}` : '';
+  const list = nearest === undefined && validNames.length <= 12 ? `. Valid options are ${validNames.join(', ')}` : '';
   return `unknown option: ${name}=${typeof value === 'string' ? 'a string' : describeValue(value)}${advice}${list}`;
 }
 
@@ -219,8 +220,8 @@ export function throwInvalidArgument(
   value: unknown,
   kind: Pick<ArgumentKind, 'expected' | 'isSecret'>,
 ): never {
-  const shown = kind.isSecret === true && typeof value === 'string' ? 'a string' : describeValue(value);
-  throw new AeronError('INVALID_ARGUMENT', `${name} must be ${kind.expected}: ${name}=${shown}`);
+  const valueText = kind.isSecret === true && typeof value === 'string' ? 'a string' : describeValue(value);
+  throw new AeronError('INVALID_ARGUMENT', `${name} must be ${kind.expected}: ${name}=${valueText}`);
 }
 
 /** A short description of any value. Quotes distinguish `"7"` from `7`. It runs no user code, so it can't throw. */

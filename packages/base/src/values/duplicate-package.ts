@@ -13,8 +13,8 @@ import { joinMessages, withFields } from './message-text.ts';
  */
 export function checkDuplicatePackage(value: unknown, ...classes: readonly { readonly prototype: object }[]): void {
   const name = classNameOf(value);
-  const own = classes.find(({ prototype }) => classNameOf(prototype) === name);
-  if (own !== undefined && !Object.prototype.isPrototypeOf.call(own.prototype, Object(value))) {
+  const localClass = classes.find(({ prototype }) => classNameOf(prototype) === name);
+  if (localClass !== undefined && !Object.prototype.isPrototypeOf.call(localClass.prototype, Object(value))) {
     throw new AeronError(
       'INVALID_ARGUMENT',
       joinMessages([

@@ -13,7 +13,7 @@ const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
  * Returns the text as one line, with an escape such as `\u001b` for each unprintable character. JSON keeps its value.
  */
 export function printable(text: string): string {
-  return text.replace(UNPRINTABLE, (found) => found.split('').map(escaped).join(''));
+  return text.replace(UNPRINTABLE, (character) => character.split('').map(escaped).join(''));
 }
 
 /**

@@ -86,13 +86,13 @@ export function parseDurationMs(text: string): number | undefined {
  *
  * @throws AeronError INVALID_ARGUMENT for a malformed string.
  */
-export function toMilliseconds(name: string, given: Duration): number;
+export function toMilliseconds(name: string, value: Duration): number;
 /** As above, but returns undefined if the option is absent. */
-export function toMilliseconds(name: string, given: Duration | undefined): number | undefined;
-export function toMilliseconds(name: string, given: Duration | undefined): number | undefined {
-  return typeof given === 'string'
-    ? (parseDurationMs(given) ?? throwInvalidQuantity(name, given, DURATION_FORMS))
-    : given;
+export function toMilliseconds(name: string, value: Duration | undefined): number | undefined;
+export function toMilliseconds(name: string, value: Duration | undefined): number | undefined {
+  return typeof value === 'string'
+    ? (parseDurationMs(value) ?? throwInvalidQuantity(name, value, DURATION_FORMS))
+    : value;
 }
 
 /**
@@ -100,15 +100,15 @@ export function toMilliseconds(name: string, given: Duration | undefined): numbe
  *
  * @throws AeronError INVALID_ARGUMENT for a malformed string.
  */
-export function toByteCount(name: string, given: Size): number;
+export function toByteCount(name: string, value: Size): number;
 /** As above, but returns undefined if the option is absent. */
-export function toByteCount(name: string, given: Size | undefined): number | undefined;
-export function toByteCount(name: string, given: Size | undefined): number | undefined {
-  return typeof given === 'string' ? (parseSize(given) ?? throwInvalidQuantity(name, given, SIZE_FORMS)) : given;
+export function toByteCount(name: string, value: Size | undefined): number | undefined;
+export function toByteCount(name: string, value: Size | undefined): number | undefined {
+  return typeof value === 'string' ? (parseSize(value) ?? throwInvalidQuantity(name, value, SIZE_FORMS)) : value;
 }
 
-function throwInvalidQuantity(name: string, given: string, forms: string): never {
-  throw new AeronError('INVALID_ARGUMENT', `expected ${forms}: ${name}=${given}`);
+function throwInvalidQuantity(name: string, value: string, forms: string): never {
+  throw new AeronError('INVALID_ARGUMENT', `expected ${forms}: ${name}=${value}`);
 }
 
 /** Formats a number of bytes as the shortest exact string: `64k`, not `65536`. */
@@ -134,6 +134,6 @@ function parseWithUnit(match: RegExpExecArray, units: Units): number {
 }
 
 function formatWithUnit(value: number, units: Units): string | undefined {
-  const fitting = units.find(([, factor]) => value >= factor && value % factor === 0);
-  return fitting === undefined ? undefined : `${value / fitting[1]}${fitting[0]}`;
+  const unit = units.find(([, factor]) => value >= factor && value % factor === 0);
+  return unit === undefined ? undefined : `${value / unit[1]}${unit[0]}`;
 }

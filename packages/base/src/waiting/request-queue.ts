@@ -165,10 +165,10 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return (this.#calls.get(normalizeKey(key))?.itemLength ?? 0) > 0;
   }
 
-  add<Response>(message: unknown, given: QueuedRequest['match'], limits: RequestLimits): Promise<Response> {
+  add<Response>(message: unknown, keyOrPredicate: QueuedRequest['match'], limits: RequestLimits): Promise<Response> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs, itemLength } = limits;
-      const match = normalizeKey(given);
+      const match = normalizeKey(keyOrPredicate);
       signal?.throwIfAborted();
       if (!(timeoutMs >= 0)) {
         throw new AeronError('INVALID_ARGUMENT', withFields`expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
@@ -241,18 +241,19 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 
   onSessionLost(cause: Error, isClosedByService: boolean): void {
-    const lost = (text: string) => new AeronError('CLUSTER_SESSION_LOST', `${text}: ${cause.message}`, { cause });
+    const sessionLostError = (text: string) =>
+      new AeronError('CLUSTER_SESSION_LOST', `${text}: ${cause.message}`, { cause });
     const sent = this.#calls.all().filter(({ list }) => list !== this.#unsent);
     const [oldest] = sent;
     if (isClosedByService && oldest !== undefined && ++oldest.closeCount === MAX_SESSION_CLOSES) {
       const advice = "the leader's error log shows whether the response is too large for the egress channel";
       this.#calls.fail(
         oldest,
-        lost(`the service closed ${MAX_SESSION_CLOSES} sessions instead of responding (${advice})`),
+        sessionLostError(`the service closed ${MAX_SESSION_CLOSES} sessions instead of responding (${advice})`),
       );
     }
     for (const request of sent.filter(({ idempotent }) => !idempotent)) {
-      this.#calls.fail(request, lost('the session was lost before the cluster responded'));
+      this.#calls.fail(request, sessionLostError('the session was lost before the cluster responded'));
     }
     this.requeueIdempotent();
   }

@@ -593,9 +593,9 @@ function subscriptionFields(channel: string, streamId: number): CommandFields<'A
 
 function counterFields(typeId: number, details: CounterDetails): CommandFields<'ADD_COUNTER'> {
   checkArgument('details', details, Expect.either(Expect.text, Expect.record));
-  const given = typeof details === 'string' ? { label: details } : details;
-  checkOptions('details', given, COUNTER_DETAILS);
-  const { label, key: keyOrBuffer = NO_KEY } = given;
+  const fields = typeof details === 'string' ? { label: details } : details;
+  checkOptions('details', fields, COUNTER_DETAILS);
+  const { label, key: keyOrBuffer = NO_KEY } = fields;
   checkDuplicatePackage(keyOrBuffer, AtomicBuffer);
   const key = keyOrBuffer instanceof AtomicBuffer ? keyOrBuffer.bytes : keyOrBuffer;
   checkArgument('keyLength', key.length, Expect.integer(0, MAX_COUNTER_KEY_LENGTH));

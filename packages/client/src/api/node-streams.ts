@@ -119,9 +119,9 @@ async function nextChunk(iterator: MessageIterator, objectMode: boolean): Promis
   }
 }
 
-async function finish(iterator: MessageIterator, subscription: Subscription, closes: boolean): Promise<void> {
+async function finish(iterator: MessageIterator, subscription: Subscription, autoClose: boolean): Promise<void> {
   await iterator.return();
-  if (closes) {
+  if (autoClose) {
     subscription.close();
   }
 }

@@ -56,11 +56,11 @@ export function checkRequestChannels(channels: RequestChannels): { isIpc: boolea
 
 // The reserved value for `offerNow`. It is a module variable, so that the fast path allocates no closure.
 
-let currentValue = 0n;
-const supplyCurrentValue = (): bigint => currentValue;
+let nextReservedValue = 0n;
+const supplyReservedValue = (): bigint => nextReservedValue;
 
 /** Tries to publish immediately. Returns false if the caller must use `offerAsync`. @throws as `offer`. */
 export function offerNow(publication: Publication, message: AwaitableMessage, reservedValue: bigint): boolean {
-  currentValue = reservedValue;
-  return !publication.hasPendingOffers && publication.offer(message, supplyCurrentValue) >= 0;
+  nextReservedValue = reservedValue;
+  return !publication.hasPendingOffers && publication.offer(message, supplyReservedValue) >= 0;
 }

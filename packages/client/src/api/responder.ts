@@ -69,7 +69,7 @@ export class Responder {
   /** The entries of `#publications` that the driver has confirmed. */
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
   /** The back-pressured responses, by requester. They do not count towards `maxConcurrentRequests`. */
-  readonly #waiting = new PendingResponses<Image>();
+  readonly #pendingResponses = new PendingResponses<Image>();
   /** The number of handlers that are still running. */
   #activeCount = 0;
   #isDraining = false;
@@ -149,11 +149,11 @@ export class Responder {
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;
     const hasResponded = (): boolean =>
-      this.isClosed || (this.#activeCount === 0 && this.#waiting.requesterCount === 0);
+      this.isClosed || (this.#activeCount === 0 && this.#pendingResponses.requesterCount === 0);
     this.#isDraining = true;
     await deliveries.until(hasResponded);
     if (!hasResponded()) {
-      const details = withFields`activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
+      const details = withFields`activeCount=${this.#activeCount} waitingRequesterCount=${this.#pendingResponses.requesterCount}`;
       callbacks.reportError(
         new AeronError('NOT_DELIVERED', withFields`responder closed with unsent responses: ${details}`),
       );
@@ -179,7 +179,7 @@ export class Responder {
     if (this.#isDraining) {
       return [];
     }
-    return this.#waiting.readable(images);
+    return this.#pendingResponses.readable(images);
   }
 
   async #run(): Promise<void> {
@@ -237,7 +237,7 @@ export class Responder {
 
   async #sendLater(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> {
     const length = estimateResponseBytes(request, response);
-    this.#waiting.add(request.image, length);
+    this.#pendingResponses.add(request.image, length);
     try {
       const publication = this.#openPublications.get(request.image) ?? (await this.#publicationFor(request.image));
       this.#openPublications.set(request.image, publication);
@@ -250,7 +250,7 @@ export class Responder {
         this.#conductor.callbacks.reportError(error);
       }
     } finally {
-      if (this.#waiting.remove(request.image, length)) {
+      if (this.#pendingResponses.remove(request.image, length)) {
         this.#subscription.wakeSource.notify();
       }
     }

@@ -61,13 +61,13 @@ async function runOnce<Client extends RunClient, Result>(
   program: RunCallback<Client, Result>,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly result: Result } | undefined> {
-  const ending = new AbortController();
-  const onClose = (): void => ending.abort(aeron.closeReason ?? new AeronError('CLOSED', 'Aeron client is closed'));
-  const onAbort = (): void => ending.abort(signal?.reason);
+  const runAbort = new AbortController();
+  const onClose = (): void => runAbort.abort(aeron.closeReason ?? new AeronError('CLOSED', 'Aeron client is closed'));
+  const onAbort = (): void => runAbort.abort(signal?.reason);
   aeron.once('close', onClose);
   signal?.addEventListener('abort', onAbort, { once: true });
   try {
-    const result = await program(aeron, ending.signal);
+    const result = await program(aeron, runAbort.signal);
     return aeron.closeReason === undefined ? { result } : undefined;
   } catch (error) {
     if (aeron.closeReason === undefined || signal?.aborted) {

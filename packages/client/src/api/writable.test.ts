@@ -17,12 +17,12 @@ class Window implements WritablePublication {
   isClosed = false;
   #wake: () => void = () => undefined;
 
-  constructor(room = Number.POSITIVE_INFINITY) {
-    this.room = room;
+  constructor(capacity = Number.POSITIVE_INFINITY) {
+    this.room = capacity;
   }
 
-  open(room: number): void {
-    this.room = room;
+  open(capacity: number): void {
+    this.room = capacity;
     this.#wake();
   }
 

@@ -205,11 +205,11 @@ describe('the error handler', () => {
       silent.driver.sendRaw(0x0f03, new Uint8Array(20));
       await silent.advance(30);
       expect(printed).toHaveBeenCalledTimes(1);
-      const heard: Error[] = [];
-      silent.aeron.on('error', (error) => heard.push(error));
+      const received: Error[] = [];
+      silent.aeron.on('error', (error) => received.push(error));
       silent.driver.sendRaw(0x0f03, new Uint8Array(20));
       await silent.advance(30);
-      expect(heard).toHaveLength(1);
+      expect(received).toHaveLength(1);
       expect(printed).toHaveBeenCalledTimes(1);
     } finally {
       printed.mockRestore();

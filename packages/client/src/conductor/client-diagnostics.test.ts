@@ -5,16 +5,16 @@ import { ClientHarness } from '../testing/client-harness.ts';
 import { FAKE_DIRECTORY, FakeDriver } from '../testing/fake-driver.ts';
 import { CLIENT_CHANNELS, type ClientChannelName } from './client-diagnostics.ts';
 
-interface Heard {
+interface Received {
   readonly name: string;
   readonly message: Readonly<Record<string, unknown>>;
 }
 
 /** A client on a fake driver that publishes to the channels of this process, and all published messages. */
 function openHeard() {
-  const heard: Heard[] = [];
+  const received: Received[] = [];
   const onMessage = (message: unknown, name: string | symbol) => {
-    heard.push({ name: String(name), message: message as Heard['message'] });
+    received.push({ name: String(name), message: message as Received['message'] });
   };
   for (const name of Object.keys(CLIENT_CHANNELS)) {
     diagnosticsChannel.subscribe(name, onMessage);
@@ -27,12 +27,12 @@ function openHeard() {
       diagnosticsChannel.unsubscribe(name, onMessage);
     }
   };
-  return { heard, harness, end, names: () => heard.map(({ name }) => name) };
+  return { heard: received, harness, end, names: () => received.map(({ name }) => name) };
 }
 
 describe('diagnostics channels of a client', () => {
   it('report its whole life cycle', async () => {
-    const { heard, harness, end } = openHeard();
+    const { heard: received, harness, end } = openHeard();
     const { aeron, driver } = harness;
     const { clientId } = aeron;
     const publication = await harness.settle(aeron.addPublication('aeron:ipc', 1001));
@@ -50,7 +50,7 @@ describe('diagnostics channels of a client', () => {
     await aeron.close();
     end();
     const identity = { clientId, clientName: 'heard', aeronDirectory: FAKE_DIRECTORY };
-    expect(heard.map(({ name }) => name)).toEqual([
+    expect(received.map(({ name }) => name)).toEqual([
       'aeron:client:connect',
       'aeron:publication:add',
       'aeron:publication:add',
@@ -65,10 +65,10 @@ describe('diagnostics channels of a client', () => {
       'aeron:subscription:remove',
       'aeron:client:close',
     ]);
-    expect(heard.every(({ message }) => message['clientId'] === clientId)).toBe(true);
-    expect(heard[0]?.message).toEqual(identity);
+    expect(received.every(({ message }) => message['clientId'] === clientId)).toBe(true);
+    expect(received[0]?.message).toEqual(identity);
     const { channel, streamId, sessionId, registrationId } = publication;
-    expect(heard[1]?.message).toEqual({
+    expect(received[1]?.message).toEqual({
       ...identity,
       publication,
       channel,
@@ -77,34 +77,34 @@ describe('diagnostics channels of a client', () => {
       registrationId,
       isExclusive: false,
     });
-    expect(heard[1]?.message['publication']).toBe(publication);
-    expect(heard[2]?.message).toMatchObject({ isExclusive: true });
-    expect(heard[2]?.message['publication']).toBe(exclusive);
-    expect(heard[4]?.message).toMatchObject({ streamId: 1001, sessionId, sourceIdentity: 'aeron:ipc', position: 0 });
-    expect(heard[4]?.message['image']).toBe(image);
-    expect(heard[6]?.message).toMatchObject({ counterId: counter.id, registrationId: counter.registrationId });
+    expect(received[1]?.message['publication']).toBe(publication);
+    expect(received[2]?.message).toMatchObject({ isExclusive: true });
+    expect(received[2]?.message['publication']).toBe(exclusive);
+    expect(received[4]?.message).toMatchObject({ streamId: 1001, sessionId, sourceIdentity: 'aeron:ipc', position: 0 });
+    expect(received[4]?.message['image']).toBe(image);
+    expect(received[6]?.message).toMatchObject({ counterId: counter.id, registrationId: counter.registrationId });
   });
 
   it('report rejections and errors', async () => {
-    const { heard, harness, end } = openHeard();
+    const { heard: received, harness, end } = openHeard();
     harness.driver.rejectedCommands.set('ADD_PUBLICATION', 1);
     const rejected = harness.aeron.addPublication('aeron:udp?endpoint=nowhere', 1);
     await expect(harness.settle(rejected)).rejects.toMatchObject({ code: 'REGISTRATION' });
     harness.driver.clientTimeout(harness.aeron.clientId);
     await harness.advance(60);
     end();
-    expect(heard.map(({ name }) => name)).toEqual([
+    expect(received.map(({ name }) => name)).toEqual([
       'aeron:client:connect',
       'aeron:client:rejection',
       'aeron:client:error',
       'aeron:client:close',
     ]);
-    expect(heard[1]?.message).toMatchObject({
+    expect(received[1]?.message).toMatchObject({
       command: 'ADD_PUBLICATION',
       channel: 'aeron:udp?endpoint=nowhere',
       error: { code: 'REGISTRATION', errorCode: 'INVALID_CHANNEL' },
     });
-    expect(heard[2]?.message).toMatchObject({ error: { code: 'CLIENT_TIMEOUT' } });
+    expect(received[2]?.message).toMatchObject({ error: { code: 'CLIENT_TIMEOUT' } });
   });
 
   it('let a subscriber call the client', async () => {
@@ -134,7 +134,7 @@ describe('diagnostics channels of a client', () => {
   });
 
   it('have the fields of their table', async () => {
-    const { heard, harness, end } = openHeard();
+    const { heard: received, harness, end } = openHeard();
     const publication = await harness.settle(harness.aeron.addPublication('aeron:ipc', 1001));
     const subscription = await harness.settle(harness.aeron.addSubscription('aeron:ipc', 1001));
     harness.driver.availableImage(
@@ -146,8 +146,8 @@ describe('diagnostics channels of a client', () => {
     await harness.advance(30);
     await harness.aeron.close();
     end();
-    expect(new Set(heard.map(({ name }) => name)).size).toBeGreaterThan(9);
-    for (const { name, message } of heard) {
+    expect(new Set(received.map(({ name }) => name)).size).toBeGreaterThan(9);
+    for (const { name, message } of received) {
       const fields = ['clientId', 'clientName', 'aeronDirectory', ...CLIENT_CHANNELS[name as ClientChannelName].fields];
       expect([name, Object.keys(message).sort()]).toEqual([name, fields.sort()]);
     }

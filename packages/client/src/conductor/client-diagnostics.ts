@@ -25,35 +25,35 @@ type Info<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name],
 export class ClientDiagnostics {
   readonly #channels: Readonly<Record<ClientChannelName, DiagnosticChannel>>;
   readonly #identity: ClientMessage;
-  readonly #later: (publish: () => void) => void;
+  readonly #defer: (publish: () => void) => void;
 
-  constructor(diagnostics: Diagnostics, identity: ClientMessage, later: (publish: () => void) => void) {
+  constructor(diagnostics: Diagnostics, identity: ClientMessage, defer: (publish: () => void) => void) {
     const names = Object.keys(CLIENT_CHANNELS) as ClientChannelName[];
     this.#channels = Object.fromEntries(names.map((name) => [name, diagnostics.channel(name)])) as Readonly<
       Record<ClientChannelName, DiagnosticChannel>
     >;
     this.#identity = identity;
-    this.#later = later;
+    this.#defer = defer;
   }
 
   onConnect(): void {
-    this.#tell('aeron:client:connect', () => ({}));
+    this.#publish('aeron:client:connect', () => ({}));
   }
 
   onClose(): void {
-    this.#tell('aeron:client:close', () => ({}));
+    this.#publish('aeron:client:close', () => ({}));
   }
 
   onError(error: Error): void {
-    this.#tell('aeron:client:error', () => ({ error }));
+    this.#publish('aeron:client:error', () => ({ error }));
   }
 
   onRejection({ name, correlationId, channel }: RejectedCommand, error: Error): void {
-    this.#tell('aeron:client:rejection', () => ({ error, command: name, correlationId, channel }));
+    this.#publish('aeron:client:rejection', () => ({ error, command: name, correlationId, channel }));
   }
 
   onPublication(event: 'add' | 'remove', publication: Publication): void {
-    this.#tell(`aeron:publication:${event}`, () => {
+    this.#publish(`aeron:publication:${event}`, () => {
       const { channel, streamId, sessionId, registrationId } = publication;
       const isExclusive = publication instanceof ExclusivePublication;
       return { publication, channel, streamId, sessionId, registrationId, isExclusive };
@@ -61,32 +61,32 @@ export class ClientDiagnostics {
   }
 
   onSubscription(event: 'add' | 'remove', subscription: Subscription): void {
-    this.#tell(`aeron:subscription:${event}`, () => subscriptionInfo(subscription));
+    this.#publish(`aeron:subscription:${event}`, () => subscriptionInfo(subscription));
   }
 
   onImage(event: 'available' | 'unavailable', subscription: Subscription, image: Image): void {
-    this.#tell(`aeron:image:${event}`, () => {
+    this.#publish(`aeron:image:${event}`, () => {
       const { sessionId, sourceIdentity, position } = image;
       return { image, sessionId, sourceIdentity, position, ...subscriptionInfo(subscription) };
     });
   }
 
   onCounter(event: 'add' | 'remove', counter: Counter): void {
-    this.#tell(`aeron:counter:${event}`, () => {
+    this.#publish(`aeron:counter:${event}`, () => {
       const { id, registrationId } = counter;
       return { counter, counterId: id, registrationId };
     });
   }
 
   onAnyCounter(event: 'available' | 'unavailable', registrationId: number, counterId: number): void {
-    this.#tell(`aeron:counter:${event}`, () => ({ counterId, registrationId }));
+    this.#publish(`aeron:counter:${event}`, () => ({ counterId, registrationId }));
   }
 
-  #tell<Name extends ClientChannelName>(name: Name, infoOf: () => Info<Name>): void {
+  #publish<Name extends ClientChannelName>(name: Name, infoOf: () => Info<Name>): void {
     const channel = this.#channels[name];
     if (channel.hasSubscribers) {
       const message = { ...this.#identity, ...infoOf() };
-      this.#later(() => channel.publish(message));
+      this.#defer(() => channel.publish(message));
     }
   }
 }

@@ -20,7 +20,7 @@ export interface ConductorRunner {
   /** Runs the next duty cycle as soon as possible, because a command was sent. */
   wake(): void;
   /** Sets whether the open client keeps the process alive. */
-  setKeepAlive(holds: boolean): void;
+  setKeepAlive(keepAlive: boolean): void;
   /** Closes the agent. Idempotent. */
   close(): void;
 }
@@ -40,7 +40,7 @@ class EventLoopRunner implements ConductorRunner {
   readonly invoker = undefined;
   readonly #agent: ClientConductor;
   readonly #runner: AgentRunner;
-  readonly #awaiting: IdleStrategy;
+  readonly #awaitingStrategy: IdleStrategy;
   /** Sleeps until the driver has an event, and then wakes the runner. */
   readonly #events: Waiter;
   readonly #onEvent = (): void => this.#runner.wake();
@@ -49,7 +49,7 @@ class EventLoopRunner implements ConductorRunner {
 
   constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
     this.#agent = agent;
-    this.#awaiting = config.awaitingIdleStrategy;
+    this.#awaitingStrategy = config.awaitingIdleStrategy;
     this.#keepsProcessAlive = config.dependencies.keepProcessAlive === true;
     const events = new WakeSource(agent.waitSchedule);
     events.watch(namedWaitQueue(agent.waitSchedule.file, 'events'));
@@ -69,13 +69,13 @@ class EventLoopRunner implements ConductorRunner {
     if (isAwaited === this.#wasAwaited) {
       this.#runner.wake();
     } else {
-      this.#awaiting.reset();
+      this.#awaitingStrategy.reset();
       this.#setAwaited(isAwaited);
     }
   }
 
-  setKeepAlive(holds: boolean): void {
-    this.#keepsProcessAlive = holds;
+  setKeepAlive(keepAlive: boolean): void {
+    this.#keepsProcessAlive = keepAlive;
     this.#setAwaited(this.#agent.commands.isAwaited);
   }
 
@@ -90,8 +90,8 @@ class EventLoopRunner implements ConductorRunner {
    */
   #idle({ idleStrategy, dependencies, platform }: ClientConfig, workCount: number): number {
     const strategy = this.#strategy(idleStrategy);
-    const isChosen = strategy === dependencies.idleStrategy || strategy === dependencies.awaitingIdleStrategy;
-    if (workCount > 0 || isChosen || !this.#agent.waitSchedule.canBeWoken) {
+    const isUserStrategy = strategy === dependencies.idleStrategy || strategy === dependencies.awaitingIdleStrategy;
+    if (workCount > 0 || isUserStrategy || !this.#agent.waitSchedule.canBeWoken) {
       return strategy.idle(workCount);
     }
     if (!this.#events.isScheduled && this.#events.sleep(this.#onEvent)) {
@@ -106,7 +106,7 @@ class EventLoopRunner implements ConductorRunner {
     if (isAwaited !== this.#wasAwaited) {
       this.#setAwaited(isAwaited);
     }
-    return isAwaited ? this.#awaiting : idle;
+    return isAwaited ? this.#awaitingStrategy : idle;
   }
 
   #setAwaited(isAwaited: boolean): void {

@@ -49,14 +49,14 @@ export async function connectToDriver(config: ClientConfig): Promise<DriverConne
   const deadlineNs = platform.clock.nanoTime() + settings.driverTimeoutMs * NS_PER_MS;
   for (;;) {
     dependencies.signal?.throwIfAborted();
-    const found = tryConnect(config);
-    if (!('reason' in found)) {
-      return found;
+    const result = tryConnect(config);
+    if (!('reason' in result)) {
+      return result;
     }
     if (platform.clock.nanoTime() > deadlineNs) {
-      throw finalError(found.reason, config);
+      throw finalError(result.reason, config);
     }
-    await delay(platform.scheduler, found.delayMs, dependencies.signal);
+    await delay(platform.scheduler, result.delayMs, dependencies.signal);
   }
 }
 
@@ -66,11 +66,11 @@ export async function connectToDriver(config: ClientConfig): Promise<DriverConne
  * @throws DriverTimeoutError when there is none; AeronError CNC_VERSION, CNC_CORRUPT.
  */
 export function connectNow(config: ClientConfig): DriverConnection {
-  const found = tryConnect(config);
-  if ('reason' in found) {
-    throw finalError(found.reason, config);
+  const result = tryConnect(config);
+  if ('reason' in result) {
+    throw finalError(result.reason, config);
   }
-  return found;
+  return result;
 }
 
 function tryConnect(config: ClientConfig): DriverConnection | ConnectFailure {
@@ -78,23 +78,23 @@ function tryConnect(config: ClientConfig): DriverConnection | ConnectFailure {
   try {
     cnc = mapCncFile(config.platform, cncFilePath(config.aeronDirectory));
   } catch (error) {
-    return rejection(error);
+    return toConnectFailure(error);
   }
   try {
     const toDriver = new ManyToOneRingBuffer(cnc.toDriver);
-    const rejected = checkHeartbeat(cnc, toDriver, config);
-    if (rejected === undefined) {
+    const failure = checkHeartbeat(cnc, toDriver, config);
+    if (failure === undefined) {
       return { cnc, toDriver };
     }
     cnc.close();
-    return rejected;
+    return failure;
   } catch (error) {
     cnc.close();
     throw error;
   }
 }
 
-function rejection(error: unknown): ConnectFailure {
+function toConnectFailure(error: unknown): ConnectFailure {
   if (isAeronError(error, 'CNC_VERSION') || !(error instanceof Error)) {
     throw error;
   }
@@ -144,7 +144,7 @@ function adviceFor(reason: AeronError, { platform, aeronDirectory }: ClientConfi
   if (isPermissionError(reason)) {
     return 'the driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
   }
-  const nearby = siblingDriverDirectories(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
-  const others = nearby.length === 0 ? '' : `. Other driver directories: ${nearby.join(' ')}`;
+  const siblings = siblingDriverDirectories(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
+  const others = siblings.length === 0 ? '' : `. Other driver directories: ${siblings.join(' ')}`;
   return `start a driver (npx --no-install aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${others}`;
 }

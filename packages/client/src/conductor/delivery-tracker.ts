@@ -30,8 +30,8 @@ export class DeliveryTracker {
    * The publications whose delivery a close waits for. Those from `asyncAddPublication` and similar calls are excluded
    * by default, because they serve protocols with their own acknowledgements.
    */
-  readonly #included = new Set<Publication>();
-  readonly #running = new Set<Promise<void>>();
+  readonly #tracked = new Set<Publication>();
+  readonly #activeDeliveries = new Set<Promise<void>>();
   /** Set when the client starts to close. */
   #closeDeadlineNs = Number.POSITIVE_INFINITY;
 
@@ -46,14 +46,14 @@ export class DeliveryTracker {
   /** Makes the client wait for this publication's delivery on close. */
   include(publication: Publication): void {
     if (this.closeTimeoutNs > 0 && !publication.isClosed) {
-      this.#included.add(publication);
+      this.#tracked.add(publication);
       new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = true;
     }
   }
 
   /** Resolves when the deliveries of all closed publications have finished. Undefined if there are none. */
   get ended(): Promise<unknown> | undefined {
-    return this.#running.size === 0 ? undefined : Promise.all(this.#running);
+    return this.#activeDeliveries.size === 0 ? undefined : Promise.all(this.#activeDeliveries);
   }
 
   /** See `Publication.flush`. */
@@ -99,13 +99,13 @@ export class DeliveryTracker {
    * @returns undefined if there is nothing to wait for.
    */
   awaitOffers(publication?: Publication): Promise<void> | undefined {
-    const marks = (publication === undefined ? [...this.#included] : [publication])
+    const offerChecks = (publication === undefined ? [...this.#tracked] : [publication])
       .filter((each) => each.hasPendingOffers && each.isConnected)
       .map((each) => each.markPendingOffers());
     if (publication === undefined) {
       this.#closeDeadlineNs = Math.min(this.#closeDeadlineNs, this.#nowNs + this.closeTimeoutNs);
     }
-    return marks.length === 0 ? undefined : this.until(() => marks.every((arePublished) => arePublished()));
+    return offerChecks.length === 0 ? undefined : this.until(() => offerChecks.every((arePublished) => arePublished()));
   }
 
   /** Waits until the condition holds, the close timeout expires, or the client or driver is gone. */
@@ -122,7 +122,7 @@ export class DeliveryTracker {
    * effect. The log stays mapped until the delivery has finished.
    */
   onClose(publication: Publication): void {
-    const wasIncluded = this.#included.delete(publication);
+    const wasIncluded = this.#tracked.delete(publication);
     if (publication.failure !== undefined) {
       new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = false;
     } else if (wasIncluded && !publication.isRevokeRequested) {
@@ -135,7 +135,7 @@ export class DeliveryTracker {
    * process, before it has sent everything.
    */
   readonly onProcessExit = (): void => {
-    for (const publication of this.#included) {
+    for (const publication of this.#tracked) {
       this.#deliver(publication);
     }
   };
@@ -151,7 +151,7 @@ export class DeliveryTracker {
     const delivery = this.until(() => probe() !== 'pending').then(() => {
       const state = probe();
       if (state !== 'delivered') {
-        this.#included.delete(publication);
+        this.#tracked.delete(publication);
         new Receipts(logBuffers.metadata).isDeliveredAtClose = false; // the driver need not wait again
         const details = this.#isDriverGone()
           ? 'driver=gone'
@@ -163,9 +163,9 @@ export class DeliveryTracker {
         logBuffers,
         this.#nowNs + this.#conductor.config.settings.resourceLingerDurationNs,
       );
-      this.#running.delete(delivery);
+      this.#activeDeliveries.delete(delivery);
     });
-    this.#running.add(delivery);
+    this.#activeDeliveries.add(delivery);
   }
 
   /** Returns a function that tells whether everything published so far has been delivered. */

@@ -166,6 +166,6 @@ export class Registrations {
   }
 }
 
-function handlerOrDefault<H>(given: H | null | undefined, byDefault: H | undefined): H | undefined {
-  return given === undefined ? byDefault : (given ?? undefined);
+function handlerOrDefault<H>(handler: H | null | undefined, defaultHandler: H | undefined): H | undefined {
+  return handler === undefined ? defaultHandler : (handler ?? undefined);
 }

@@ -57,20 +57,20 @@ export function observeOpenTelemetryMetrics(
   checkArgument('meter', meter, Expect.object('an OpenTelemetry meter', 'addBatchObservableCallback'));
   checkMetricsArguments(source, options);
   const { prefix = 'aeron', labels = {}, filter, counters } = options;
-  const own = customFamilies(counters);
-  const shared = attributesOf(labels);
+  const custom = customFamilies(counters);
+  const commonAttributes = attributesOf(labels);
   const instruments = new Map(
-    [...COUNTER_FAMILIES, ...own.values()].map((family) => [family, instrumentsOf(meter, family, prefix)]),
+    [...COUNTER_FAMILIES, ...custom.values()].map((family) => [family, instrumentsOf(meter, family, prefix)]),
   );
   const observe: BatchCallback = (result) => {
-    for (const sample of readSamples(source, own, filter)) {
-      const attributes = { ...attributesOf(sample.labels), ...shared };
+    for (const sample of readSamples(source, custom, filter)) {
+      const attributes = { ...attributesOf(sample.labels), ...commonAttributes };
       result.observe(instruments.get(sample.family)?.[sample.suffix ?? 'value'] as never, sample.value, attributes);
     }
   };
-  const all = [...instruments.values()].flatMap(Object.values);
-  meter.addBatchObservableCallback(observe, all);
-  return () => meter.removeBatchObservableCallback(observe, all);
+  const allInstruments = [...instruments.values()].flatMap(Object.values);
+  meter.addBatchObservableCallback(observe, allInstruments);
+  return () => meter.removeBatchObservableCallback(observe, allInstruments);
 }
 
 /** OpenTelemetry has no observable histogram, so a histogram becomes three counters, as in Prometheus. */

@@ -76,8 +76,8 @@ export class ConcurrentPublication extends Publication {
     if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const checkLimit = this.#checkLimit(length);
-    return checkLimit < 0 ? checkLimit : tryAppendMessage(log, source, offset, length, supplier);
+    const limitResult = this.#checkLimit(length);
+    return limitResult < 0 ? limitResult : tryAppendMessage(log, source, offset, length, supplier);
   }
 
   /** @internal */
@@ -91,8 +91,8 @@ export class ConcurrentPublication extends Publication {
     if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const checkLimit = this.#checkLimit(length);
-    return checkLimit < 0 ? checkLimit : tryAppendParts(log, vectors, length, supplier);
+    const limitResult = this.#checkLimit(length);
+    return limitResult < 0 ? limitResult : tryAppendParts(log, vectors, length, supplier);
   }
 
   /** @internal */
@@ -111,9 +111,9 @@ export class ConcurrentPublication extends Publication {
     checkPayloadLength(log, length);
     let result = tryClaimShort(log, length);
     if (result === USE_SLOW_PATH) {
-      const checkLimit = this.#checkLimit(length);
-      if (checkLimit < 0) {
-        return checkLimit;
+      const limitResult = this.#checkLimit(length);
+      if (limitResult < 0) {
+        return limitResult;
       }
       result = tryClaimFrame(log, length);
     }

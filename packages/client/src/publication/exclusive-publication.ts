@@ -107,8 +107,8 @@ export class ExclusivePublication extends Publication {
     if (length > this.log.maxFramedLength) {
       throwLength('padding exceeds maxFramedLength', length, this.log.maxFramedLength);
     }
-    const checkLimit = this.#checkLimit(length, this.log.maxFramedLength);
-    return checkLimit < 0 ? checkLimit : this.signalIfPublished(appendPaddingExclusive(this.log, length));
+    const limitResult = this.#checkLimit(length, this.log.maxFramedLength);
+    return limitResult < 0 ? limitResult : this.signalIfPublished(appendPaddingExclusive(this.log, length));
   }
 
   /**
@@ -129,8 +129,8 @@ export class ExclusivePublication extends Publication {
     if (exclusivePosition(log) >= log.maxPossiblePosition) {
       return MAX_POSITION_EXCEEDED;
     }
-    const checkLimit = this.#checkLimit(length, log.termLength);
-    return checkLimit < 0 ? checkLimit : this.signalIfPublished(appendBlockExclusive(log, buffer, offset, length));
+    const limitResult = this.#checkLimit(length, log.termLength);
+    return limitResult < 0 ? limitResult : this.signalIfPublished(appendBlockExclusive(log, buffer, offset, length));
   }
 
   /** @internal */
@@ -155,8 +155,8 @@ export class ExclusivePublication extends Publication {
     if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const checkLimit = this.#checkLimit(length);
-    return checkLimit < 0 ? checkLimit : tryAppendMessageExclusive(log, source, offset, length, supplier);
+    const limitResult = this.#checkLimit(length);
+    return limitResult < 0 ? limitResult : tryAppendMessageExclusive(log, source, offset, length, supplier);
   }
 
   /** @internal */
@@ -170,8 +170,8 @@ export class ExclusivePublication extends Publication {
     if (result !== USE_SLOW_PATH) {
       return result;
     }
-    const checkLimit = this.#checkLimit(length);
-    return checkLimit < 0 ? checkLimit : tryAppendPartsExclusive(log, vectors, length, supplier);
+    const limitResult = this.#checkLimit(length);
+    return limitResult < 0 ? limitResult : tryAppendPartsExclusive(log, vectors, length, supplier);
   }
 
   /** @internal */
@@ -190,9 +190,9 @@ export class ExclusivePublication extends Publication {
     checkPayloadLength(log, length);
     let result = tryClaimShortExclusive(log, length);
     if (result === USE_SLOW_PATH) {
-      const checkLimit = this.#checkLimit(length);
-      if (checkLimit < 0) {
-        return checkLimit;
+      const limitResult = this.#checkLimit(length);
+      if (limitResult < 0) {
+        return limitResult;
       }
       result = tryClaimFrameExclusive(log, length);
     }

@@ -27,7 +27,7 @@ export class MessageEncoder {
   // Dependent fields are set here, because the CommonJS build initializes private fields before public ones.
   constructor() {
     this.buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
-    this.#bytes = viewToBytes(this.buffer);
+    this.#bytes = toNodeBuffer(this.buffer);
     this.#viewBytes = this.#bytes;
   }
 
@@ -55,13 +55,13 @@ export class MessageEncoder {
   /** Copies each character of the string as one byte. @returns whether all were ASCII. If not, the copy is invalid. */
   #copyAscii(text: string): boolean {
     const bytes = this.#bytes;
-    let all = 0;
+    let combinedBits = 0;
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i);
       bytes[i] = code;
-      all |= code;
+      combinedBits |= code;
     }
-    return all < FIRST_NON_ASCII;
+    return combinedBits < FIRST_NON_ASCII;
   }
 
   /** @cold */
@@ -73,10 +73,10 @@ export class MessageEncoder {
   /** @cold */
   #grow(length: number): void {
     this.buffer = AtomicBuffer.allocate(length + (length >> 1));
-    this.#bytes = viewToBytes(this.buffer);
+    this.#bytes = toNodeBuffer(this.buffer);
   }
 }
 
-function viewToBytes({ bytes }: AtomicBuffer): Buffer {
+function toNodeBuffer({ bytes }: AtomicBuffer): Buffer {
   return Buffer.from(bytes.buffer as ArrayBuffer, bytes.byteOffset, bytes.length);
 }

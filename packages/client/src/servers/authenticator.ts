@@ -118,13 +118,13 @@ export class SimpleAuthenticator implements Authenticator {
   }
 
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array): void {
-    const known = this.#principals.filter((principal) =>
+    const matches = this.#principals.filter((principal) =>
       constantTimeEquals(principal.encodedCredentials, encodedCredentials),
     );
-    if (known[0] === undefined) {
+    if (matches[0] === undefined) {
       this.#accepted.delete(sessionId); // a restarted server reuses the ids of abandoned sessions
     } else {
-      this.#accepted.set(sessionId, known[0].encodedPrincipal);
+      this.#accepted.set(sessionId, matches[0].encodedPrincipal);
     }
   }
 
@@ -152,10 +152,10 @@ function checkedCopy(name: string, bytes: Uint8Array): Uint8Array {
 }
 
 /** Compares in constant time, so that an attacker can't guess credentials byte by byte from the timing. */
-function constantTimeEquals(expected: Uint8Array, given: Uint8Array): boolean {
-  let difference = expected.length ^ given.length;
+function constantTimeEquals(expected: Uint8Array, actual: Uint8Array): boolean {
+  let difference = expected.length ^ actual.length;
   for (let i = 0; i < expected.length; i++) {
-    difference |= (expected[i] as number) ^ (given[i] ?? 0);
+    difference |= (expected[i] as number) ^ (actual[i] ?? 0);
   }
   return difference === 0;
 }

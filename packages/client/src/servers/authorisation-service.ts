@@ -65,7 +65,7 @@ export interface AuthorisationRule {
 }
 
 /** Rules are validated strictly: a misspelt field would match all principals, and the string 'false' is truthy. */
-const RULE: OptionKinds<AuthorisationRule> = {
+const RULE_KINDS: OptionKinds<AuthorisationRule> = {
   isAllowed: Expect.required(Expect.boolean),
   protocolId: Expect.required(Expect.int32),
   actionId: Expect.int32,
@@ -96,7 +96,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
     checkArgument('defaultDecision', defaultDecision, ExpectObject.authorisationService);
     const decisions = new Map<string, boolean>();
     for (const rule of rules) {
-      checkOptions('rule', rule, RULE);
+      checkOptions('rule', rule, RULE_KINDS);
       const { encodedPrincipal, protocolId, actionId, type, isAllowed } = rule;
       if (type !== undefined && actionId === undefined) {
         throw new AeronError(
@@ -237,10 +237,10 @@ export class Authentication {
     return this.#isRejected || this.#principal !== undefined;
   }
 
-  #call(method: keyof Authenticator, ...given: [SessionProxy] | [number, Uint8Array]): void {
+  #call(method: keyof Authenticator, ...args: [SessionProxy] | [number, Uint8Array]): void {
     const { authenticator, platform } = this.#dependencies;
     try {
-      const result: unknown = Reflect.apply(authenticator[method], authenticator, [...given, platform.clock.epochMs()]);
+      const result: unknown = Reflect.apply(authenticator[method], authenticator, [...args, platform.clock.epochMs()]);
       if (isPromiseLike(result)) {
         this.#pendingCallCount++;
         Promise.resolve(result).then(

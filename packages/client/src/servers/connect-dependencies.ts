@@ -69,7 +69,7 @@ const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
  * Resolves and checks the options.
  *
  * @param server the server type, used in log messages.
- * @param ownKinds the additional options that the caller reads itself.
+ * @param extraKinds the additional options that the caller reads itself.
  * @throws ConfigurationError listing all invalid options; AeronError INVALID_ARGUMENT for an Aeron client from a second
  * copy of this package.
  */
@@ -77,11 +77,11 @@ export function resolveConnectOptions<Table extends SettingsTable>(
   server: 'archive' | 'cluster',
   table: Table,
   options: SettingsOptions<Table> & ConnectDependencies,
-  ownKinds: Readonly<Record<string, ArgumentKind>> = {},
+  extraKinds: Readonly<Record<string, ArgumentKind>> = {},
 ): ConnectConfig<SettingsConfig<Table>> {
   const { settings: data, dependencies } = splitOptions(options as ConnectDependencies, table, {
     ...DEPENDENCIES,
-    ...ownKinds,
+    ...extraKinds,
   });
   const { aeron, credentialsSupplier, errorHandler, logger, agentInvoker, properties = {} } = dependencies;
   checkDuplicatePackage(aeron, Aeron);

@@ -51,7 +51,7 @@ export class PeerReader {
   /** The peers that may have unread frames. */
   #peers: Peer[] = [];
   #nextIndex = 0;
-  #sender: Peer | undefined;
+  #lastSender: Peer | undefined;
   readonly #activeUntil = new Int64Cell();
 
   /**
@@ -101,7 +101,7 @@ export class PeerReader {
       }
       const peerCount = this.#pollPeer(peer, fragmentLimit - count);
       if (nowNs !== undefined) {
-        this.#note(peer, peerCount, nowNs);
+        this.#recordActivity(peer, peerCount, nowNs);
       }
       if (count === 0 && peerCount > 0) {
         this.#nextIndex = index + 1;
@@ -135,11 +135,15 @@ export class PeerReader {
     return peers.length > 0;
   }
 
-  #note(peer: Peer, fragmentCount: number, nowNs: number): void {
+  #recordActivity(peer: Peer, fragmentCount: number, nowNs: number): void {
     if (fragmentCount > 0) {
-      this.#sender = peer;
+      this.#lastSender = peer;
       this.#activeUntil.value = nowNs + ACTIVE_PERIOD_NS;
-    } else if (peer.images.length > POLL_ALL_MAX_IMAGES && peer !== this.#sender && nowNs < this.#activeUntil.value) {
+    } else if (
+      peer.images.length > POLL_ALL_MAX_IMAGES &&
+      peer !== this.#lastSender &&
+      nowNs < this.#activeUntil.value
+    ) {
       peer.skipUntil.value = nowNs + Math.min(peer.images.length * SKIP_PER_IMAGE_NS, MAX_SKIP_NS);
     }
   }
@@ -181,7 +185,7 @@ export class PeerReader {
       peers.set(identity, peer);
     }
     this.#images = images;
-    this.#sender = undefined;
+    this.#lastSender = undefined;
     this.#activeUntil.value = Number.NEGATIVE_INFINITY;
     this.#peersByIdentity = peers;
     this.#peers = [...peers.values()].filter((peer) => peer.images.length > 0);
@@ -235,7 +239,7 @@ class PeerAssembler {
   /** For each identity, the one image that may exceed the identity's memory limit in order to complete its message. */
   readonly #overLimitImages = new Map<string, Image>();
   /** The rejected images. They lost a message, so none of their later messages may be delivered. */
-  readonly #lossyImages = new Set<Image>();
+  readonly #rejectedImages = new Set<Image>();
 
   /** @param quotas the per-peer limits on the capacity of the assembly buffers. */
   constructor(delegate: ControlledFragmentHandler, quotas: PeerQuotas, onError: ErrorHandler) {
@@ -246,7 +250,7 @@ class PeerAssembler {
 
   /** Pass this function to `pollBatched`. */
   readonly onFragment: ControlledFragmentHandler = (buffer, offset, length, header) => {
-    if (this.#lossyImages.size > 0 && this.#lossyImages.has(header.context as Image)) {
+    if (this.#rejectedImages.size > 0 && this.#rejectedImages.has(header.context as Image)) {
       return ControlledAction.CONTINUE;
     }
     return (header.flags & UNFRAGMENTED) === UNFRAGMENTED
@@ -257,7 +261,7 @@ class PeerAssembler {
   /** Frees the state of a closed image. @cold */
   remove(image: Image): void {
     this.#free(image);
-    this.#lossyImages.delete(image);
+    this.#rejectedImages.delete(image);
   }
 
   /** @cold */
@@ -327,15 +331,15 @@ class PeerAssembler {
   #mayGrow(image: Image, length: number): boolean {
     const { identity } = image;
     const quotas = this.#quotas;
-    const overLimitImages = this.#overLimitImages.get(identity);
-    if (overLimitImages === image || quotas.usedBy(identity) + length <= quotas.perPeer) {
+    const overLimitImage = this.#overLimitImages.get(identity);
+    if (overLimitImage === image || quotas.usedBy(identity) + length <= quotas.perPeer) {
       return true;
     }
-    if (overLimitImages === undefined) {
+    if (overLimitImage === undefined) {
       quotas.countRejection();
       this.#overLimitImages.set(identity, image);
     }
-    return overLimitImages === undefined;
+    return overLimitImage === undefined;
   }
 
   /** Rejects an image whose message is longer than any publication can send. @cold */
@@ -354,24 +358,24 @@ class PeerAssembler {
         this.#free(image);
       }
     }
-    let held = [...this.#builders].filter(([{ identity }]) => !isTrusted(identity));
-    while (held.reduce((sum, [, { capacity }]) => sum + capacity, 0) > quotas.allPeers) {
-      const [image] = held.reduce((most, each) => {
-        const lead = quotas.usedBy(each[0].identity) - quotas.usedBy(most[0].identity);
-        return (lead || each[1].capacity - most[1].capacity) > 0 ? each : most;
+    let untrusted = [...this.#builders].filter(([{ identity }]) => !isTrusted(identity));
+    while (untrusted.reduce((sum, [, { capacity }]) => sum + capacity, 0) > quotas.allPeers) {
+      const [image] = untrusted.reduce((largest, each) => {
+        const difference = quotas.usedBy(each[0].identity) - quotas.usedBy(largest[0].identity);
+        return (difference || each[1].capacity - largest[1].capacity) > 0 ? each : largest;
       });
       this.#reject(
         image,
         `memory limit exceeded for partially assembled messages of all peers: limit=${quotas.allPeers}`,
       );
-      held = held.filter(([other]) => other !== image);
+      untrusted = untrusted.filter(([other]) => other !== image);
     }
   }
 
   /** @cold */
   #reject(image: Image, problem: string): void {
     this.#free(image);
-    this.#lossyImages.add(image);
+    this.#rejectedImages.add(image);
     this.#quotas.countRejection();
     image.reject(`${problem} identity=${image.identity}`).catch(this.#onError);
   }

@@ -56,16 +56,16 @@ export interface WaitLimits {
 export class SessionRunner {
   /** For each pending call of `until`, the function that tests its condition again. */
   readonly #conditions = new Set<() => void>();
-  readonly #polled: PollableSession;
+  readonly #session: PollableSession;
   readonly #config: SessionRunnerConfig;
   readonly #run = (): void => this.#poll();
   readonly #waiter: Waiter;
   #isStopped = false;
 
-  constructor(polled: PollableSession, config: SessionRunnerConfig) {
-    this.#polled = polled;
+  constructor(session: PollableSession, config: SessionRunnerConfig) {
+    this.#session = session;
     this.#config = config;
-    this.#waiter = new Waiter(polled.aeron.waitSchedule.anyEventSource, { eagerPolls: EAGER_POLLS, keepAlive: false });
+    this.#waiter = new Waiter(session.aeron.waitSchedule.anyEventSource, { eagerPolls: EAGER_POLLS, keepAlive: false });
     this.#waiter.pause(this.#run, 1);
   }
 
@@ -100,7 +100,7 @@ export class SessionRunner {
     };
     const result = waitUntil(afterNextPoll, probe, { signal, timeout });
     this.wake();
-    return this.#polled.aeron.waitSchedule.yielder.settleFairly(result);
+    return this.#session.aeron.waitSchedule.yielder.settleFairly(result);
   }
 
   /** Settles the waits whose condition holds or that timed out. It runs after each poll. */
@@ -120,7 +120,7 @@ export class SessionRunner {
   }
 
   #isAwaited(): boolean {
-    return this.#conditions.size > 0 || this.#polled.isAwaited;
+    return this.#conditions.size > 0 || this.#session.isAwaited;
   }
 
   #poll(): void {
@@ -136,12 +136,12 @@ export class SessionRunner {
 
   /** Polls once, and returns whether to poll again immediately. */
   #pollOnce(): boolean {
-    const polled = this.#polled;
+    const session = this.#session;
     const waiter = this.#waiter;
     if (this.#isAwaited()) {
-      invokeAgents(polled.aeron, this.#config);
+      invokeAgents(session.aeron, this.#config);
     }
-    const workCount = polled.poll();
+    const workCount = session.poll();
     this.checkConditions();
     if (workCount > 0) {
       waiter.recordWork(workCount);
@@ -164,7 +164,7 @@ export class SessionRunner {
    */
   #idle(): boolean {
     // Read `aeron` and `subscription` each time, because both are replaced when the media driver restarts.
-    const { aeron, subscription, awaitsOnlyMessages, nextPollNs } = this.#polled;
+    const { aeron, subscription, awaitsOnlyMessages, nextPollNs } = this.#session;
     const waiter = this.#waiter;
     const isAwaited = this.#isAwaited();
     const mustPoll = hasInvokedAgents(aeron, this.#config);

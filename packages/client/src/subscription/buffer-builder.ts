@@ -154,11 +154,11 @@ export class BufferBuilder {
 
 /** Grows a capacity by a factor of 1.5 until it is large enough. The result is between 4096 and 2^31 - 9 bytes. */
 export function suitableCapacity(capacity: number, requiredCapacity: number): number {
-  let suitable = Math.max(capacity, MIN_ALLOCATED_CAPACITY);
-  while (suitable < requiredCapacity) {
-    suitable = Math.min(suitable + Math.floor(suitable / 2), MAX_CAPACITY);
+  let newCapacity = Math.max(capacity, MIN_ALLOCATED_CAPACITY);
+  while (newCapacity < requiredCapacity) {
+    newCapacity = Math.min(newCapacity + Math.floor(newCapacity / 2), MAX_CAPACITY);
   }
-  return suitable;
+  return newCapacity;
 }
 
 function throwLimitOutOfRange(limit: number, capacity: number): never {

@@ -138,11 +138,11 @@ export abstract class ImageState {
     this.counterOffset = counterOffset(parameters.subscriberPositionId);
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
     this.joinPosition = this.counterValues.getInt64Volatile(this.counterOffset);
-    const { waitSchedule: waits } = parameters.conductor;
-    this.dataWaitQueue = logWaitQueue(waits.file, logBuffers.metadata, 'data');
-    this.consumedWaitQueue = logWaitQueue(waits.file, logBuffers.metadata, 'consumed');
-    this.stepMask = waits.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
-    this.dataWatch = waits.watch(this.dataWaitQueue, 'persistent', this.subscription.wakeSource);
+    const { waitSchedule } = parameters.conductor;
+    this.dataWaitQueue = logWaitQueue(waitSchedule.file, logBuffers.metadata, 'data');
+    this.consumedWaitQueue = logWaitQueue(waitSchedule.file, logBuffers.metadata, 'consumed');
+    this.stepMask = waitSchedule.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
+    this.dataWatch = waitSchedule.watch(this.dataWaitQueue, 'persistent', this.subscription.wakeSource);
   }
 
   /** Whether the image is unavailable, or its subscription or client was closed. Polls then return 0. */
@@ -263,8 +263,8 @@ function contiguousEnd(logBuffers: LogBuffers, position: number): number {
     const offset = end & (termLength - 1);
     const frameLength = frameLengthVolatile(termBuffer, offset);
     const termId = termBuffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET);
-    const isNew = termId === computeTermIdFromPosition(end, termLength, initialTermId);
-    if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > termLength - offset || !isNew) {
+    const isCurrentTerm = termId === computeTermIdFromPosition(end, termLength, initialTermId);
+    if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > termLength - offset || !isCurrentTerm) {
       break;
     }
     end += alignFrame(frameLength);

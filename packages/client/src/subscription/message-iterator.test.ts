@@ -231,14 +231,14 @@ describe('Subscription.messages', () => {
     const fixture = new SubscriptionFixture();
     const { log } = fixture.addImage();
     const iterator = fixture.subscription.messages({ copy: true });
-    const asked = [iterator.next(), iterator.next(), iterator.next()];
+    const requested = [iterator.next(), iterator.next(), iterator.next()];
     log.append({ payload: Uint8Array.of(1) });
     log.append({ payload: Uint8Array.of(2) });
     await fixture.loop.runIteration(1);
-    expect(firstByte((await asked[0])?.value as Message)).toBe(1);
-    expect(firstByte((await asked[1])?.value as Message)).toBe(2);
+    expect(firstByte((await requested[0])?.value as Message)).toBe(1);
+    expect(firstByte((await requested[1])?.value as Message)).toBe(2);
     await iterator.return();
-    expect((await asked[2])?.done).toBe(true);
+    expect((await requested[2])?.done).toBe(true);
   });
 
   it.each([

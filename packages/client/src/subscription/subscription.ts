@@ -282,11 +282,11 @@ export class Subscription {
     checkOptions('options', options, { ...WAIT_OPTIONS, sessionId: Expect.int32 });
     const { sessionId } = options;
     const what = withFields`an image: channel=${this.channel} streamId=${this.streamId} sessionId=${sessionId ?? 'any'}`;
-    const isWanted = (image: Image): boolean =>
+    const isMatch = (image: Image): boolean =>
       !image.isClosed && (sessionId === undefined || image.sessionId === sessionId);
     const probe = (): Image | undefined => {
       this.#checkOpen();
-      return this.#images.find(isWanted);
+      return this.#images.find(isMatch);
     };
     return await waitFor(
       this.#conductor,

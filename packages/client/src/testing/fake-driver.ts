@@ -152,7 +152,7 @@ export class FakeDriver {
       if (row === undefined) {
         throw new Error(`unknown command: typeId=${typeId}`);
       }
-      received.push({ name: row.name, fields: copied(row.layout.dissect(buffer, offset, length)) });
+      received.push({ name: row.name, fields: copyFields(row.layout.dissect(buffer, offset, length)) });
     }, 100);
     for (const command of received) {
       this.commands.push(command);
@@ -379,7 +379,7 @@ export class FakeDriver {
 }
 
 /** Copies byte arrays, because the ring clears its memory after delivery. */
-function copied(fields: DissectedFields): DissectedFields {
+function copyFields(fields: DissectedFields): DissectedFields {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [name, value instanceof Uint8Array ? value.slice() : value]),
   );

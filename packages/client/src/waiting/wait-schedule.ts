@@ -80,18 +80,18 @@ export class WaitSchedule {
    * that runs the client.
    */
   watch(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
-    const own = source?.watch(waitQueue, kind);
-    const common = this.anyEventSource.watch(waitQueue, kind);
+    const sourceWatch = source?.watch(waitQueue, kind);
+    const anyEventWatch = this.anyEventSource.watch(waitQueue, kind);
     const agentWatch = this.#watchForAgent(waitQueue, kind, source);
     return {
       requestArm: () => {
-        own?.requestArm();
-        common.requestArm();
+        sourceWatch?.requestArm();
+        anyEventWatch.requestArm();
         agentWatch.requestArm();
       },
       close: () => {
-        own?.close();
-        common.close();
+        sourceWatch?.close();
+        anyEventWatch.close();
         agentWatch.close();
       },
     };
@@ -226,10 +226,10 @@ export class WaitSchedule {
       return;
     }
     const { wakePipe } = this.#sleeper;
-    const isHeld = this.#keepAliveCount > 0;
-    if (isHeld !== this.#isWakePipeRefed && wakePipe !== undefined) {
-      this.#isWakePipeRefed = isHeld;
-      wakePipe.setKeepAlive(isHeld);
+    const keepAlive = this.#keepAliveCount > 0;
+    if (keepAlive !== this.#isWakePipeRefed && wakePipe !== undefined) {
+      this.#isWakePipeRefed = keepAlive;
+      wakePipe.setKeepAlive(keepAlive);
     }
     if (this.#isImmediateRefed) {
       return;
@@ -237,9 +237,9 @@ export class WaitSchedule {
     if (!this.#sleeper.prepareSleep()) {
       this.#requestImmediate(true);
     } else if (this.schedule.isDue) {
-      this.#requestImmediate(isHeld);
+      this.#requestImmediate(keepAlive);
     } else {
-      this.#timer.fireBy(this.#nextDeadlineNs(), isHeld && wakePipe === undefined);
+      this.#timer.fireBy(this.#nextDeadlineNs(), keepAlive && wakePipe === undefined);
     }
   }
 
@@ -287,8 +287,8 @@ export class WakeSource {
   /** The job that owns this source's wait queues. Undefined while it has none. */
   #job: Job | undefined;
 
-  constructor(waits: WaitSchedule) {
-    this.waitSchedule = waits;
+  constructor(waitSchedule: WaitSchedule) {
+    this.waitSchedule = waitSchedule;
   }
 
   /** Watches a wait queue. Its signals wake only the waiters that sleep on this source. */

@@ -59,7 +59,7 @@ export class Waiter {
   readonly #clock: Clock;
   readonly #strategy: IdleStrategy;
   /** Whether the application supplied an idle strategy, which then replaces waiting for wake-ups. */
-  readonly #followsStrategy: boolean;
+  readonly #hasUserStrategy: boolean;
   readonly #mustPoll: boolean;
   readonly #spin: Spin;
   #source: WakeSource;
@@ -93,7 +93,7 @@ export class Waiter {
     this.#strategy =
       idleStrategy ??
       new BackoffIdleStrategy({ ...DEFAULT_LIMITS, maxSpins: Math.min(DEFAULT_LIMITS.maxSpins, maxYields), maxYields });
-    this.#followsStrategy = idleStrategy !== undefined && idleStrategy.alias !== 'wake';
+    this.#hasUserStrategy = idleStrategy !== undefined && idleStrategy.alias !== 'wake';
     this.#mustPoll = options.mustPoll ?? false;
     this.#spin = new Spin(clock, { yieldCpu: () => this.#source.waitSchedule.yieldCpu() });
     this.#keepAlive = options.keepAlive ?? true;
@@ -157,7 +157,7 @@ export class Waiter {
    */
   onIdle(callback: () => void, mustPoll = this.#mustPoll): boolean {
     const source = this.#source;
-    if (this.#followsStrategy || mustPoll || !source.waitSchedule.canBeWoken) {
+    if (this.#hasUserStrategy || mustPoll || !source.waitSchedule.canBeWoken) {
       return this.#followStrategy(callback);
     }
     if (source.hasUnsignalledProducer) {
@@ -283,7 +283,7 @@ export class Waiter {
     }
     if (parkNs <= 0) {
       this.yieldToEventLoop(callback);
-    } else if (this.#followsStrategy) {
+    } else if (this.#hasUserStrategy) {
       this.pause(callback, Math.max(1, Math.round(parkNs / NS_PER_MS)));
     } else {
       this.pause(callback, MIN_POLL_DELAY_MS);
@@ -347,12 +347,12 @@ export function waitUntil<T>(
     };
     const attempt = (): void => {
       try {
-        const found = hasEnded ? undefined : probe();
+        const result = hasEnded ? undefined : probe();
         if (hasEnded) {
           return; // the signal aborted, possibly during the probe
         }
-        if (found !== undefined) {
-          end(resolve, found);
+        if (result !== undefined) {
+          end(resolve, result);
         } else if (timeout !== undefined && timeout.clock.nanoTime() >= timeout.deadlineNs) {
           end(reject, timeout.error());
         } else {
@@ -401,7 +401,7 @@ export function waitFor<T>(
   probe: () => T | undefined,
   options: EventWaitOptions = {},
 ): Promise<T> {
-  const { clock, waitSchedule: waits, isInvoked } = conductor;
+  const { clock, waitSchedule, isInvoked } = conductor;
   const { signal } = options;
   let timeoutMs: number;
   try {
@@ -415,15 +415,15 @@ export function waitFor<T>(
       conductor.service();
     }
     hasWaited = true;
-    const found = probe();
-    if (found === undefined && conductor.isClosed) {
+    const result = probe();
+    if (result === undefined && conductor.isClosed) {
       throw closedError(withFields`the client was closed while waiting for ${what}`, conductor.closeReason);
     }
-    return found;
+    return result;
   };
   const error = () =>
     new AeronError('TIMEOUT', withFields`timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
   const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error };
   const waiter = new Waiter(wakeSource, { eagerPolls: 0, mustPoll: isInvoked });
-  return waits.yielder.settleFairly(waitUntil(waiter, probeClient, { signal, timeout }));
+  return waitSchedule.yielder.settleFairly(waitUntil(waiter, probeClient, { signal, timeout }));
 }

@@ -130,13 +130,13 @@ function checkEndpoints(members: readonly string[], catchupEndpoint: string | un
       withFields`expected the consensus endpoints of the members as host:port,host:port: aeron.cluster.consensus.endpoints=${members}`,
     );
   }
-  const own = catchupEndpoint ?? (members.every(isLoopbackEndpoint) ? 'localhost:0' : '');
-  if (!ENDPOINT.test(own)) {
+  const endpoint = catchupEndpoint ?? (members.every(isLoopbackEndpoint) ? 'localhost:0' : '');
+  if (!ENDPOINT.test(endpoint)) {
     throw new ConfigurationError(
-      withFields`expected an address of this machine that the members can reach, such as backup-host:0: aeron.cluster.backup.catchup.endpoint=${own}`,
+      withFields`expected an address of this machine that the members can reach, such as backup-host:0: aeron.cluster.backup.catchup.endpoint=${endpoint}`,
     );
   }
-  return own;
+  return endpoint;
 }
 
 // The settings of a backup.

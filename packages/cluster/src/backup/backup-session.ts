@@ -151,9 +151,9 @@ export class BackupSession {
     }
     enter('SNAPSHOT_RETRIEVE');
     const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#dependencies.memberFiles);
-    const wanted = yield* readFileLists(this.#archive, REPLAY_TARGET, copies);
-    if (wanted.some(({ length }) => length > 0)) {
-      yield* this.#copyFiles(from, wanted, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
+    const wantedLists = yield* readFileLists(this.#archive, REPLAY_TARGET, copies);
+    if (wantedLists.some(({ length }) => length > 0)) {
+      yield* this.#copyFiles(from, wantedLists, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
     }
     this.#hasCheckedFiles = true;
     // Add the copies to the recording log immediately, so that a later failure does not cause a second copy. The
@@ -180,14 +180,14 @@ export class BackupSession {
    * Copies the files of the services. All members have the same files, so if the source's copy is corrupt, another
    * member's copy is used.
    */
-  *#copyFiles(from: CopySource, wanted: FileLists, known: FileLists): Task<void> {
+  *#copyFiles(from: CopySource, wantedLists: FileLists, storedLists: FileLists): Task<void> {
     const { config, memberFiles, logger, platform } = this.#dependencies;
     const others = (memberFiles.record.backedUpConfiguration?.members ?? [])
       .map((member) => withEndpoint(from.controlChannel, memberFromEndpoints(member).archiveEndpoint))
       .filter((controlChannel) => controlChannel !== from.controlChannel)
       .map((controlChannel) => ({ ...from, controlChannel }));
     const sources = [from, ...others].map((each) => new ArchiveFileSource(this.#archive, each, config.clusterId));
-    const copied = yield* new FileCopier(platform, config.clusterDirectoryName, known).copy(wanted, sources);
+    const copied = yield* new FileCopier(platform, config.clusterDirectoryName, storedLists).copy(wantedLists, sources);
     if (copied.fileCount > 0) {
       logger.log('BACKUP_PROGRESS', withFields`the backup copied service files: ${copiedText(copied)}`);
     }
@@ -246,9 +246,9 @@ export class BackupSession {
 
   *#catchUp(source: RecordedLog): Task<void> {
     const { config, counters, platform } = this.#dependencies;
-    const goal = yield* recordedPosition(source.archive, source.recordingId);
+    const targetPosition = yield* recordedPosition(source.archive, source.recordingId);
     const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'log replication stalled:');
-    while (counters.logPosition.get() < goal) {
+    while (counters.logPosition.get() < targetPosition) {
       checkProgress(counters.logPosition.get());
       yield 'CATCH_UP';
     }
@@ -265,7 +265,7 @@ class LiveLog {
   readonly #undo: (() => void)[] = [];
   #recording: Recording | undefined;
   #failure: Error | undefined;
-  readonly #follower = {
+  readonly #requestListener = {
     onAsyncError: (error: Error): void => {
       this.#failure ??= error;
     },
@@ -294,7 +294,7 @@ class LiveLog {
       position,
       boundingLimitCounterId: commitCounterId,
     });
-    const replay = source.archive.request('BoundedReplayRequest', fields, this.#follower);
+    const replay = source.archive.request('BoundedReplayRequest', fields, this.#requestListener);
     this.#undo.push(() => stopReplay(source.archive, replay));
     yield* settled('START_REPLAY', replay);
     this.recordingId = yield* recording.started();

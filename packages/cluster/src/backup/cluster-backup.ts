@@ -263,9 +263,9 @@ class BackupAgent implements Agent {
   readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
   readonly #heartbeat: () => void;
-  #round: BackupSession | undefined;
-  #roundCount = 0;
-  #roundAtNs = 0;
+  #session: BackupSession | undefined;
+  #sessionCount = 0;
+  #nextSessionAtNs = 0;
   #heartbeatAtNs = 0;
 
   constructor(dependencies: BackupDependencies, archive: ArchiveSession, heartbeat: () => void) {
@@ -288,9 +288,9 @@ class BackupAgent implements Agent {
       this.#heartbeat();
     }
     try {
-      if (nowNs >= this.#roundAtNs) {
-        this.#round ??= new BackupSession(this.#dependencies, this.#archive, this.#nextEndpoints());
-        this.#round.poll();
+      if (nowNs >= this.#nextSessionAtNs) {
+        this.#session ??= new BackupSession(this.#dependencies, this.#archive, this.#nextEndpoints());
+        this.#session.poll();
       }
     } catch (error) {
       this.#reset(toError(error), nowNs);
@@ -300,7 +300,7 @@ class BackupAgent implements Agent {
 
   onClose(): void {
     try {
-      this.#round?.close();
+      this.#session?.close();
       this.#archive.close();
     } finally {
       this.#dependencies.enter('CLOSED');
@@ -312,7 +312,7 @@ class BackupAgent implements Agent {
    */
   #nextEndpoints(): string[] {
     const endpoints = this.#dependencies.config.clusterConsensusEndpoints;
-    const first = this.#roundCount++ % endpoints.length;
+    const first = this.#sessionCount++ % endpoints.length;
     return [...endpoints.slice(first), ...endpoints.slice(0, first)];
   }
 
@@ -321,11 +321,11 @@ class BackupAgent implements Agent {
     if (isDiskFailure(error)) {
       throw new AgentTerminationError(`the backup cannot write: ${error.message}`, { cause: error });
     }
-    const round = this.#round;
-    this.#round = undefined;
-    this.#roundAtNs = nowNs + config.coolDownIntervalNs;
+    const session = this.#session;
+    this.#session = undefined;
+    this.#nextSessionAtNs = nowNs + config.coolDownIntervalNs;
     onError(error);
-    round?.close();
+    session?.close();
     emit('possibleFailure', error);
     enter('RESET_BACKUP');
   }

@@ -32,7 +32,7 @@ export function* resumePosition(
     'timed out waiting for log replication to stop:',
     stopRecording(archive, recordingId),
   );
-  const own = yield* describe(copy);
+  const localCopy = yield* describe(copy);
   const { startPosition } = yield* describe(source);
   const sourceEnd = yield* recordedPosition(source.archive, source.recordingId);
   const details = withFields`backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
@@ -49,7 +49,7 @@ export function* resumePosition(
     );
   }
   // Compare from the start of the last term buffer, which is always a frame boundary.
-  const position = Math.max(own.startPosition, startPosition, end - 1 - ((end - 1) % own.termBufferLength));
+  const position = Math.max(localCopy.startPosition, startPosition, end - 1 - ((end - 1) % localCopy.termBufferLength));
   const range = { position, length: end - position };
   if (
     position < end &&

@@ -91,7 +91,7 @@ const COMMANDS = {
   'config doctor': { group: 'Check', doc: "Checks a node's settings and its host.", run: runDoctor },
 };
 
-type Call = ProgramContext<typeof settings>;
+type CommandContext = ProgramContext<typeof settings>;
 
 void runProgram({
   name: 'aeron-cluster',
@@ -128,10 +128,10 @@ void runProgram({
   ],
   isServer: true,
   logsEvents: (args) => args.includes('node'),
-  run: async (call) => {
-    const wordCount = call.arguments[0] === 'config' ? 2 : 1;
-    const command = call.arguments.slice(0, wordCount).join(' ');
-    return findCommand(COMMANDS, command, call.arguments.slice(wordCount)).run(call);
+  run: async (context) => {
+    const wordCount = context.arguments[0] === 'config' ? 2 : 1;
+    const command = context.arguments.slice(0, wordCount).join(' ');
+    return findCommand(COMMANDS, command, context.arguments.slice(wordCount)).run(context);
   },
 });
 
@@ -141,7 +141,7 @@ async function runNode({
   signal,
   sources,
   programLogger,
-}: Call): Promise<number | undefined> {
+}: CommandContext): Promise<number | undefined> {
   const { health, parts } = resolveOptions();
   await serveNodeProbes(health, sources, programLogger);
   if (parts.length === 0 || !parts.every((part) => NODE_PARTS.includes(part as NodePart))) {
@@ -185,30 +185,30 @@ async function runDevCluster({
   sources,
   logger,
   programLogger,
-}: Call): Promise<number | undefined> {
+}: CommandContext): Promise<number | undefined> {
   const { nodes, basePort, directory, watch, inspect, inspectAddress } = resolveOptions();
-  const own = fileURLToPath(import.meta.url);
+  const scriptPath = fileURLToPath(import.meta.url);
   const { execArgv, environment, address } = await takeOverInspector(sources.environment);
-  const wanted = inspectAddress ?? address ?? (inspect ? DEFAULT_INSPECT_ADDRESS : undefined);
+  const debugAddress = inspectAddress ?? address ?? (inspect ? DEFAULT_INSPECT_ADDRESS : undefined);
   const serviceCount = Math.max(1, services.length);
   const options: DevClusterOptions = {
     nodeCount: nodes,
     basePort,
     directory: resolve(directory),
-    program: [process.execPath, ...execArgv, own, 'node', ...services],
-    inspectAddress: wanted === undefined ? undefined : inspectAddressOf(wanted, nodes * serviceCount),
+    program: [process.execPath, ...execArgv, scriptPath, 'node', ...services],
+    inspectAddress: debugAddress === undefined ? undefined : inspectAddressOf(debugAddress, nodes * serviceCount),
     serviceCount,
     properties: sources.properties,
     environment,
     logger,
   };
   // `node --watch` sees only the modules of this process, which does not load the services.
-  const watches = watch || isWatched();
+  const isWatching = watch || isWatched();
   // Always print the hint under tsx, because `tsx watch` can't be distinguished from plain `tsx`.
-  if (!watches && execArgv.some((each) => /[\\/]tsx[\\/]dist[\\/]preflight/.test(each))) {
+  if (!isWatching && execArgv.some((each) => /[\\/]tsx[\\/]dist[\\/]preflight/.test(each))) {
     programLogger.log('SETTINGS', '`tsx watch` does not detect changes to a service; use `aeron-cluster dev --watch`');
   }
-  const cluster = watches
+  const cluster = isWatching
     ? new WatchedCluster(
         options,
         services.map((service) => resolve(service)),

@@ -94,7 +94,7 @@ interface EarlyClose {
  */
 interface SharedSessionState {
   /** The session that last broadcast a keep-alive to all members. */
-  caller: AeronCluster | undefined;
+  broadcaster: AeronCluster | undefined;
   /** The last time at which a new leader contacted one of these sessions. */
   contactedNs: number;
 }
@@ -104,7 +104,7 @@ const sharedStates = new WeakMap<Aeron, Map<string, SharedSessionState>>();
 function sharedStateOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): SharedSessionState {
   const cluster = `${channels.ingress} ${settings.ingressStreamId} ${settings.ingressEndpoints}`;
   const byCluster = sharedStates.get(aeron) ?? new Map<string, SharedSessionState>();
-  const shared = byCluster.get(cluster) ?? { caller: undefined, contactedNs: Number.NEGATIVE_INFINITY };
+  const shared = byCluster.get(cluster) ?? { broadcaster: undefined, contactedNs: Number.NEGATIVE_INFINITY };
   sharedStates.set(aeron, byCluster.set(cluster, shared));
   return shared;
 }
@@ -278,8 +278,8 @@ export class AeronCluster {
   offerQuery(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     checkMessageAndRange(message, offset, length);
     const { leadershipTermId, clusterSessionId } = this;
-    otherHeader.set({ leadershipTermId, clusterSessionId, timestamp: QUERY_MARK });
-    return this.#offer((publication) => offerWithHeader(otherHeader, publication, message, offset, length));
+    scratchHeader.set({ leadershipTermId, clusterSessionId, timestamp: QUERY_MARK });
+    return this.#offer((publication) => offerWithHeader(scratchHeader, publication, message, offset, length));
   }
 
   /**
@@ -366,8 +366,8 @@ export class AeronCluster {
   /** @internal Like `offer`, for a session that this gateway relays. */
   offerRelayed(clusterSessionId: number, message: Uint8Array, isQuery: boolean): number {
     const { leadershipTermId } = this;
-    otherHeader.set({ leadershipTermId, clusterSessionId, timestamp: isQuery ? QUERY_MARK : 0 });
-    return this.#offer((publication) => offerWithHeader(otherHeader, publication, message));
+    scratchHeader.set({ leadershipTermId, clusterSessionId, timestamp: isQuery ? QUERY_MARK : 0 });
+    return this.#offer((publication) => offerWithHeader(scratchHeader, publication, message));
   }
 
   /**
@@ -589,11 +589,11 @@ export class AeronCluster {
    * sessions broadcast, their publications would overload the media driver.
    */
   #tryBeBroadcaster(nowNs: number): boolean {
-    const other = this.#shared.caller ?? this;
+    const other = this.#shared.broadcaster ?? this;
     if (other !== this && other.#members !== undefined && nowNs < other.#broadcastAtNs + BROADCASTER_TIMEOUT_NS) {
       return false;
     }
-    this.#shared.caller = this;
+    this.#shared.broadcaster = this;
     return true;
   }
 
@@ -632,7 +632,7 @@ export class AeronCluster {
 const buffer = AtomicBuffer.allocate(128);
 const writer = new MessageWriter();
 /** The header of a query, or of a relayed message. */
-const otherHeader = newSessionHeader();
+const scratchHeader = newSessionHeader();
 const NO_PAYLOAD = new Uint8Array(0);
 
 function rethrow(error: Error): never {

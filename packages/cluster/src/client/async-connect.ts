@@ -130,7 +130,7 @@ export class AsyncConnect {
     this.#replaced = replaced;
     this.#aeron = aeron;
     this.#config = config;
-    this.#reach(this.#step);
+    this.#recordMilestone(this.#step);
     this.#members = new IngressMembers(aeron, this.#known.config, likelyLeader);
     this.#task = this.#run();
   }
@@ -170,7 +170,7 @@ export class AsyncConnect {
         this.#session = value;
       } else {
         this.#step = value;
-        this.#reach(value);
+        this.#recordMilestone(value);
         this.#checkDeadline();
       }
     } catch (error) {
@@ -234,7 +234,7 @@ export class AsyncConnect {
           paths.update();
           return { ...event, subscription, image, ingress: member.ingress, known, paths, leaderHeartbeatTimeoutNs };
         case 'REDIRECT':
-          this.#reach('REDIRECT');
+          this.#recordMilestone('REDIRECT');
           this.#members.redirect(event.detail, event.leaderMemberId);
           break;
         case 'AUTHENTICATION_REJECTED':
@@ -301,7 +301,7 @@ export class AsyncConnect {
       isSent ||= offer() > 0;
       const response = responses.poll();
       if (responses.hasImage) {
-        this.#reach('IMAGE');
+        this.#recordMilestone('IMAGE');
       }
       if (response !== undefined || !publication.isConnected || clock.nanoTime() >= this.#overdueNs) {
         return response;
@@ -309,7 +309,7 @@ export class AsyncConnect {
     }
   }
 
-  #reach(event: ConnectStep | 'IMAGE' | 'REDIRECT'): void {
+  #recordMilestone(event: ConnectStep | 'IMAGE' | 'REDIRECT'): void {
     // After a redirect, the client repeats the same steps with the leader, so each step counts as progress once more.
     const milestone = event !== 'REDIRECT' && this.#milestones.has('REDIRECT') ? `${event} again` : event;
     if (!this.#milestones.has(milestone)) {

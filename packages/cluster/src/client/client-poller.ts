@@ -302,10 +302,10 @@ export class ClientPoller {
       const data = Buffer.allocUnsafe(length);
       data.set(buffer.subarray(offset, length));
       // The timestamp is the last field before the payload.
-      const exact = Number.isSafeInteger(timestamp)
+      const exactTimestamp = Number.isSafeInteger(timestamp)
         ? timestamp
         : buffer.getBigInt64(offset - BigInt64Array.BYTES_PER_ELEMENT);
-      const message = new ClusterMessage(data, exact);
+      const message = new ClusterMessage(data, exactTimestamp);
       this.#queues.push(message);
       this.requests.onMessage(message);
       this.#events.emit('message', message);

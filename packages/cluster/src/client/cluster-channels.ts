@@ -56,10 +56,10 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   }
   // With reply endpoints, the client's address may not be unique: it listens on all interfaces, and may receive what a
   // member sends to the same private address in another network.
-  const isAlone = hasOwnPort && replyEndpoints.size === 0;
+  const hasOwnAddress = hasOwnPort && replyEndpoints.size === 0;
   // On a shared stream, a client that stops reading would block the responses to all others. So a client that may share
   // its address picks a random stream id. The id is high, because applications use low ids.
-  const { egressStreamId = isAlone ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
+  const { egressStreamId = hasOwnAddress ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
   return { ingress: ingressChannel, egress, egressStreamId, endpoints, replyEndpoints };
 }
 
@@ -77,9 +77,9 @@ function replyEndpointsOf(settings: ClusterClientSettings, endpoints?: IngressEn
   return new Map(pairs);
 }
 
-function egressChannel(given: string | undefined, ingress: ChannelUri, targets: readonly string[]): string {
+function egressChannel(configured: string | undefined, ingress: ChannelUri, targets: readonly string[]): string {
   const remote = ingress.isUdp ? targets.find((endpoint) => !isLoopbackEndpoint(endpoint)) : undefined;
-  if (given === undefined && remote !== undefined) {
+  if (configured === undefined && remote !== undefined) {
     throw new ConfigurationError(
       joinMessages([
         withFields`egressChannel is not set: the cluster needs an address of this machine to send responses to: member=${remote};`,
@@ -87,7 +87,7 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
       ]),
     );
   }
-  const uri = ChannelUri.parse(given ?? (ingress.isIpc ? `aeron:${IPC_MEDIA}` : FREE_LOCAL_PORT));
+  const uri = ChannelUri.parse(configured ?? (ingress.isIpc ? `aeron:${IPC_MEDIA}` : FREE_LOCAL_PORT));
   if (uri.isUdp) {
     uri.put('rejoin', 'false'); // a stream that rejoins after a gap would hide the loss of messages
   }
@@ -105,8 +105,8 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
   if (endpoints === undefined) {
     return connectionAdvice(ingress);
   }
-  const second = [...endpoints.values()].map(secondAddressAdvice).find((each) => each !== undefined);
-  const addressAdvice = second === undefined ? '' : `. ${second}`;
+  const firstAdvice = [...endpoints.values()].map(secondAddressAdvice).find((each) => each !== undefined);
+  const addressAdvice = firstAdvice === undefined ? '' : `. ${firstAdvice}`;
   if (replyEndpoints.size > 0) {
     return withFields`; behind NAT or a firewall, UDP must also be allowed to replyEndpoints=${[...replyEndpoints.values()]}${addressAdvice}`;
   }

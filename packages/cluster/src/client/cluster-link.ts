@@ -215,8 +215,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       return true;
     }
     this.retryAtNs = Number.POSITIVE_INFINITY;
-    const onPermit = (given: ConnectPermit): void => {
-      this.#permit = given;
+    const onPermit = (granted: ConnectPermit): void => {
+      this.#permit = granted;
       this.retryAtNs = Number.NEGATIVE_INFINITY;
       if (this.#closed.signal.aborted) {
         this.#releasePermit();

@@ -53,11 +53,11 @@ export class ClusterMetadata {
 
   /** The reply endpoints of all known members, by ingress endpoint. Empty if `replyEndpoints` is not configured. */
   get replyEndpoints(): ReadonlyMap<string, string> {
-    const given = this.#config.channels.replyEndpoints;
-    const discovered = given.size === 0 || this.#config.settings.readFromStandby ? [] : this.#discovered;
-    const others = discovered.filter((ingress) => !given.has(ingress));
+    const configured = this.#config.channels.replyEndpoints;
+    const discovered = configured.size === 0 || this.#config.settings.readFromStandby ? [] : this.#discovered;
+    const others = discovered.filter((ingress) => !configured.has(ingress));
     return new Map([
-      ...given,
+      ...configured,
       ...others.map((each) => [each, withPort(each, portOf(each) - INGRESS_PORT_OFFSET)] as const),
     ]);
   }

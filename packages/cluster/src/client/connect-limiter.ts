@@ -83,13 +83,13 @@ export class ConnectLimiter {
 
   #begin(cluster: string, queue: ConnectQueue, likelyLeader: string | undefined): ConnectPermit {
     const { successCount } = queue;
-    let isOver = false;
+    let isReleased = false;
     queue.activeCount++;
     const end = (leaderEndpoint?: string): void => {
-      if (isOver) {
+      if (isReleased) {
         return;
       }
-      isOver = true;
+      isReleased = true;
       queue.activeCount--;
       queue.successCount += leaderEndpoint === undefined ? 0 : 1;
       const isStuck = queue.successCount === successCount;

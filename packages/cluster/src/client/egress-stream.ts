@@ -53,7 +53,7 @@ export class EgressStream {
   readonly #listener: EgressListener;
   readonly #readFromStandby: boolean;
   /** The last image whose sender passed the identity check, so that the check need not run for each message. */
-  #admitted: unknown;
+  #checkedImage: unknown;
   #isControlled = false;
   readonly #assembler: ControlledFragmentAssembler;
   readonly #formerImages = new Set<Image>();
@@ -126,13 +126,13 @@ export class EgressStream {
   }
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
-    if (header.context !== this.#admitted) {
+    if (header.context !== this.#checkedImage) {
       // Messages from a peer with the role `replica` are ignored. A replica knows all sessions from the log, but must
       // not respond in place of the leader.
       if (!this.#readFromStandby && (header.context as Image).identity.startsWith('replica:')) {
         return ControlledAction.CONTINUE;
       }
-      this.#admitted = header.context;
+      this.#checkedImage = header.context;
     }
     const { header: sbe, id } = CLUSTER_SCHEMA;
     if (isSessionMessage(buffer, offset, length)) {

@@ -111,8 +111,8 @@ export class IngressMembers {
   redirect(list: string, leaderMemberId: number): void {
     const all = parseEndpoints(list);
     const endpoint = all.get(leaderMemberId);
-    const given = this.#config.channels.replyEndpoints;
-    if (endpoint !== undefined && given.size > 0 && !given.has(endpoint)) {
+    const configured = this.#config.channels.replyEndpoints;
+    if (endpoint !== undefined && configured.size > 0 && !configured.has(endpoint)) {
       this.#endRedirect();
       this.#announced = { endpoint, untilNs: this.#config.platform.clock.nanoTime() + CONFIGURED_GRACE_NS };
       return;
@@ -145,10 +145,11 @@ export class IngressMembers {
 
   #choose(connected: readonly Candidate[], nowNs: number): Candidate | undefined {
     if (this.#announced !== undefined) {
-      const given = this.#config.channels.replyEndpoints;
-      const isLeft = (each: Candidate): boolean => given.has(each.ingress.endpoint ?? '') && !this.#attempted.has(each);
-      const next = connected.find(isLeft);
-      if (next !== undefined || (nowNs < this.#announced.untilNs && this.#candidates.some(isLeft))) {
+      const configured = this.#config.channels.replyEndpoints;
+      const isUntried = (each: Candidate): boolean =>
+        configured.has(each.ingress.endpoint ?? '') && !this.#attempted.has(each);
+      const next = connected.find(isUntried);
+      if (next !== undefined || (nowNs < this.#announced.untilNs && this.#candidates.some(isUntried))) {
         return next;
       }
       this.#prefer(this.#announced.endpoint);

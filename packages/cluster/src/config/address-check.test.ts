@@ -14,7 +14,7 @@ const JOINER = { 'aeron.cluster.join': 'b:9103', 'aeron.cluster.member.endpoints
 const ON_LOOPBACK = /^warn ADDRESS_MISCONFIGURED a is loopback.*address=127\.0\.1\.1.*\/etc\/hosts/;
 
 /** The machine a, beside b and c. */
-function scene() {
+function fixture() {
   const world = new SimulatedWorld(1);
   const platform = world.platform('a');
   world.host('b');
@@ -44,7 +44,7 @@ it.each([
   ['a member that joins', JOINER],
   ['a backup', 'backup'],
 ] as const)('warns %s once that its own name is loopback', async (_, properties) => {
-  const { world, lines, start, pass } = scene();
+  const { world, lines, start, pass } = fixture();
   world.names.set('a', ['127.0.1.1']);
   await start(properties);
   pass(60);
@@ -58,7 +58,7 @@ it.each([
   ['a member that joins', JOINER],
   ['a backup', 'backup'],
 ] as const)('logs nothing for %s', async (_, properties) => {
-  const { lines, start, pass } = scene();
+  const { lines, start, pass } = fixture();
   await start(properties);
   pass(60);
   expect(lines).toEqual([]);
@@ -73,7 +73,7 @@ it.each([
   ],
   [members('own'), /^info SETTINGS own is loopback. Only this machine/],
 ])('finds the mistake in list %#', async (properties, expected) => {
-  const { world, lines, start, pass } = scene();
+  const { world, lines, start, pass } = fixture();
   world.names.set('own', ['127.0.1.1']);
   await start(properties);
   pass(1);
@@ -81,7 +81,7 @@ it.each([
 });
 
 it('does not wait for names, and evaluates when another member appears', async () => {
-  const { world, lines, start, pass } = scene();
+  const { world, lines, start, pass } = fixture();
   world.names.set('a', ['127.0.1.1']);
   world.names.latenciesNs.set('y', 1000 * S);
   await start(members('a', 'x', 'y'));
@@ -93,7 +93,7 @@ it('does not wait for names, and evaluates when another member appears', async (
 });
 
 it('stops with its server', async () => {
-  const { world, lines, start, pass } = scene();
+  const { world, lines, start, pass } = fixture();
   world.names.set('a', ['127.0.1.1']);
   (await start(members('a', 'b', 'c'))).close();
   pass(60);
@@ -101,7 +101,7 @@ it('stops with its server', async () => {
 });
 
 it('starts where the interfaces cannot be listed', async () => {
-  const { platform, lines, start, pass } = scene();
+  const { platform, lines, start, pass } = fixture();
   jest.spyOn(platform.datagrams, 'interfaces').mockImplementation(() => {
     throw new Error('EAFNOSUPPORT');
   });
@@ -114,7 +114,7 @@ it.each([
   [members('b', 'a', 'c'), /b is .* not an address of this machine. Check aeron.cluster.member.id/],
   [members('x', 'b', 'c'), /x does not resolve/],
 ])('explains the failed start %#', async (properties, expected) => {
-  const { lines, logger, checkOf, pass } = scene();
+  const { lines, logger, checkOf, pass } = fixture();
   const fail = async (): Promise<never> => {
     pass(1);
     throw new Error('no bind');

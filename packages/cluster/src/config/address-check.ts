@@ -79,16 +79,20 @@ export class AddressCheck {
   watch(logger: ComponentLogger, backoffMs = new Backoff(FIRST_POLL_MS, MAX_POLL_MS)): void {
     this.#timer = undefined;
     const { endpoints, resolved, isLocal } = this.view();
-    const known = { endpoints: resolved, resolved, isLocal };
+    const resolvedView = { endpoints: resolved, resolved, isLocal };
     const wildcards = resolved.filter(({ address }) => isWildcard(address));
-    const loopback = checkLoopback(known);
-    this.#logErrors(logger, [...checkNames({ ...known, endpoints: wildcards }), loopback, ...portFindings(known)]);
+    const loopback = checkLoopback(resolvedView);
+    this.#logErrors(logger, [
+      ...checkNames({ ...resolvedView, endpoints: wildcards }),
+      loopback,
+      ...portFindings(resolvedView),
+    ]);
     // Keep checking while names are unresolved: loopback is an error only if other members are on other machines.
-    const isOpen = loopback.level === 'warning' && resolved.length < endpoints.length;
-    if (this.isPending || isOpen) {
+    const isUndecided = loopback.level === 'warning' && resolved.length < endpoints.length;
+    if (this.isPending || isUndecided) {
       this.#timer = this.#platform.scheduler.after(backoffMs.next(), () => this.watch(logger, backoffMs), false);
       for (const [host, lookup] of this.#lookups) {
-        this.#lookups.set(host, isOpen && lookup.state === 'failed' ? this.#platform.dns.lookup(host) : lookup);
+        this.#lookups.set(host, isUndecided && lookup.state === 'failed' ? this.#platform.dns.lookup(host) : lookup);
       }
     } else if (
       loopback.level === 'warning' &&
@@ -104,11 +108,11 @@ export class AddressCheck {
     this.close();
     const { endpoints, resolved, isLocal } = this.view();
     const settled = endpoints.filter(({ host }) => this.#lookups.get(host)?.state !== 'pending');
-    const known = { endpoints: resolved, resolved, isLocal };
+    const resolvedView = { endpoints: resolved, resolved, isLocal };
     this.#logErrors(logger, [
-      ...checkNames({ ...known, endpoints: settled }),
-      checkLoopback(known),
-      ...portFindings(known),
+      ...checkNames({ ...resolvedView, endpoints: settled }),
+      checkLoopback(resolvedView),
+      ...portFindings(resolvedView),
     ]);
   }
 

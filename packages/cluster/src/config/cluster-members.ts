@@ -153,9 +153,14 @@ export function formatIngressEndpoints(members: readonly ClusterMember[]): strin
 function parseMember(text: string): ClusterMember {
   const [id = '', ...endpoints] = text.split(',').map((part) => part.trim());
   const isComplete = endpoints.length + 1 >= MIN_PARTS && endpoints.length + 1 <= MAX_PARTS;
-  const wrong = endpoints.find((endpoint, i) => !(ENDPOINT.test(endpoint) || (endpoint === '' && i + 1 >= MIN_PARTS)));
-  if (!/^\d+$/.test(id) || !isComplete || wrong !== undefined) {
-    const problem = wrong === undefined ? `expected ${FORMAT}` : `not an endpoint of the form host:port: ${wrong}`;
+  const invalidEndpoint = endpoints.find(
+    (endpoint, i) => !(ENDPOINT.test(endpoint) || (endpoint === '' && i + 1 >= MIN_PARTS)),
+  );
+  if (!/^\d+$/.test(id) || !isComplete || invalidEndpoint !== undefined) {
+    const problem =
+      invalidEndpoint === undefined
+        ? `expected ${FORMAT}`
+        : `not an endpoint of the form host:port: ${invalidEndpoint}`;
     throw new ConfigurationError(`invalid member in clusterMembers: ${text}: ${problem}`);
   }
   const [ingress = '', consensus = '', log = '', catchup = '', archive = '', archiveResponse = '', egress = ''] =

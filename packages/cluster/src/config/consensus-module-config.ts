@@ -109,8 +109,8 @@ export function resolveConsensusModuleConfig(
   sources: SettingsSources<typeof consensusModuleSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace' | 'memoryLimit'> },
 ): ConsensusModuleConfig {
-  const given = resolveSettings(consensusModuleSettings, sources, RULES);
-  const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
+  const userSettings = resolveSettings(consensusModuleSettings, sources, RULES);
+  const aeronDirectoryName = files.canonical(userSettings.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
   // Scale the term length to the memory limit too, because an election may fill several log buffers at once.
   const termLength = scaledTermLength(allowedSpace(files, aeronDirectoryName));
@@ -175,19 +175,19 @@ function findMember(
       withFields`the appointed leader is not in clusterMembers: appointedLeaderId=${appointedLeaderId}`,
     );
   }
-  const listed = formatEndpoints(member);
-  if (memberEndpoints !== '' && memberEndpoints !== listed) {
+  const listedEndpoints = formatEndpoints(member);
+  if (memberEndpoints !== '' && memberEndpoints !== listedEndpoints) {
     throw new ConfigurationError(
-      withFields`memberEndpoints differs from the entry in clusterMembers: memberEndpoints=${memberEndpoints} clusterMembers=${listed}`,
+      withFields`memberEndpoints differs from the entry in clusterMembers: memberEndpoints=${memberEndpoints} clusterMembers=${listedEndpoints}`,
     );
   }
   return member;
 }
 
 function joinProblem({ isStandby, join, rejoinEnabled }: Settings): string | undefined {
-  const wrong = join.find((endpoint) => endpointProblem(endpoint) !== undefined);
-  if (wrong !== undefined) {
-    return `${endpointProblem(wrong)}: aeron.cluster.join=${wrong}`;
+  const invalidEndpoint = join.find((endpoint) => endpointProblem(endpoint) !== undefined);
+  if (invalidEndpoint !== undefined) {
+    return `${endpointProblem(invalidEndpoint)}: aeron.cluster.join=${invalidEndpoint}`;
   }
   if (join.length === 0) {
     return isStandby

@@ -53,10 +53,10 @@ export function policyOf(info: PolicyInfo): MemberPolicy {
 }
 
 /** Describes all differences between two policies, or returns undefined if there are none. */
-export function policyDifference(own: MemberPolicy, found: MemberPolicy): MessageText | undefined {
-  const differences = POLICY_NAMES.filter((name) => own[name] !== found[name]).map((name) => {
+export function policyDifference(localPolicy: MemberPolicy, peerPolicy: MemberPolicy): MessageText | undefined {
+  const differences = POLICY_NAMES.filter((name) => localPolicy[name] !== peerPolicy[name]).map((name) => {
     const { what, property, names = [] }: PolicySetting = POLICY_SETTINGS[name];
-    return withFields`a different ${what} (${property}): found=${names[found[name]] ?? found[name]} own=${names[own[name]] ?? own[name]}`;
+    return withFields`a different ${what} (${property}): found=${names[peerPolicy[name]] ?? peerPolicy[name]} own=${names[localPolicy[name]] ?? localPolicy[name]}`;
   });
   return differences.length === 0 ? undefined : joinMessages(differences, ', and ');
 }

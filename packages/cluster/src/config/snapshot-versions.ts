@@ -19,11 +19,14 @@ import { directorySettings } from './directory-settings.ts';
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function parseVersion(name: string, given: unknown): number {
+export function parseVersion(name: string, version: unknown): number {
   const { appVersion } = directorySettings.rows;
-  const parsed = typeof given === 'string' ? appVersion.parse(given) : appVersion.accept(given as number);
+  const parsed = typeof version === 'string' ? appVersion.parse(version) : appVersion.accept(version as number);
   if (parsed.problem !== undefined) {
-    throw new AeronError('INVALID_ARGUMENT', `invalid version: ${name}=${printable(String(given))}: ${parsed.problem}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `invalid version: ${name}=${printable(String(version))}: ${parsed.problem}`,
+    );
   }
   return parsed.value;
 }
@@ -63,8 +66,9 @@ export function declaredVersions(appVersion: number, owner: SnapshotOwner | unde
   if (declared === undefined) {
     return { appVersion, minReaderVersion: appVersion };
   }
-  const given = typeof declared === 'function' ? requireSyncResult('minReaderVersion', declared.call(owner)) : declared;
-  const minReaderVersion = parseVersion('minReaderVersion', given);
+  const version =
+    typeof declared === 'function' ? requireSyncResult('minReaderVersion', declared.call(owner)) : declared;
+  const minReaderVersion = parseVersion('minReaderVersion', version);
   if (minReaderVersion > appVersion) {
     throw new AeronError(
       'INVALID_ARGUMENT',
@@ -88,14 +92,14 @@ export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotRead
   if (snapshot.minReaderVersion <= appVersion) {
     return;
   }
-  const found = formatVersion(snapshot.appVersion);
-  const versions = withFields`snapshotVersion=${found} minReaderVersion=${formatVersion(snapshot.minReaderVersion)} appVersion=${formatVersion(appVersion)}`;
+  const writerVersion = formatVersion(snapshot.appVersion);
+  const versions = withFields`snapshotVersion=${writerVersion} minReaderVersion=${formatVersion(snapshot.minReaderVersion)} appVersion=${formatVersion(appVersion)}`;
   if (snapshot.appVersion > acceptedSnapshotVersion) {
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       joinMessages([
-        withFields`the snapshot requires a newer version of the service: ${versions}. Start this member with version ${found} again.`,
-        `If you have verified that this code reads the whole snapshot, set aeron.cluster.accept.snapshot.version=${found} instead`,
+        withFields`the snapshot requires a newer version of the service: ${versions}. Start this member with version ${writerVersion} again.`,
+        `If you have verified that this code reads the whole snapshot, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
     );
   }
@@ -111,15 +115,15 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
   if (rise.minReaderVersion <= appVersion) {
     return;
   }
-  const found = formatVersion(rise.appVersion);
-  const details = withFields`writerVersion=${found} minReaderVersion=${formatVersion(rise.minReaderVersion)} appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
+  const writerVersion = formatVersion(rise.appVersion);
+  const details = withFields`writerVersion=${writerVersion} minReaderVersion=${formatVersion(rise.minReaderVersion)} appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
   if (rise.appVersion > acceptedSnapshotVersion) {
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       joinMessages([
-        withFields`the log requires a newer version of the service: ${details}. Start this member with version ${found} again.`,
+        withFields`the log requires a newer version of the service: ${details}. Start this member with version ${writerVersion} again.`,
         'To roll back, then disable the feature flag and take a snapshot.',
-        `If you have verified that this code gives the same results, set aeron.cluster.accept.snapshot.version=${found} instead`,
+        `If you have verified that this code gives the same results, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
     );
   }

@@ -21,11 +21,13 @@ const USER_SOCKET_SETTINGS = /so[-_]rcvbuf|rcv[._]initial[._]window/i;
  */
 export async function receiveLengths(
   { datagrams, host }: Sockets,
-  given: readonly Properties[],
+  userSettings: readonly Properties[],
 ): Promise<{ readonly bufferLength: number; readonly windowLength: number } | undefined> {
   const { maxReceive } = settableLimits(await datagrams.bufferLimits(), host.operatingSystem);
-  const isOwn = given.some((each) => Object.entries(each).some((entry) => USER_SOCKET_SETTINGS.test(entry.join())));
-  return isOwn || maxReceive <= DRIVER_WINDOW_LENGTH
+  const isUserSet = userSettings.some((each) =>
+    Object.entries(each).some((entry) => USER_SOCKET_SETTINGS.test(entry.join())),
+  );
+  return isUserSet || maxReceive <= DRIVER_WINDOW_LENGTH
     ? undefined
     : {
         bufferLength: Math.min(maxReceive, MAX_RECEIVE_BUFFER_LENGTH),
@@ -34,8 +36,8 @@ export async function receiveLengths(
 }
 
 /** Returns the `receiveLengths` as properties for a media driver that serves only a cluster. */
-export async function socketDefaults(platform: Sockets, given: readonly Properties[]): Promise<Properties> {
-  const lengths = await receiveLengths(platform, given);
+export async function socketDefaults(platform: Sockets, userSettings: readonly Properties[]): Promise<Properties> {
+  const lengths = await receiveLengths(platform, userSettings);
   return lengths === undefined
     ? {}
     : {

@@ -56,11 +56,11 @@ export function isSameMinor(one: number, other: number): boolean {
 /** Adds `validator` to the settings or, if it is undefined, the validator from the configured module. */
 export async function withAppVersionValidator<
   Config extends { readonly appVersionValidatorModule?: string | undefined },
->(config: Config, given: AppVersionValidator | undefined): Promise<Config> {
+>(config: Config, validator: AppVersionValidator | undefined): Promise<Config> {
   const module = config.appVersionValidatorModule;
   const appVersionValidator =
-    given !== undefined || module === undefined
-      ? given
+    validator !== undefined || module === undefined
+      ? validator
       : await createConfigured('aeron.cluster.app.version.validator', module, 'createAppVersionValidator');
   return Object.freeze({ ...config, appVersionValidator });
 }

@@ -54,9 +54,9 @@ export function mergeAddresses(
   other: MemberConfiguration,
   ownerId: number,
 ): MemberConfiguration {
-  const known = other.members.filter(({ id }) => id === ownerId || other.changeTermId === base.changeTermId);
+  const mergeable = other.members.filter(({ id }) => id === ownerId || other.changeTermId === base.changeTermId);
   const members = base.members.map((member) => {
-    const { endpoints, moveCount } = known.find(({ id }) => id === member.id) ?? member;
+    const { endpoints, moveCount } = mergeable.find(({ id }) => id === member.id) ?? member;
     const isLater =
       moveCount === member.moveCount ? moveCount > 0 && endpoints > member.endpoints : moveCount > member.moveCount;
     return isLater ? { ...member, endpoints, moveCount } : member;

@@ -45,12 +45,12 @@ it.each<[string, Side, number, Side, string, string]>([
     'fork abcd',
   ],
   ['ignores a member that has forgotten ids', ['abc', 3, 4], 4, ['-b', 7, 8], 'committed', 'keep abc'],
-])('a member %s', (_, own, committedTermId, heard, flag, expected) => {
+])('a member %s', (_, own, committedTermId, received, flag, expected) => {
   const choice = chooseConfiguration(
     { memberId: 0, configuration: configuration(...own), committedTermId, isAt: (endpoints) => endpoints === 'a' },
     {
       senderId: 1,
-      configuration: configuration(...heard),
+      configuration: configuration(...received),
       isCommitted: flag === 'committed',
       isVerified: flag !== 'unproven',
     },

@@ -37,33 +37,33 @@ export interface ConfigurationDecision {
   readonly configuration: MemberConfiguration;
 }
 
-export function chooseConfiguration(own: LocalConfiguration, received: ReceivedConfiguration): ConfigurationDecision {
-  const action = received.isVerified ? compareChanges(own, received) : 'keep';
-  const isSameChange = received.configuration.changeTermId === own.configuration.changeTermId;
+export function chooseConfiguration(local: LocalConfiguration, received: ReceivedConfiguration): ConfigurationDecision {
+  const action = received.isVerified ? compareChanges(local, received) : 'keep';
+  const isSameChange = received.configuration.changeTermId === local.configuration.changeTermId;
   const members = received.configuration.members.filter(
     ({ id }) => received.isVerified || (isSameChange && id === received.senderId),
   );
   const configuration =
     action === 'keep'
-      ? mergeAddresses(own.configuration, { ...received.configuration, members }, received.senderId)
-      : mergeAddresses(received.configuration, own.configuration, own.memberId);
-  const entry = configuration.members.find(({ id }) => id === own.memberId);
-  if (entry !== undefined && own.isAt(entry.endpoints)) {
+      ? mergeAddresses(local.configuration, { ...received.configuration, members }, received.senderId)
+      : mergeAddresses(received.configuration, local.configuration, local.memberId);
+  const entry = configuration.members.find(({ id }) => id === local.memberId);
+  if (entry !== undefined && local.isAt(entry.endpoints)) {
     return { action, configuration };
   }
   // The configuration removes or moves this member. Ignore it if it is an uncommitted membership change, which the next
   // leader may roll back. A plain address update can't be rolled back, so it takes effect immediately.
   if (action === 'adopt' && !received.isCommitted) {
-    return { action: 'keep', configuration: own.configuration };
+    return { action: 'keep', configuration: local.configuration };
   }
   return { action: entry === undefined ? 'removed' : 'moved', configuration };
 }
 
 function compareChanges(
-  own: LocalConfiguration,
+  local: LocalConfiguration,
   { configuration: received, isCommitted }: ReceivedConfiguration,
 ): 'keep' | 'adopt' | 'fork' {
-  const { committedTermId, configuration, memberId } = own;
+  const { committedTermId, configuration, memberId } = local;
   const isLater = received.changeTermId > configuration.changeTermId;
   const isFinal = configuration.changeTermId < committedTermId;
   // Member ids are never reused, so a sender with a lower next id has lost a committed change.

@@ -45,21 +45,21 @@ export function compareWithLeader(
   if (terms.lastTermId === leader.leadershipTermId) {
     return NO_DIFFERENCE;
   }
-  const later = terms.next(logLeadershipTermId);
-  const commonEnd = later?.termBaseLogPosition ?? appendPosition;
+  const nextTerm = terms.next(logLeadershipTermId);
+  const commonEnd = nextTerm?.termBaseLogPosition ?? appendPosition;
   // The message shows only that the leader has no terms between the two that it names. It says nothing about the
   // member's terms outside that range.
   if (terms.lastTermId >= nextLeadershipTermId || haveDifferentStarts(terms, leader)) {
     return UNKNOWN;
   }
   if (!terms.has(logLeadershipTermId)) {
-    return later === undefined ? UNKNOWN : conflictingSuffix(commonEnd, terms.lastUpTo(logLeadershipTermId));
+    return nextTerm === undefined ? UNKNOWN : conflictingSuffix(commonEnd, terms.lastUpTo(logLeadershipTermId));
   }
-  if (later === undefined && nextTermBaseLogPosition === appendPosition) {
+  if (nextTerm === undefined && nextTermBaseLogPosition === appendPosition) {
     const term = { leadershipTermId: nextLeadershipTermId, termBaseLogPosition: nextTermBaseLogPosition };
     return { type: 'missingTerm', term, stopPosition: leader.nextLogPosition };
   }
-  if (later !== undefined || nextTermBaseLogPosition < appendPosition) {
+  if (nextTerm !== undefined || nextTermBaseLogPosition < appendPosition) {
     const position = Math.min(commonEnd, nextTermBaseLogPosition);
     return conflictingSuffix(position, lastTermBefore(terms, logLeadershipTermId, position));
   }

@@ -43,9 +43,10 @@ export function initialConfiguration<Entry extends ConfiguredMember>(members: re
 }
 
 /** Whether `other` supersedes `current`. The later term wins, so a later leader can roll back a change. */
-export function replaces(other: Configuration, own: Configuration): boolean {
+export function replaces(other: Configuration, current: Configuration): boolean {
   return (
-    other.changeTermId !== own.changeTermId && (other.termId - own.termId || other.changeTermId - own.changeTermId) > 0
+    other.changeTermId !== current.changeTermId &&
+    (other.termId - current.termId || other.changeTermId - current.changeTermId) > 0
   );
 }
 

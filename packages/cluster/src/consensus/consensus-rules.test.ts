@@ -244,17 +244,17 @@ it.each([
 
 describe('a follower that is told to terminate', () => {
   const logPosition = LOG_POSITION + 32;
-  const told = (leadershipTermId: number) =>
+  const notified = (leadershipTermId: number) =>
     new MemberHarness().follow().step({ type: 'TerminationPosition', leadershipTermId, logPosition });
 
   it.each([2, 3, 4])('in term %i terminates only for its own term, when it has applied the position', (termId) => {
-    const member = told(termId).step(commitPosition(logPosition)).record(logPosition);
+    const member = notified(termId).step(commitPosition(logPosition)).record(logPosition);
     expect(member.rules.moduleState).toBe('ACTIVE');
     expect(member.record(logPosition, logPosition).rules.moduleState).toBe(termId === 3 ? 'TERMINATING' : 'ACTIVE');
   });
 
   it('discards the request in an election', () => {
-    const member = told(3)
+    const member = notified(3)
       .step(leaderOf(4))
       .step({ ...leaderOf(4), logLeadershipTermId: 3 })
       .step({ type: 'logJoined' });

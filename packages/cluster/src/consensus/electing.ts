@@ -243,8 +243,8 @@ function onVote(member: Member, message: Vote): void {
 function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
   const isDuplicate = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;
-  const isFree = candidateTermId > member.votes.termId && candidateTermId > member.log.terms.lastTermId;
-  const vote = isDuplicate || (isFree && member.voters.includesSelf && canVoteFor(member, request));
+  const isNewTerm = candidateTermId > member.votes.termId && candidateTermId > member.log.terms.lastTermId;
+  const vote = isDuplicate || (isNewTerm && member.voters.includesSelf && canVoteFor(member, request));
   if (vote && !isDuplicate) {
     member.votes.cast(candidateTermId, candidateMemberId, member.log.appendPosition);
     member.votes.makeBinding();

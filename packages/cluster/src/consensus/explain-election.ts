@@ -99,21 +99,21 @@ function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, 
       text: withFields`the member can reach neither a leader nor a majority of the voters: ${details}. ${UNREACHABLE_CAUSES}`,
     };
   }
-  const waits = withFields`the election is waiting for unreachable members: memberIds=${unreachableIds}`;
+  const waitText = withFields`the election is waiting for unreachable members: memberIds=${unreachableIds}`;
   if (unreachableIds.includes(appointedLeaderId)) {
-    const text = withFields`${waits}. Only member ${appointedLeaderId} may lead (aeron.cluster.appointed.leader.id)`;
+    const text = withFields`${waitText}. Only member ${appointedLeaderId} may lead (aeron.cluster.appointed.leader.id)`;
     return { code: 'WAITING_FOR_MEMBERS', text };
   }
   if (reachableCount - rejoiningIds.length < voters.quorum) {
-    const rejoining = withFields`members that are starting or have lost their data: rejoiningIds=${rejoiningIds}`;
+    const rejoiningText = withFields`members that are starting or have lost their data: rejoiningIds=${rejoiningIds}`;
     return unreachableIds.length > 0
       ? {
           code: 'WAITING_FOR_MEMBERS',
-          text: withFields`${waits}. They may have committed entries, and the rest form a majority only with ${rejoining}`,
+          text: withFields`${waitText}. They may have committed entries, and the rest form a majority only with ${rejoiningText}`,
         }
       : {
           code: 'NO_LEADER',
-          text: withFields`the election is waiting for ${rejoining}. See their log output for what they need`,
+          text: withFields`the election is waiting for ${rejoiningText}. See their log output for what they need`,
         };
   }
   const causes =

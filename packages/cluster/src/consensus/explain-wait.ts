@@ -68,13 +68,13 @@ export function explainWait(info: WaitInfo): Wait {
     return { code: 'CLUSTER_PEER_REJECTED', text };
   }
   const startingIds = idsOf(probeReplies, (disk) => disk.isRejoining);
-  const awaited = withFields`other members: memberIds=${[unreachableIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
+  const awaitedText = withFields`other members: memberIds=${[unreachableIds, startingIds, voters.otherIds].find((ids) => ids.length > 0)}`;
   if (repairCause === undefined || repairCause.kind === 'EMPTY') {
-    const restored = withFields`a majority of restored members: restoredIds=${idsOf(probeReplies, (disk) => disk.sourceId !== 0)}`;
+    const restoredText = withFields`a majority of restored members: restoredIds=${idsOf(probeReplies, (disk) => disk.sourceId !== 0)}`;
     const subject = `member ${memberId} has ${repairCause ? 'an empty' : 'an imported'} directory`;
     return {
       code: 'WAITING_FOR_MEMBERS',
-      text: withFields`${subject} and is waiting for ${row === 'OTHERS_RESTORED' ? restored : awaited}`,
+      text: withFields`${subject} and is waiting for ${row === 'OTHERS_RESTORED' ? restoredText : awaitedText}`,
     };
   }
   // A member with intact data reports its snapshots only after it has finished starting.
@@ -82,7 +82,7 @@ export function explainWait(info: WaitInfo): Wait {
     (disk) => disk.isBootstrapping || (disk.isRejoining && !disk.hasLostData && disk.incarnationId !== NO_INCARNATION),
   );
   return unreachableIds.length > 0 || mayOfferLater || hasLeader
-    ? { code: 'WAITING_FOR_MEMBERS', text: withFields`its repair is waiting for ${awaited}: ${repairCause.reason}` }
+    ? { code: 'WAITING_FOR_MEMBERS', text: withFields`its repair is waiting for ${awaitedText}: ${repairCause.reason}` }
     : { code: 'NO_INTACT_COPY', text: `no member is known to have an intact copy: ${repairCause.reason}` };
 }
 

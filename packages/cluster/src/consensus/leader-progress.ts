@@ -53,7 +53,7 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
     return 'its disk is nearly full';
   }
   // Don't compare disks with Java members, which by default don't sync and would always seem faster.
-  if (asLeader.diskLatency.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
+  if (asLeader.diskLatency.isLeaderSlower && !peers.hasJava && !backoff.isLastResort(nowMs)) {
     return withFields`its disk is much slower than the other members' disks: recordMs=${Math.round(asLeader.diskLatency.ownMs)}`;
   }
   const isIsolatedFromClients = asLeader.clientIsolation.durationMs >= CLIENT_ISOLATION_TIMEOUTS * detector.timeoutMs;

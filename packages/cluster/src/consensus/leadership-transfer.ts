@@ -117,8 +117,8 @@ function transferLeadership(member: Member, request: TransferLeadership, transfe
 
 function changeMembers(member: Member, { configuration, leadershipTermId, logPosition }: ChangeMembers): void {
   const { memberId: transfereeId, module, voters } = member;
-  const isFree = member.mayChangeMembers && member.asLeader.pendingTransfer === undefined && module.isReading;
-  if (!isFree || leadershipTermId !== member.leadershipTermId) {
+  const canChange = member.mayChangeMembers && member.asLeader.pendingTransfer === undefined && module.isReading;
+  if (!canChange || leadershipTermId !== member.leadershipTermId) {
     member.effects.push({ type: 'leadershipTransferFailed', reason: 'the member is busy or is not the leader' });
     return;
   }
@@ -212,8 +212,8 @@ function candidates(member: Member, { transfereeId }: TransferLeadership): Follo
     (follower) => isActive(member, follower) && (transfereeId === NULL_VALUE || transfereeId === follower.memberId),
   );
   const healthy = active.filter(({ isDegraded }) => !isDegraded);
-  const own = healthy.filter(({ memberId }) => !peers.get(memberId).isJava);
-  return [own, healthy].find(({ length }) => length > 0) ?? active;
+  const nonJava = healthy.filter(({ memberId }) => !peers.get(memberId).isJava);
+  return [nonJava, healthy].find(({ length }) => length > 0) ?? active;
 }
 
 function awaitTransferee(member: Member): void {

@@ -60,13 +60,13 @@ export class LogTerms {
         `leadershipTermId=${last?.leadershipTermId} termBaseLogPosition=${last?.termBaseLogPosition}`,
     );
     this.#terms.push({ leadershipTermId, termBaseLogPosition });
-    this.#noteLast();
+    this.#cacheLastTerm();
   }
 
   removeAfter(leadershipTermId: number): void {
     while (this.lastTermId > leadershipTermId) {
       this.#terms.pop();
-      this.#noteLast();
+      this.#cacheLastTerm();
     }
   }
 
@@ -91,7 +91,7 @@ export class LogTerms {
     return term.termBaseLogPosition;
   }
 
-  #noteLast(): void {
+  #cacheLastTerm(): void {
     const last = this.#terms.at(-1);
     this.lastTermId = last?.leadershipTermId ?? NULL_VALUE;
     this.lastBasePosition = last?.termBaseLogPosition ?? 0;

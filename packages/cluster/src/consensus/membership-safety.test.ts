@@ -78,7 +78,7 @@ describe('a change of the members', () => {
     logPosition: END + 32,
   };
   const changedIn = (changeTermId: number, termId = changeTermId) => ({ ...configurationOf(4), termId, changeTermId });
-  const heard = (configuration: Configuration): Input => ({ type: 'configurationReceived', configuration });
+  const received = (configuration: Configuration): Input => ({ type: 'configurationReceived', configuration });
 
   it.each<[string, () => MemberHarness, number]>([
     ['until a quorum has stored the term of the leader', () => new MemberHarness().winElection(), 3],
@@ -120,7 +120,7 @@ describe('a change of the members', () => {
   it.each(['tick', 'campaign', 'lead', 'follow'] as const)(
     'cancels everything that a member started by %s()',
     (begin) => {
-      const member = new MemberHarness()[begin]().step(heard(changedIn(3)));
+      const member = new MemberHarness()[begin]().step(received(changedIn(3)));
       expect(member.effectsOf('storeConfiguration')).toMatchObject([{ configuration: changedIn(3) }]);
       expect(member.effectsOf('closeLog')).toHaveLength(begin === 'lead' || begin === 'follow' ? 1 : 0);
       expect(member.rules).toMatchObject({ electionState: 'CANVASS', voters: { quorum: 3 } });
@@ -130,23 +130,23 @@ describe('a change of the members', () => {
   it.each([2, 3, 4])('lets a follower keep reading only if its leader has announced it: term %i', (termId) => {
     const transfer = { leadershipTermId: 3, logPosition: END + 32, leaderMemberId: 1, transfereeMemberId: 1 };
     const member = new MemberHarness().follow().step({ type: 'LeadershipTransfer', ...transfer });
-    expect(member.step(heard(changedIn(termId, 4))).rules.leaderMemberId).toBe(termId === 3 ? 1 : -1);
+    expect(member.step(received(changedIn(termId, 4))).rules.leaderMemberId).toBe(termId === 3 ? 1 : -1);
   });
 
   it('lets no follower keep reading because an earlier leader has announced it', () => {
     const transfer = { leadershipTermId: 2, logPosition: END, leaderMemberId: 2, transfereeMemberId: 2 };
     const member = new MemberHarness().step({ type: 'LeadershipTransfer', ...transfer }).step(leaderOf(3));
-    expect(member.step(heard(changedIn(2, 4))).rules.leaderMemberId).toBe(-1);
+    expect(member.step(received(changedIn(2, 4))).rules.leaderMemberId).toBe(-1);
   });
 
   it('lets no member canvass while its log closes', () => {
     const member = new MemberHarness().follow();
     member.rules.step(0, leaderOf(4)); // leaves `closeLog` pending
-    expect(member.step(heard(changedIn(3))).rules.electionState).toBe('INIT');
+    expect(member.step(received(changedIn(3))).rules.electionState).toBe('INIT');
   });
 
   it.each(['winElection', 'follow'] as const)('of an earlier term is not accepted after %s()', (begin) => {
-    const member = new MemberHarness()[begin]().step(heard(changedIn(2)));
+    const member = new MemberHarness()[begin]().step(received(changedIn(2)));
     expect(member.effectsOf('storeTerm', 'storeConfiguration')).toMatchObject([
       { type: 'storeTerm', configuration: { termId: 3, changeTermId: -1, nextMemberId: 3 } },
     ]);
@@ -161,7 +161,7 @@ describe('a change of the members', () => {
   });
 
   it('is followed by an election in a later term', () => {
-    const member = new MemberHarness().step(heard(changedIn(7))).campaign();
+    const member = new MemberHarness().step(received(changedIn(7))).campaign();
     expect(member.effectsOf('storeCandidateTerm')).toMatchObject([{ candidateTermId: 8 }]);
   });
 

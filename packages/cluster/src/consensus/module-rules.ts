@@ -186,11 +186,11 @@ function checkTermination(member: Member): void {
     }
     return;
   }
-  const isLate = member.nowMs >= module.terminationDeadlineMs;
+  const isTimedOut = member.nowMs >= module.terminationDeadlineMs;
   const isAwaited = ({ hasTerminated, isVoter, memberId }: FollowerProgress): boolean =>
     !hasTerminated && (isVoter || member.nowMs - member.peers.get(memberId).lastContactMs < member.detector.timeoutMs);
   const havePeersEnded = !isLeader || !member.asLeader.followers.some(isAwaited);
-  if (isLate || (module.haveServicesTerminated && havePeersEnded)) {
+  if (isTimedOut || (module.haveServicesTerminated && havePeersEnded)) {
     end(member);
   }
 }

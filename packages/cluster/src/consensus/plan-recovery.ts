@@ -210,8 +210,8 @@ export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent,
     logPosition: set.logPosition,
     recordingIds: [set.moduleRecordingId, ...set.serviceRecordingIds],
   }));
-  const isWhole = log.startPosition === 0 && !entries.some(isSeed);
-  return [...(isWhole ? [{ logPosition: 0, recordingIds: [] }] : []), ...sets].reverse();
+  const hasFullLog = log.startPosition === 0 && !entries.some(isSeed);
+  return [...(hasFullLog ? [{ logPosition: 0, recordingIds: [] }] : []), ...sets].reverse();
 }
 
 /** Whether the entry is a seed: a snapshot from an earlier log that is the initial state of the current log. */

@@ -93,7 +93,7 @@ describe('a member that may have lost votes and entries', () => {
   const NEW = { ...PEER, ...end(-1, 0), candidateTermId: -1, logStartPosition: 0, snapshots: [] };
   const LOST: LocalLogState = { kind: 'LOST', logEnd: undefined, commitPosition: 0 };
   const CORRUPT: LocalLogState = { kind: 'CORRUPT', logEnd: end(4, 900), commitPosition: 900 };
-  const heard = (disks: PeerLogState[], more: Partial<ProbeResult> = {}): ProbeResult => ({
+  const received = (disks: PeerLogState[], more: Partial<ProbeResult> = {}): ProbeResult => ({
     probeReplies: disks,
     waitedMs: 60_000,
     leadershipTermId: -1,
@@ -110,63 +110,63 @@ describe('a member that may have lost votes and entries', () => {
     'waits for all others during the longest ballot: a timeout of %i ms makes that %i ms',
     (electionTimeoutMs, maxMs) => {
       const plan = (waitedMs: number) =>
-        planRejoin({ ...FIVE, electionTimeoutMs }, heard([PEER, PEER, PEER], { waitedMs }));
+        planRejoin({ ...FIVE, electionTimeoutMs }, received([PEER, PEER, PEER], { waitedMs }));
       expect([plan(maxMs - 1), plan(maxMs)?.isRejoining]).toEqual([undefined, true]);
     },
   );
 
   it('then needs an intact member of each possible quorum', () => {
-    expect(planRejoin(SETTINGS, heard([PEER]))).toBeUndefined();
-    expect(planRejoin(FIVE, heard([PEER, PEER, REJOINING]))).toBeUndefined();
+    expect(planRejoin(SETTINGS, received([PEER]))).toBeUndefined();
+    expect(planRejoin(FIVE, received([PEER, PEER, REJOINING]))).toBeUndefined();
   });
 
   it('acts as if it had voted in the latest term that any member reports', () => {
     const disks = [PEER, { ...PEER, candidateTermId: 7 }];
-    const plans = [6, 8].map((leadershipTermId) => planRejoin(SETTINGS, heard(disks, { leadershipTermId })));
+    const plans = [6, 8].map((leadershipTermId) => planRejoin(SETTINGS, received(disks, { leadershipTermId })));
     expect(plans).toMatchObject([{ candidateTermId: 7 }, { candidateTermId: 8 }]);
   });
 
   it('treats the cluster as new only if all members respond, and nothing shows an earlier log', () => {
-    expect(planRejoin(FIVE, heard([NEW, NEW, NEW]))).toBeUndefined();
-    expect(planRejoin(SETTINGS, heard([NEW, NEW]))).toEqual({
+    expect(planRejoin(FIVE, received([NEW, NEW, NEW]))).toBeUndefined();
+    expect(planRejoin(SETTINGS, received([NEW, NEW]))).toEqual({
       isRejoining: false,
       candidateTermId: -1,
       logPosition: 0,
     });
     const plans = [
-      planRejoin(SETTINGS, heard([NEW, NEW]), LOST),
-      planRejoin(SETTINGS, heard([NEW, NEW], { leadershipTermId: 0 })),
-      planRejoin(SETTINGS, heard([NEW, { ...NEW, logPosition: 32, isRejoining: true }])),
-      planRejoin(SETTINGS, heard([NEW, { ...NEW, hasLostData: true }])),
+      planRejoin(SETTINGS, received([NEW, NEW]), LOST),
+      planRejoin(SETTINGS, received([NEW, NEW], { leadershipTermId: 0 })),
+      planRejoin(SETTINGS, received([NEW, { ...NEW, logPosition: 32, isRejoining: true }])),
+      planRejoin(SETTINGS, received([NEW, { ...NEW, hasLostData: true }])),
     ];
     expect(plans.map((plan) => plan?.isRejoining)).toEqual([true, true, true, true]);
   });
 
   it('keeps its log until an intact member has all that it may have acknowledged', () => {
     const disks = [PEER, { ...PEER, logPosition: 700 }, REJOINING, REJOINING];
-    const plan = (own: LocalLogState) => planRejoin(FIVE, heard(disks, { leadershipTermId: 4 }), own)?.logPosition;
+    const plan = (own: LocalLogState) => planRejoin(FIVE, received(disks, { leadershipTermId: 4 }), own)?.logPosition;
     expect([LOST, { ...CORRUPT, logEnd: end(4, 932) }, CORRUPT].map(plan)).toEqual([undefined, undefined, 600]);
   });
 
   it('relies on a leader beside Java members, which never respond', () => {
     const plan = (leadershipTermId: number) =>
-      planRejoin(SETTINGS, heard([], { hasJavaMember: true, leadershipTermId }), LOST);
+      planRejoin(SETTINGS, received([], { hasJavaMember: true, leadershipTermId }), LOST);
     expect([plan(-1), plan(4)?.candidateTermId]).toEqual([undefined, 4]);
   });
 
   it('discards a usable disk only if a quorum of the others, or all of them, are intact', () => {
-    expect(planRejoin(SETTINGS, heard([PEER, REJOINING]), { ...CORRUPT, kind: 'OUTDATED' })).toBeUndefined();
+    expect(planRejoin(SETTINGS, received([PEER, REJOINING]), { ...CORRUPT, kind: 'OUTDATED' })).toBeUndefined();
     expect([canStartRepair(2, [PEER]), canStartRepair(5, [PEER, PEER, PEER])]).toEqual([true, true]);
   });
 
   it('installs only snapshots from which the logs of all others continue', () => {
-    expect(planRejoin(SETTINGS, heard([PEER, { ...PEER, logStartPosition: 700 }]))).toBeUndefined();
+    expect(planRejoin(SETTINGS, received([PEER, { ...PEER, logStartPosition: 700 }]))).toBeUndefined();
   });
 
   it('compares its log with the snapshots that it installs, and with no others', () => {
     const disks = [{ ...PEER, logStartPosition: 0, snapshots: snapshotsAt(400, 600, 200) }];
     const plan = (hasJavaMember: boolean) =>
-      planRejoin(SETTINGS, heard(disks, { hasJavaMember }), { ...LOST, logEnd: end(hasJavaMember ? 3 : 5, 700) });
+      planRejoin(SETTINGS, received(disks, { hasJavaMember }), { ...LOST, logEnd: end(hasJavaMember ? 3 : 5, 700) });
     expect([plan(false), plan(true)]).toMatchObject([
       { logPosition: 600, isRejoining: false },
       { logPosition: 0, isRejoining: true },
@@ -183,7 +183,7 @@ describe('a member that may have lost votes and entries', () => {
     'deletes its data before the copy only if a majority without it has all commits: case %#',
     (other, own, expected) => {
       const plan = { isRejoining: true, candidateTermId: 5, logPosition: 600 };
-      expect(mayDiscardEarly(SETTINGS, heard([PEER, other]), own, plan)).toBe(expected);
+      expect(mayDiscardEarly(SETTINGS, received([PEER, other]), own, plan)).toBe(expected);
     },
   );
 });

@@ -62,22 +62,22 @@ const ID_LIMIT = 2 ** 48;
  * @returns undefined while the member must wait for more replies.
  */
 export function chooseIncarnation(
-  own: { readonly diskId: number; readonly incarnationId?: number | undefined },
+  local: { readonly diskId: number; readonly incarnationId?: number | undefined },
   memberCount: number,
   { probeReplies, hasJavaMember }: Pick<ProbeResult<Identity>, 'probeReplies' | 'hasJavaMember'>,
 ): number | undefined {
-  if (own.incarnationId !== undefined && own.incarnationId !== NO_INCARNATION) {
-    return own.incarnationId;
+  if (local.incarnationId !== undefined && local.incarnationId !== NO_INCARNATION) {
+    return local.incarnationId;
   }
   const ids = probeReplies.map(({ incarnationId }) => incarnationId).filter((id) => id !== NO_INCARNATION);
   if (ids.length > 0) {
-    const needed = Math.min(ids.length, quorumSize(memberCount));
-    return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.incarnationId;
+    const minCount = Math.min(ids.length, quorumSize(memberCount));
+    return ids.find((id) => ids.filter((each) => each === id).length >= minCount) ?? local.incarnationId;
   }
-  if ([own, ...probeReplies].filter(({ diskId }) => diskId !== 0).length === memberCount) {
-    return probeReplies.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
+  if ([local, ...probeReplies].filter(({ diskId }) => diskId !== 0).length === memberCount) {
+    return probeReplies.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, local.diskId) || 1;
   }
-  return hasJavaMember ? NO_INCARNATION : own.incarnationId;
+  return hasJavaMember ? NO_INCARNATION : local.incarnationId;
 }
 
 /** Derives the id of an incarnation seeded from the snapshots at `logPosition`. All members get the same id. */
@@ -91,7 +91,7 @@ export function incarnationText(incarnationId: number): string {
 }
 
 /** Plans how a member gets its data from the others. @returns undefined while it must wait for more replies. */
-export function planRejoin(settings: Settings, probeResult: ProbeResult, own = EMPTY): RejoinPlan | undefined {
+export function planRejoin(settings: Settings, probeResult: ProbeResult, local = EMPTY): RejoinPlan | undefined {
   const { probeReplies, leadershipTermId } = probeResult;
   const logPosition = chooseStart(probeResult);
   if (logPosition === undefined) {
@@ -99,24 +99,28 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
   }
   // Snapshots hold only committed state. If they cover the member's whole log, it loses no entry by installing them, so
   // a reply from one other member is enough.
-  if (own.logEnd !== undefined && logPosition >= own.commitPosition && covers(probeReplies, logPosition, own.logEnd)) {
-    return { isRejoining: false, candidateTermId: own.logEnd.logLeadershipTermId, logPosition };
+  if (
+    local.logEnd !== undefined &&
+    logPosition >= local.commitPosition &&
+    covers(probeReplies, logPosition, local.logEnd)
+  ) {
+    return { isRejoining: false, candidateTermId: local.logEnd.logLeadershipTermId, logPosition };
   }
-  const isComplete = probeReplies.length === settings.memberIds.length - 1;
+  const haveAllReplied = probeReplies.length === settings.memberIds.length - 1;
   // A stored term shows that the cluster is not new even if all logs are empty, because a follower can acknowledge an
   // entry before its leader has recorded it.
   const isRejoining =
-    own.kind !== 'EMPTY' ||
+    local.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
     probeReplies.some((disk) => disk.logLeadershipTermId !== NULL_VALUE || disk.logPosition > 0 || disk.hasLostData);
   // If the cluster looks new, wait for all members, because an unreachable one may have the data.
-  const knowsVotes = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
+  const hasLatestTerm = haveAllReplied || (isRejoining && knowsLatestTerm(settings, probeResult));
   const mayDiscard =
-    own.kind === 'OUTDATED'
-      ? canStartRepair(settings.memberIds.length, probeReplies) && hasIntactCopy(settings, probeResult, own)
-      : own.kind === 'EMPTY' || hasIntactCopy(settings, probeResult, own);
+    local.kind === 'OUTDATED'
+      ? canStartRepair(settings.memberIds.length, probeReplies) && hasIntactCopy(settings, probeResult, local)
+      : local.kind === 'EMPTY' || hasIntactCopy(settings, probeResult, local);
   const candidateTermId = Math.max(leadershipTermId, ...probeReplies.map((disk) => disk.candidateTermId));
-  return knowsVotes && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
+  return hasLatestTerm && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
 }
 
 /**
@@ -127,13 +131,15 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
 export function mayDiscardEarly(
   { memberIds }: Settings,
   { probeReplies }: ProbeResult,
-  own: LocalLogState,
+  local: LocalLogState,
   plan: RejoinPlan,
 ): boolean {
-  const neededPosition = Math.max(own.commitPosition, plan.logPosition);
-  const holders = probeReplies.filter(({ isRejoining, logPosition }) => !isRejoining && logPosition >= neededPosition);
-  const isBehindSnapshot = own.logEnd !== undefined && plan.logPosition > own.logEnd.logPosition;
-  return isBehindSnapshot || holders.length >= quorumSize(memberIds.length);
+  const neededPosition = Math.max(local.commitPosition, plan.logPosition);
+  const upToDatePeers = probeReplies.filter(
+    ({ isRejoining, logPosition }) => !isRejoining && logPosition >= neededPosition,
+  );
+  const isBehindSnapshot = local.logEnd !== undefined && plan.logPosition > local.logEnd.logPosition;
+  return isBehindSnapshot || upToDatePeers.length >= quorumSize(memberIds.length);
 }
 
 /** Whether a non-urgent repair may start: the intact members that replied must be a quorum, or all other members. */

@@ -19,21 +19,21 @@ export interface RetentionPlan {
  *
  * @param positions the positions of the member's usable snapshot sets, oldest first.
  * @param keepCount 1 or more. With fewer sets than that, no log is deleted.
- * @param needed the end of the shortest log among the members that replied; 'all' keeps the whole log.
+ * @param neededPosition the end of the shortest log among the members that replied; 'all' keeps the whole log.
  * @param logStartPosition where the log begins now.
  */
 export function planRetention(
   positions: readonly number[],
   keepCount: number,
-  needed: number | 'all',
+  neededPosition: number | 'all',
   logStartPosition: number,
 ): RetentionPlan {
   const spareCount = positions.length - keepCount;
-  if (needed === 'all') {
+  if (neededPosition === 'all') {
     const isKept = (index: number): boolean => index >= spareCount || (index === 0 && logStartPosition > 0);
     return { keptPositions: positions.filter((_, index) => isKept(index)), logStartPosition };
   }
-  const neededIndex = positions.findLastIndex((position) => position <= needed);
+  const neededIndex = positions.findLastIndex((position) => position <= neededPosition);
   // The index is negative until `keepCount` sets exist. Until then the log is kept as a fallback for a corrupt set.
   const index = Math.min(spareCount, Math.max(neededIndex, spareCount > keepCount ? spareCount - keepCount : -1));
   return { keptPositions: positions.slice(Math.max(0, index)), logStartPosition: positions[index] ?? logStartPosition };

@@ -97,8 +97,8 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
   const expectedId = listsInitialMembers ? member.id : findByEndpoint(members, member)?.id;
   const memberId = record.memberId ?? expectedId;
   if (memberId === undefined) {
-    const listed = members.map((each) => addressOf(memberFromEndpoints(each))).join(' ');
-    return reject('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)} storedMembers=[${listed}]`);
+    const storedAddresses = members.map((each) => addressOf(memberFromEndpoints(each))).join(' ');
+    return reject('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)} storedMembers=[${storedAddresses}]`);
   }
   return (
     ownClusterRejection(settings, stored) ??
@@ -117,10 +117,10 @@ export function ownerRejection(foundMemberId: number | undefined, memberId: numb
 function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Rejection {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
   // Reject a shorter member list, whose members could form a separate quorum and start a second incarnation.
-  const fewer = reject('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
+  const tooFewMembers = reject('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
     ownerRejection(record.memberId, member.id) ??
-    (members.length < lastMembers.length ? fewer : startAs(member.id, { ...initialMembersOf(members), termId }))
+    (members.length < lastMembers.length ? tooFewMembers : startAs(member.id, { ...initialMembersOf(members), termId }))
   );
 }
 
@@ -142,11 +142,11 @@ function identifyRestored(
   const initialMembers = initialMembersOf(settings.members).members;
   const listsInitialMembers = listsInitialMembersOf(settings, stored);
   const members = listsInitialMembers && settings.membersCheck === 'ids' ? initialMembers : stored.members;
-  const own = members.find(({ endpoints }) => endpoints === formatEndpoints(member));
+  const ownEntry = members.find(({ endpoints }) => endpoints === formatEndpoints(member));
   const differs = members.some(
     (each, index) => each.moveCount === 0 && each.endpoints !== initialMembers[index]?.endpoints,
   );
-  if (own === undefined || (listsInitialMembers && (differs || own.id !== member.id))) {
+  if (ownEntry === undefined || (listsInitialMembers && (differs || ownEntry.id !== member.id))) {
     const restored = stored.members.map((each) => addressOf(memberFromEndpoints(each))).join(' ');
     return reject(
       'NOT_IN_BACKUP',
@@ -155,8 +155,8 @@ function identifyRestored(
   }
   return (
     ownClusterRejection(settings, stored) ??
-    ownerRejection(record.memberId, own.id) ??
-    startAs(own.id, { ...stored, members })
+    ownerRejection(record.memberId, ownEntry.id) ??
+    startAs(ownEntry.id, { ...stored, members })
   );
 }
 
@@ -249,28 +249,32 @@ const NEW_INCARNATION_RULES = {
   RESTORED_BESIDE_JAVA: ({ hasJavaMember, missingData }) =>
     hasJavaMember && { action: missingData === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
   INITIAL_DISK: (info) => {
-    const started = startedFromSameSource(info).find((disk) => isInitialDisk(disk, info.diskId));
-    const initialDiskIds = started?.initialMembers.map(({ diskId }) => diskId) ?? [];
+    const startedPeer = startedFromSameSource(info).find((disk) => isInitialDisk(disk, info.diskId));
+    const initialDiskIds = startedPeer?.initialMembers.map(({ diskId }) => diskId) ?? [];
     return (
       info.missingData === undefined &&
-      started && { action: 'join', incarnationId: started.incarnationId, initialDiskIds }
+      startedPeer && { action: 'join', incarnationId: startedPeer.incarnationId, initialDiskIds }
     );
   },
   // The incarnation started without this disk. An earlier disk of this member may have voted in it, so the member is
   // treated as if it had lost its disk.
   LATE_DISK: (info) => {
     const { incarnationId } = startedFromSameSource(info)[0] ?? {};
-    const running = info.probeReplies.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
+    const hasRunningQuorum =
+      info.probeReplies.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
     return (
-      incarnationId !== undefined && running && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
+      incarnationId !== undefined &&
+      hasRunningQuorum && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
     );
   },
   // Other members started an incarnation from the same backup. If a quorum of restored disks took no part in that, it
   // stems from an earlier restore, and the member refuses to start. Otherwise the member waits.
   EARLIER_RESTORE: (info) => {
-    const [started] = startedFromSameSource(info);
-    const left = readyDiskIds(info).filter((diskId) => started !== undefined && !isInitialDisk(started, diskId));
-    return started && ((left.length >= quorumOf(info) && clusterRunningRejection(started)) || WAIT);
+    const [startedPeer] = startedFromSameSource(info);
+    const excludedDiskIds = readyDiskIds(info).filter(
+      (diskId) => startedPeer !== undefined && !isInitialDisk(startedPeer, diskId),
+    );
+    return startedPeer && ((excludedDiskIds.length >= quorumOf(info) && clusterRunningRejection(startedPeer)) || WAIT);
   },
   // The voter with the lowest id chooses the incarnation id, so that only one id is chosen. It first waits briefly for
   // all voters, because a voter that arrives late must copy the data from the others.
@@ -284,8 +288,8 @@ const NEW_INCARNATION_RULES = {
     const restoredIds = probeReplies.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
     const isEnough = initialDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
-    const begins = isVoter(info) && info.missingData === undefined && isFirst && isEnough;
-    return begins ? { action: 'bootstrap', incarnationId: randomId, initialDiskIds } : WAIT;
+    const canStart = isVoter(info) && info.missingData === undefined && isFirst && isEnough;
+    return canStart ? { action: 'bootstrap', incarnationId: randomId, initialDiskIds } : WAIT;
   },
 } satisfies Record<string, Row>;
 
@@ -321,11 +325,11 @@ export type StartRule =
 
 export function planStart(info: StartInfo): StartPlan & { readonly row: StartRule } {
   const rows = awaitsIncarnation(info) ? NEW_INCARNATION_RULES : { ...OWN_INCARNATION_RULES, ...NO_INCARNATION_RULES };
-  const decided = Object.entries<Row>(rows).flatMap(([row, decide]) => {
+  const plans = Object.entries<Row>(rows).flatMap(([row, decide]) => {
     const plan = decide(info);
     return plan ? { ...plan, row: row as StartRule } : [];
   });
-  return decided[0] as (typeof decided)[number]; // the last row of each table always applies
+  return plans[0] as (typeof plans)[number]; // the last row of each table always applies
 }
 
 /**
@@ -333,8 +337,8 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRul
  * the others can't either.
  */
 export function mayBootstrap(record: StartRecord): boolean {
-  const knowsChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
-  return record.incarnationId !== undefined || (record.foreignMemberAddress === undefined && !knowsChange);
+  const hasSeenChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
+  return record.incarnationId !== undefined || (record.foreignMemberAddress === undefined && !hasSeenChange);
 }
 
 /**

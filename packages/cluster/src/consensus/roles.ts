@@ -144,7 +144,7 @@ export class DiskLatencyTracker {
   /** The leader's disk latency for the last sampled entry. */
   ownMs = 0;
   /** Whether the leader's disk was much slower than the others for most entries of the last period. */
-  isLost = false;
+  isLeaderSlower = false;
   #entry: { readonly position: number; readonly appendedMs: number; othersMs?: number } | undefined;
   #endPosition = Number.POSITIVE_INFINITY;
   #periodStartMs: number | undefined;
@@ -182,7 +182,7 @@ export class DiskLatencyTracker {
     this.#entryCount++;
     this.#lateCount += isLate ? 1 : 0;
     if (nowMs - this.#periodStartMs >= PERIOD_MS && this.#entryCount >= MIN_LATE_COUNT) {
-      this.isLost = this.#lateCount >= MIN_LATE_COUNT && 2 * this.#lateCount > this.#entryCount;
+      this.isLeaderSlower = this.#lateCount >= MIN_LATE_COUNT && 2 * this.#lateCount > this.#entryCount;
       this.#periodStartMs = nowMs;
       this.#entryCount = 0;
       this.#lateCount = 0;

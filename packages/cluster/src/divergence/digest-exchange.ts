@@ -100,46 +100,46 @@ export class DigestExchange {
 
   onOwnDigest(digest: ServiceDigest): void {
     const { serviceId, startPosition, logPosition } = digest;
-    const ofService = this.#byService.get(serviceId) ?? {
+    const digests = this.#byService.get(serviceId) ?? {
       recent: [],
       snapshots: [],
       lastMismatched: undefined,
       logPosition,
     };
-    this.#byService.set(serviceId, ofService);
-    ofService.logPosition = logPosition;
+    this.#byService.set(serviceId, digests);
+    digests.logPosition = logPosition;
     this.hasUnsentDigest = true;
     if (logPosition > startPosition) {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
       const comparison = new Comparison(own, this.#voters);
-      const last = ofService.recent.at(-1);
+      const last = digests.recent.at(-1);
       // The hashes restart at each snapshot, even a failed one. The last comparison before the restart is kept, because
       // the new hashes do not cover it.
       if (last?.own.logPosition === startPosition) {
-        keep(ofService.snapshots, last, KEPT_SNAPSHOTS);
+        pushBounded(digests.snapshots, last, KEPT_SNAPSHOTS);
       }
-      keep(ofService.recent, comparison, KEPT_DIGESTS);
+      pushBounded(digests.recent, comparison, KEPT_DIGESTS);
     }
   }
 
   /** Handles another member's digest message. @returns the comparison, if it changed. */
   onMessage(message: DigestMessage, links: Links): Comparison | undefined {
     const { memberId, serviceId, logPosition } = message;
-    const ofService = this.#byService.get(serviceId);
+    const digests = this.#byService.get(serviceId);
     const comparison = this.#find(serviceId, logPosition);
     const other = message.type === 'ServiceDigest' ? message : undefined;
     if (other?.isResponse === false) {
       if (comparison !== undefined) {
         links.send(memberId, this.#messageOf(comparison, true));
-      } else if (ofService === undefined || ofService.logPosition >= logPosition) {
+      } else if (digests === undefined || digests.logPosition >= logPosition) {
         links.send(memberId, { type: 'NoServiceDigest', memberId: this.#memberId, serviceId, logPosition });
       }
     }
-    if (ofService === undefined || !comparison?.add(memberId, other)) {
+    if (digests === undefined || !comparison?.add(memberId, other)) {
       return undefined;
     }
     if (comparison.isMismatched) {
-      ofService.lastMismatched = comparison;
+      digests.lastMismatched = comparison;
     }
     return comparison;
   }
@@ -157,11 +157,11 @@ export class DigestExchange {
   }
 
   #find(serviceId: number, logPosition: number): Comparison | undefined {
-    const ofService = this.#byService.get(serviceId);
-    const hasReached = (each: Comparison | undefined): boolean => each?.own.logPosition === logPosition;
+    const digests = this.#byService.get(serviceId);
+    const isAtPosition = (each: Comparison | undefined): boolean => each?.own.logPosition === logPosition;
     return (
-      ofService &&
-      (ofService.recent.findLast(hasReached) ?? [ofService.lastMismatched, ...ofService.snapshots].find(hasReached))
+      digests &&
+      (digests.recent.findLast(isAtPosition) ?? [digests.lastMismatched, ...digests.snapshots].find(isAtPosition))
     );
   }
 
@@ -170,7 +170,7 @@ export class DigestExchange {
   }
 }
 
-function keep(list: Comparison[], comparison: Comparison, limit: number): void {
+function pushBounded(list: Comparison[], comparison: Comparison, limit: number): void {
   if (list.push(comparison) > limit) {
     list.shift();
   }

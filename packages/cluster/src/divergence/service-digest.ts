@@ -31,13 +31,13 @@ export type Difference = keyof typeof DIFFERENCES;
 
 /** Compares two digests of the same log range. Ignores responses if the roles differ and a service reads its role. */
 function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
-  const counts: Record<Difference, boolean> = {
+  const isCompared: Record<Difference, boolean> = {
     entryHash: true,
     actionHash: true,
     snapshotHash: haveComparableSnapshots(a, b),
     responseHash: a.roleHash === b.roleHash || !(a.usesRole || b.usesRole),
   };
-  return (Object.keys(DIFFERENCES) as Difference[]).find((name) => counts[name] && a[name] !== b[name]);
+  return (Object.keys(DIFFERENCES) as Difference[]).find((name) => isCompared[name] && a[name] !== b[name]);
 }
 
 /**
@@ -60,11 +60,11 @@ export function findOpposingMajority<Digest extends ServiceDigest>(
   all: readonly Digest[],
   quorum: number,
 ): { readonly difference: Difference; readonly majority: readonly Digest[] } | undefined {
-  for (const witness of all) {
-    const difference = compareDigests(checked, witness);
+  for (const candidate of all) {
+    const difference = compareDigests(checked, candidate);
     if (difference !== undefined) {
       const majority = all.filter(
-        (each) => each[difference] === witness[difference] && compareDigests(each, witness) === undefined,
+        (each) => each[difference] === candidate[difference] && compareDigests(each, candidate) === undefined,
       );
       if (majority.length >= quorum) {
         return { difference, majority };

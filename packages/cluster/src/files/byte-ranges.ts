@@ -8,7 +8,7 @@ export interface ByteRange {
   readonly to: number;
 }
 
-const SHOWN_COUNT = 5;
+const MAX_PRINTED_RANGES = 5;
 
 export function rangeAt<Range extends ByteRange>(ranges: readonly Range[], position: number): Range | undefined {
   return ranges.find(({ from, to }) => from <= position && position < to);
@@ -39,6 +39,6 @@ export function lengthOfRanges(ranges: readonly ByteRange[]): number {
 }
 
 export function rangesText(ranges: readonly ByteRange[]): MessageText {
-  const shown = ranges.slice(0, SHOWN_COUNT).map(({ from, to }) => `${from}-${to}`);
-  return withFields`positions=${shown}${ranges.length > SHOWN_COUNT ? ',...' : ''} length=${lengthOfRanges(ranges)}`;
+  const firstRanges = ranges.slice(0, MAX_PRINTED_RANGES).map(({ from, to }) => `${from}-${to}`);
+  return withFields`positions=${firstRanges}${ranges.length > MAX_PRINTED_RANGES ? ',...' : ''} length=${lengthOfRanges(ranges)}`;
 }

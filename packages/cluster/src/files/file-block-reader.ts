@@ -62,9 +62,9 @@ export class FileBlockReader {
   #copyEnd: number;
   #window: FileWindow;
   /** The read-ahead that runs while the current window is verified. */
-  #ahead: { readonly position: number; readonly finish: () => Task<Uint8Array> } | undefined;
+  #readAhead: { readonly position: number; readonly finish: () => Task<Uint8Array> } | undefined;
   /** The range that the last search for a block header skipped. */
-  #searched: ByteRange = { from: 0, to: 0 };
+  #skippedRange: ByteRange = { from: 0, to: 0 };
 
   /** @param limit the end of a block. Nothing is read after it. */
   constructor(name: string, read: ReadBytes, limit: number) {
@@ -94,7 +94,7 @@ export class FileBlockReader {
   /** Skips a corrupt block. @returns where the next block may begin, or the limit if no block follows. */
   *skip(position: number): Task<number> {
     if (this.#wasSearched(position)) {
-      return this.#searched.to;
+      return this.#skippedRange.to;
     }
     yield* this.#load(position, position + READ_LENGTH);
     let end = this.#window.endOfCorrupt(position, this.#limit);
@@ -103,24 +103,24 @@ export class FileBlockReader {
       end = this.#window.findHeader(from, this.#limit);
       from = this.#window.to - FILE_BLOCK_HEADER_BYTES + 1;
     }
-    this.#searched = { from: position, to: end ?? this.#limit };
-    return this.#searched.to;
+    this.#skippedRange = { from: position, to: end ?? this.#limit };
+    return this.#skippedRange.to;
   }
 
   /** Whether the position lies inside an intact block, not at a boundary. Reads the file from its start. */
   *isWithinBlock(position: number): Task<boolean> {
     for (let start = 0; start < position; ) {
-      const run = yield* this.intactRangeAt(start);
-      if (run !== undefined && run.end > position) {
-        return !this.#window.split(start, run.end).some(({ end }) => end === position);
+      const range = yield* this.intactRangeAt(start);
+      if (range !== undefined && range.end > position) {
+        return !this.#window.split(start, range.end).some(({ end }) => end === position);
       }
-      start = run?.end ?? (yield* this.skip(start));
+      start = range?.end ?? (yield* this.skip(start));
     }
     return false;
   }
 
   #wasSearched(position: number): boolean {
-    return this.#searched.from <= position && position < this.#searched.to;
+    return this.#skippedRange.from <= position && position < this.#skippedRange.to;
   }
 
   /** Loads a range into the window, up to the end of the file. */
@@ -132,8 +132,8 @@ export class FileBlockReader {
     }
     const parts = isWithin && from < window.to ? [window.bytesOf(from, window.to)] : [];
     for (let position = isWithin ? window.to : from; position < Math.min(to, this.#copyEnd); position += READ_LENGTH) {
-      const current = this.#ahead?.position === position ? this.#ahead : this.#begin(position);
-      this.#ahead = position + READ_LENGTH < this.#copyEnd ? this.#begin(position + READ_LENGTH) : undefined;
+      const current = this.#readAhead?.position === position ? this.#readAhead : this.#begin(position);
+      this.#readAhead = position + READ_LENGTH < this.#copyEnd ? this.#begin(position + READ_LENGTH) : undefined;
       parts.push(yield* current.finish());
     }
     this.#window = new FileWindow(this.#name, from, parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NO_BYTES));
@@ -217,7 +217,7 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
   /**
    * Marks the blocks before `to` as another incarnation's if their checksum is not the one that the next block expects.
    */
-  const expect = (to: number, expected: number | undefined): void => {
+  const checkChecksum = (to: number, expected: number | undefined): void => {
     if (rangeStart < to && checksumsDiffer(checksum, expected)) {
       add({ from: rangeStart, to, checksum: expected, isForeign: true });
       rangeStart = to;
@@ -226,16 +226,16 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
     }
   };
   for (let position = blockRange.from; position < blockRange.to; ) {
-    const run = yield* reader.intactRangeAt(position);
-    const end = run?.end ?? (yield* reader.skip(position));
-    if (run === undefined || (position === blockRange.from && checksumsDiffer(checksum, run.previousChecksum))) {
-      add({ from: position, to: end, previousChecksum: checksum, isForeign: run !== undefined });
+    const range = yield* reader.intactRangeAt(position);
+    const end = range?.end ?? (yield* reader.skip(position));
+    if (range === undefined || (position === blockRange.from && checksumsDiffer(checksum, range.previousChecksum))) {
+      add({ from: position, to: end, previousChecksum: checksum, isForeign: range !== undefined });
       rangeStart = end;
     } else {
-      expect(position, run.previousChecksum);
+      checkChecksum(position, range.previousChecksum);
     }
-    checksum = run?.checksum;
+    checksum = range?.checksum;
     position = end;
   }
-  expect(blockRange.to, blockRange.checksum);
+  checkChecksum(blockRange.to, blockRange.checksum);
 }

@@ -124,8 +124,8 @@ export class FileWindow {
   findHeader(from: number, limit: number, previousChecksum?: number): number | undefined {
     const last = Math.min(this.to, limit) - FILE_BLOCK_HEADER_BYTES;
     for (let position = from; position <= last; position++) {
-      const mayFit = previousChecksum === undefined || this.#word(position + PREVIOUS_OFFSET) === previousChecksum;
-      if (mayFit && this.headerAt(position, limit) !== undefined) {
+      const mayMatch = previousChecksum === undefined || this.#word(position + PREVIOUS_OFFSET) === previousChecksum;
+      if (mayMatch && this.headerAt(position, limit) !== undefined) {
         return position;
       }
     }
@@ -147,8 +147,9 @@ export class FileWindow {
       return limit;
     }
     const end = position + this.#word(position);
-    const named = checksum === 0 ? undefined : this.findHeader(position + FILE_BLOCK_HEADER_BYTES, limit, checksum);
-    return named ?? (end === limit || this.headerAt(end, limit) !== undefined ? end : undefined);
+    const nextHeader =
+      checksum === 0 ? undefined : this.findHeader(position + FILE_BLOCK_HEADER_BYTES, limit, checksum);
+    return nextHeader ?? (end === limit || this.headerAt(end, limit) !== undefined ? end : undefined);
   }
 
   /**

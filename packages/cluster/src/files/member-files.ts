@@ -255,7 +255,7 @@ export class MemberFiles {
       this.#advance(change, names.length - 1);
     }
     this.#write(change.record, firstCopy);
-    this.#promise(change);
+    this.#commitChange(change);
     this.#commitPosition = change.record.commitPosition;
     this.#beginBackground(change);
   }
@@ -307,7 +307,7 @@ export class MemberFiles {
     }
   }
 
-  #promise(change: PlannedChange): void {
+  #commitChange(change: PlannedChange): void {
     assert(!change.names.includes(this.#copies[0]), 'a change takes effect only when its first copy is on disk');
     change.isCommitted = true;
     this.#record = change.record;
@@ -321,8 +321,8 @@ export class MemberFiles {
   }
 
   /** Writes and syncs the change's files one at a time, without blocking, except for the last `skipCount`. */
-  #advance(change: PlannedChange, restCount = 0): void {
-    for (const { names, record } = change; names.length > restCount; names.shift()) {
+  #advance(change: PlannedChange, skipCount = 0): void {
+    for (const { names, record } = change; names.length > skipCount; names.shift()) {
       change.sync ??= this.#writeFile(record, names[0] as Name, (file) => this.syncTimer.time(file.startSync()));
       if (change.sync?.state === 'pending') {
         return;
@@ -335,14 +335,14 @@ export class MemberFiles {
   }
 
   /** Builds the next record and lists the files to write. @returns undefined if nothing changes. */
-  #plan(given: Changes, editLog?: () => void): PlannedChange | undefined {
+  #plan(newChanges: Changes, editLog?: () => void): PlannedChange | undefined {
     this.#isChanging = true;
     try {
       editLog?.();
     } finally {
       this.#isChanging = false;
     }
-    const changes = { ...this.#interruptBackground(), ...this.#batchedChanges, ...given };
+    const changes = { ...this.#interruptBackground(), ...this.#batchedChanges, ...newChanges };
     this.#batchedChanges = {};
     this.#adoptInvalidations();
     const old = this.#record;
@@ -376,7 +376,7 @@ export class MemberFiles {
       return {};
     }
     if (change.names[0] !== this.#copies[0]) {
-      this.#promise(change);
+      this.#commitChange(change);
       return {};
     }
     this.#background = undefined;
@@ -423,9 +423,9 @@ export class MemberFiles {
    */
   scrub(): boolean {
     this.#completeBackground();
-    for (const name of NAMES.filter((each) => !this.#agrees(each, this.#record))) {
+    for (const name of NAMES.filter((each) => !this.#matchesRecord(each, this.#record))) {
       this.#write({ ...this.#record, commitPosition: this.#commitPosition }, [name]);
-      if (this.#agrees(name, this.#record)) {
+      if (this.#matchesRecord(name, this.#record)) {
         this.#reportRestored([name]);
         return true;
       }
@@ -466,7 +466,7 @@ export class MemberFiles {
     // Files that differ from the record count as corrupt only if both copies have the same generation. Otherwise a
     // crash interrupted a change.
     const wasConsistent = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
-    const corruptNames = wasConsistent ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
+    const corruptNames = wasConsistent ? NAMES.filter((name) => !this.#matchesRecord(name, found)) : [];
     deferWrites(this.#rewrite(record, corruptNames, isLost ? recordingLog : undefined));
     return record;
   }
@@ -481,20 +481,20 @@ export class MemberFiles {
     const [first = -1, second = -1] = COPY_NAMES.map(
       (name) => decodeRecord(this.#read(name), this.#pathOf(name))?.generation,
     );
-    const [worse, best] = first > second ? [SECOND_COPY, FIRST_COPY] : COPY_NAMES;
-    if (this.#lengthOf(best) >= 0) {
-      syncFile(this.#files, this.#pathOf(best));
+    const [olderCopy, newerCopy] = first > second ? [SECOND_COPY, FIRST_COPY] : COPY_NAMES;
+    if (this.#lengthOf(newerCopy) >= 0) {
+      syncFile(this.#files, this.#pathOf(newerCopy));
     }
     this.#files.syncDirectory(this.#directory);
     yield* syncEachParentDirectory(this.#files, this.#directory);
-    const names: Name[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best];
+    const names: Name[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, olderCopy, newerCopy];
     if (lostLog !== undefined) {
       yield 'SYNC_RECORD';
       // keeps the corrupt file for manual inspection
       replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.corrupt`, lostLog);
       // Write the record first, so that the data loss is recorded before the corrupt files, its only other evidence,
       // are replaced.
-      names.unshift(worse);
+      names.unshift(olderCopy);
     }
     for (const name of names) {
       yield 'SYNC_RECORD';
@@ -503,10 +503,10 @@ export class MemberFiles {
     this.#reportRestored(corruptNames);
   }
 
-  #agrees(name: Name, record: MemberRecord): boolean {
+  #matchesRecord(name: Name, record: MemberRecord): boolean {
     if (name === NODE_STATE_FILE_NAME) {
-      const isWhole = this.#lengthOf(name) === NODE_STATE_FILE_LENGTH;
-      return isWhole && JSON.stringify(decodeNodeState(this.#read(name, 4096))) === JSON.stringify(record.vote);
+      const hasFullLength = this.#lengthOf(name) === NODE_STATE_FILE_LENGTH;
+      return hasFullLength && JSON.stringify(decodeNodeState(this.#read(name, 4096))) === JSON.stringify(record.vote);
     }
     return name === RECORDING_LOG_NAME
       ? ['none', 'edited'].includes(classifyChange(this.#read(name), record))

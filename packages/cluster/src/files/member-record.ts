@@ -139,14 +139,14 @@ const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
  */
 export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId: number): MemberRecord {
   const intact = copies.filter((copy) => copy !== undefined).sort((a, b) => b.generation - a.generation);
-  const [known] = intact;
-  const lose = (record: MemberRecord, reason: string): MemberRecord => ({
+  const [stored] = intact;
+  const markLost = (record: MemberRecord, reason: string): MemberRecord => ({
     ...record,
     repairCause: { reason, kind: 'LOST' },
   });
-  if (known === undefined) {
+  if (stored === undefined) {
     const isWellFormed = validEntries(recordingLog) !== undefined;
-    const none = {
+    const emptyRecord = {
       generation: 0,
       diskId,
       vote: NO_VOTE,
@@ -154,44 +154,46 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
       pendingCopies: [],
       retiredRecordingIds: [],
     };
-    const record = { ...none, ...importLog(isWellFormed ? recordingLog : new Uint8Array()) };
+    const record = { ...emptyRecord, ...importLog(isWellFormed ? recordingLog : new Uint8Array()) };
     return copies.length === 0 && isWellFormed && vote !== undefined
       ? { ...record, vote }
-      : lose(record, 'files in the cluster directory are corrupt, and no copy of the member record is intact');
+      : markLost(record, 'files in the cluster directory are corrupt, and no copy of the member record is intact');
   }
   // Copies from different disks can't be ordered, because each disk counts its generations from 0.
-  if (intact.some((copy) => copy.diskId !== known.diskId)) {
-    return lose(
-      { ...known, incarnationId: undefined, origin: undefined },
+  if (intact.some((copy) => copy.diskId !== stored.diskId)) {
+    return markLost(
+      { ...stored, incarnationId: undefined, origin: undefined },
       'the copies of the member record are from different disks',
     );
   }
-  const change = classifyChange(recordingLog, known);
+  const change = classifyChange(recordingLog, stored);
   // A real new vote changes both the term and the timestamp, whereas a flipped bit changes only one of them.
   const hasVoted =
-    vote !== undefined && vote.candidateTermId > known.vote.candidateTermId && vote.timestamp !== known.vote.timestamp;
+    vote !== undefined &&
+    vote.candidateTermId > stored.vote.candidateTermId &&
+    vote.timestamp !== stored.vote.timestamp;
   const record = {
-    ...known,
+    ...stored,
     commitPosition: Math.max(
-      ...intact.filter(({ generation }) => generation === known.generation).map((copy) => copy.commitPosition),
+      ...intact.filter(({ generation }) => generation === stored.generation).map((copy) => copy.commitPosition),
     ),
     ...(hasVoted && { vote }),
     ...(change === 'edited' && { recordingLog }),
     ...(change === 'continued' && importLog(recordingLog)),
-    ...(change === 'seeded' && importSeed(known, recordingLog)),
+    ...(change === 'seeded' && importSeed(stored, recordingLog)),
   };
-  if (change === 'corrupt' && recordingLog.length > known.recordingLog.length) {
-    return lose(
+  if (change === 'corrupt' && recordingLog.length > stored.recordingLog.length) {
+    return markLost(
       record,
       `${RECORDING_LOG_NAME} is corrupt, and may have had entries that are missing from the member record`,
     );
   }
   // A crash tears at most one file. If one copy is corrupt, and another file also contradicts the intact copy, then
   // more than a crash happened. The intact copy may then be outdated.
-  const agrees = change !== 'corrupt' && vote?.candidateTermId === record.vote.candidateTermId;
-  return agrees || intact.length > 1
+  const isConsistent = change !== 'corrupt' && vote?.candidateTermId === record.vote.candidateTermId;
+  return isConsistent || intact.length > 1
     ? record
-    : lose(record, 'only one copy of the member record is intact, and it may be stale');
+    : markLost(record, 'only one copy of the member record is intact, and it may be stale');
 }
 
 /**
@@ -206,19 +208,19 @@ export function classifyChange(
   if (Buffer.compare(content, recordingLog) === 0) {
     return 'none';
   }
-  const [known, found] = [validEntries(recordingLog) ?? [], validEntries(content)];
+  const [stored, onDisk] = [validEntries(recordingLog) ?? [], validEntries(content)];
   // A power failure can leave zeros instead of the first entry, and they would read as term 0.
-  if (found === undefined || (content.length > 0 && content.every((byte) => byte === 0))) {
+  if (onDisk === undefined || (content.length > 0 && content.every((byte) => byte === 0))) {
     return 'corrupt';
   }
-  if (isSeeded(known, found)) {
+  if (isSeeded(stored, onDisk)) {
     return 'seeded';
   }
   // A member never truncates the file, so a longer file can't be an outdated version.
-  if ((content.length > recordingLog.length || lastTermId(found) > latestTermId) && keepsTerms(known, found)) {
+  if ((content.length > recordingLog.length || lastTermId(onDisk) > latestTermId) && keepsTerms(stored, onDisk)) {
     return 'continued';
   }
-  return isEdited(known, found) ? 'edited' : 'corrupt';
+  return isEdited(stored, onDisk) ? 'edited' : 'corrupt';
 }
 
 /** Decodes recording.log. @returns undefined if an entry is corrupt or the terms are inconsistent. */
@@ -326,10 +328,10 @@ function importLog(recordingLog: Uint8Array) {
  * incarnation. The member id is cleared, so that a member may use a copy of another member's directory. That is safe,
  * because all members have the same data after seeding.
  */
-function importSeed(known: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
+function importSeed(stored: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
   const seedIds = (validEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);
-  const source = validEntries(known.recordingLog)?.find(({ recordingId }) => recordingId === Math.max(...seedIds));
-  const incarnationId = seededIncarnation(known.incarnationId, source?.logPosition ?? 0);
+  const source = validEntries(stored.recordingLog)?.find(({ recordingId }) => recordingId === Math.max(...seedIds));
+  const incarnationId = seededIncarnation(stored.incarnationId, source?.logPosition ?? 0);
   return { ...importLog(recordingLog), incarnationId, memberId: undefined, lostSnapshotPosition: undefined };
 }
 
@@ -341,33 +343,33 @@ function lastTermId(entries: Entries): number {
   return termsOf(entries).at(-1)?.leadershipTermId ?? -1;
 }
 
-function keepsTerms(known: Entries, found: Entries): boolean {
+function keepsTerms(stored: Entries, onDisk: Entries): boolean {
   const keyOf = (term: RecordingLogEntry): string =>
     [term.recordingId, term.leadershipTermId, term.termBaseLogPosition].join();
-  const keys = new Set(termsOf(found).map(keyOf));
-  return termsOf(known).every((term) => keys.has(keyOf(term)));
+  const keys = new Set(termsOf(onDisk).map(keyOf));
+  return termsOf(stored).every((term) => keys.has(keyOf(term)));
 }
 
 /** Whether `onDisk` results from seeding, which drops all terms and moves the newest snapshots to position 0. */
-function isSeeded(known: Entries, found: Entries): boolean {
+function isSeeded(stored: Entries, onDisk: Entries): boolean {
   const newestSeed = (entries: Entries): number =>
     Math.max(-1, ...entries.filter(isSeed).map(({ recordingId }) => recordingId));
-  const [oldTerm] = termsOf(known);
+  const [oldTerm] = termsOf(stored);
   return (
     oldTerm !== undefined &&
-    newestSeed(found) > newestSeed(known) &&
-    termsOf(found).every(({ recordingId }) => recordingId > oldTerm.recordingId)
+    newestSeed(onDisk) > newestSeed(stored) &&
+    termsOf(onDisk).every(({ recordingId }) => recordingId > oldTerm.recordingId)
   );
 }
 
-function isEdited(known: Entries, found: Entries): boolean {
+function isEdited(stored: Entries, onDisk: Entries): boolean {
   const validPositions = new Set(
-    found.filter(({ type, isValid }) => type !== 'TERM' && isValid).map(({ logPosition }) => logPosition),
+    onDisk.filter(({ type, isValid }) => type !== 'TERM' && isValid).map(({ logPosition }) => logPosition),
   );
-  const expected = known.map((entry) =>
+  const expected = stored.map((entry) =>
     entry.type === 'TERM' || validPositions.has(entry.logPosition) ? entry : { ...entry, isValid: false },
   );
-  return JSON.stringify(expected) === JSON.stringify(found);
+  return JSON.stringify(expected) === JSON.stringify(onDisk);
 }
 
 /** Reads the membership from a running member's record. That is safe, as only one copy is written at a time. */

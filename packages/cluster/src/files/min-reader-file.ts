@@ -57,14 +57,14 @@ export class MinReaderFile {
   /** Durably records an increase of `minReaderVersion`. Idempotent. @throws AeronError FILE_ACCESS. */
   add({ appVersion, minReaderVersion, logPosition }: VersionRise): void {
     const rise = { appVersion, minReaderVersion, logPosition };
-    const known = this.read();
+    const storedRises = this.read();
     try {
-      if (known.some((each) => covers(each, rise))) {
+      if (storedRises.some((each) => covers(each, rise))) {
         // Sync anyway: the previous process may have been killed between its rename and its directory sync.
         this.#files.syncDirectory(this.#directory);
         return;
       }
-      const rises = [...known.filter((each) => !covers(rise, each)), rise];
+      const rises = [...storedRises.filter((each) => !covers(rise, each)), rise];
       const content = encodeVersionedJson(FORMATS.minReader, { rises, checksum: checksumOf(rises) });
       replaceFile(this.#files, this.#path, content);
     } catch (cause) {

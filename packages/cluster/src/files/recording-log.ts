@@ -324,12 +324,12 @@ export interface IndexedEntry extends RecordingLogEntry {
  */
 export function readRecordingLog(files: Files, directory: string): IndexedEntry[] {
   const stored = withOpenFile(files, `${directory}/${RECORDING_LOG_NAME}`, 'read', readAll);
-  const longOnes = stored.filter(({ entry }) => entryLength(entry) > ENTRY_ALIGNMENT);
+  const longEntries = stored.filter(({ entry }) => entryLength(entry) > ENTRY_ALIGNMENT);
   return stored.map(({ entry, offset }) => {
-    const excess = longOnes
+    const extraLength = longEntries
       .filter((long) => long.offset < offset)
       .reduce((sum, long) => sum + entryLength(long.entry) - ENTRY_ALIGNMENT, 0);
-    return { ...entry, entryIndex: (offset - excess) / ENTRY_ALIGNMENT };
+    return { ...entry, entryIndex: (offset - extraLength) / ENTRY_ALIGNMENT };
   });
 }
 

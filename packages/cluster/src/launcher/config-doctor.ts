@@ -72,11 +72,11 @@ async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): 
   await waitUntil(platform, () => !check.isPending);
   const view = check.view();
   const ports = portFindings(view);
-  const own = view.resolved.filter((each) => each.isOwn && view.isLocal(each));
+  const ownEndpoints = view.resolved.filter((each) => each.isOwn && view.isLocal(each));
   const findings = [
     ...checkNames(view),
     checkLoopback(view),
-    ...(ports.length > 0 ? ports : await checkBinding(own, platform)),
+    ...(ports.length > 0 ? ports : await checkBinding(ownEndpoints, platform)),
   ].map((finding) => ({ ...finding, text: plainText(finding.text) }));
   const others = view.resolved.flatMap(({ isOwn, purpose, memberId, family, address, port }) =>
     !isOwn && purpose === 'consensus' && memberId !== undefined && port > 0 && port <= PORT_MAX
@@ -217,30 +217,31 @@ const TERMS_PER_STREAM = 3;
 function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, { files, host }: Platform): Finding {
   const freeBytes = files.usableSpace(driver.aeronDirectoryName);
   const limit = files.memoryLimit(driver.aeronDirectoryName);
-  const stream = (channel: string): number => streamLength(channel, driver);
+  const lengthOf = (channel: string): number => streamLength(channel, driver);
   const peerCount = config.members.length - 1;
   const partCount = config.serviceCount + 1;
-  const control =
-    peerCount * stream(config.consensusChannel) +
-    stream(config.controlChannel) +
-    partCount * stream(config.archiveControlChannel);
-  const needed = cncFileLength(driver) + stream(config.logChannel) + 2 * control;
+  const controlBytes =
+    peerCount * lengthOf(config.consensusChannel) +
+    lengthOf(config.controlChannel) +
+    partCount * lengthOf(config.archiveControlChannel);
+  const needed = cncFileLength(driver) + lengthOf(config.logChannel) + 2 * controlBytes;
   // The peak adds the streams that exist only temporarily. After an election, these are the old log, which lingers, the
   // member's replay of its own log, and the leader's replay to each follower. Snapshots add streams to write them and
   // to read them back.
-  const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
+  const peak =
+    needed + (2 + peerCount) * lengthOf(config.logChannel) + 2 * partCount * lengthOf(config.snapshotChannel);
   const lengths = {
     ...(limit && { memoryLimit: limit.limitBytes }),
     free: freeBytes,
     needed,
     peak,
-    perClient: 2 * stream(config.ingressChannel),
+    perClient: 2 * lengthOf(config.ingressChannel),
   };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
   // With sparse logs whose pages can be freed, memory use shrinks to what is available.
   const canShrink = driver.termBufferSparseFile && host.canFreePages;
-  const minBytes = cncFileLength(driver) + 2 * control;
+  const minBytes = cncFileLength(driver) + 2 * controlBytes;
   if (freeBytes >= (canShrink ? minBytes : peak)) {
     return { level: 'ok', check: 'shared memory', text: details };
   }
@@ -253,9 +254,9 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
 
 function streamLength(channel: string, driver: DriverConfig): number {
   const uri = ChannelUri.parse(channel);
-  const given = parseSize(uri.get('term-length') ?? '');
-  const byDefault = uri.isIpc ? driver.ipcTermBufferLength : driver.publicationTermBufferLength;
-  return TERMS_PER_STREAM * (given ?? byDefault) + driver.filePageSize;
+  const termLength = parseSize(uri.get('term-length') ?? '');
+  const defaultLength = uri.isIpc ? driver.ipcTermBufferLength : driver.publicationTermBufferLength;
+  return TERMS_PER_STREAM * (termLength ?? defaultLength) + driver.filePageSize;
 }
 
 /** One result of `config doctor`. With an error, the node can't work. With a warning, it may still work. */

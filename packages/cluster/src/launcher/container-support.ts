@@ -5,10 +5,10 @@ import { EXIT_FAILURE, nodePlatform } from '@aeron/core/internal';
 import type { ProgramContext } from '@aeron/core/internal-program';
 import { checkConfig, formatFinding } from './config-doctor.ts';
 
-type Call = Pick<ProgramContext, 'sources' | 'print'>;
+type CommandContext = Pick<ProgramContext, 'sources' | 'print'>;
 
 /** `aeron-cluster config doctor`. @returns the exit code. */
-export async function runDoctor({ sources, print }: Call): Promise<number | undefined> {
+export async function runDoctor({ sources, print }: CommandContext): Promise<number | undefined> {
   const findings = await checkConfig(sources, nodePlatform());
   for (const finding of findings) {
     print(formatFinding(finding), finding);

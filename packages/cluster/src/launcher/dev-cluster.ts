@@ -96,7 +96,7 @@ export class DevCluster {
         );
       }
     }
-    let onEnded: (isInOrder: boolean) => void;
+    let onEnded: (isClean: boolean) => void;
     this.ended = new Promise((resolve) => {
       onEnded = resolve;
     });
@@ -216,8 +216,8 @@ function startNode(
   const defaults = Object.entries({ ...DEFAULTS, ...(inspectAddress && INSPECT_DEFAULTS) }).filter(
     ([name]) => environment[environmentNameOf(name)] === undefined,
   );
-  const places = nodeProperties(id, clusterMembers, options);
-  const settings = { ...Object.fromEntries(defaults), ...properties, ...places };
+  const nodeSettings = nodeProperties(id, clusterMembers, options);
+  const settings = { ...Object.fromEntries(defaults), ...properties, ...nodeSettings };
   const defines = Object.entries(settings).flatMap(([name, value]) =>
     value === undefined ? [] : ['-D', `${name}=${value}`],
   );
@@ -238,7 +238,7 @@ function startNode(
   node.once('exit', (_code, signal) => {
     // Remove a killed driver's files, which would otherwise stay in shared memory.
     if (signal !== null) {
-      removeIfAbandoned(nodePlatform().files, places['aeron.dir']);
+      removeIfAbandoned(nodePlatform().files, nodeSettings['aeron.dir']);
     }
   });
   node.on('message', (message) => importsIn(message).forEach((url) => void onImport?.(url)));

@@ -23,7 +23,7 @@ export function nodeSettings(
     'aeron.cluster.storage.reserve.bytes': '(the archive’s threshold and four segments)',
     ...ownDefaults,
   };
-  const adjusted = (rows: SettingRows): SettingRows =>
+  const applyDefaults = (rows: SettingRows): SettingRows =>
     Object.fromEntries(
       Object.entries(rows).map(([key, row]) => {
         const { property = '', isBasic = false, defaultText } = row;
@@ -40,6 +40,6 @@ export function nodeSettings(
     );
   return [driverSettings, archiveSettings, consensusModuleSettings, containerSettings].map(({ rows, groups }) => ({
     rows,
-    groups: groups.map(({ title, rows: own }) => ({ title, rows: adjusted(own) })),
+    groups: groups.map(({ title, rows: own }) => ({ title, rows: applyDefaults(own) })),
   }));
 }

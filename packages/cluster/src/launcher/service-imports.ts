@@ -42,8 +42,8 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
   } catch (error) {
     // Node removes a failed CommonJS module from its cache, so only the stack names it.
     const stack = String(((error as Error).cause as Error | undefined)?.stack);
-    const places = stack.split(/[(\n]/).map((part) => part.trimStart().replace(/^at /, ''));
-    report(places.flatMap((place) => /^(.+?\.c?js):\d/.exec(place)?.[1] ?? []));
+    const stackFrames = stack.split(/[(\n]/).map((part) => part.trimStart().replace(/^at /, ''));
+    report(stackFrames.flatMap((location) => /^(.+?\.c?js):\d/.exec(location)?.[1] ?? []));
     throw error;
   } finally {
     // The hooks do not see `require`.

@@ -38,10 +38,10 @@ export function offsetAddress(address: HostAndPort, distance: number): HostAndPo
  * Redirects `node --inspect aeron-cluster dev` to the services, because the launcher runs no user code. Closes this
  * process's inspector, and returns its address with `execArgv` and the environment stripped of `--inspect`.
  */
-export async function takeOverInspector(given: NodeSources['environment']) {
+export async function takeOverInspector(parentEnv: NodeSources['environment']) {
   const execArgv = process.execArgv.filter((option) => option.search(INSPECT_OPTION) < 0);
-  const environment = { ...given, NODE_OPTIONS: given['NODE_OPTIONS']?.replace(INSPECT_OPTION, '') };
-  if (execArgv.length === process.execArgv.length && environment.NODE_OPTIONS === given['NODE_OPTIONS']) {
+  const environment = { ...parentEnv, NODE_OPTIONS: parentEnv['NODE_OPTIONS']?.replace(INSPECT_OPTION, '') };
+  if (execArgv.length === process.execArgv.length && environment.NODE_OPTIONS === parentEnv['NODE_OPTIONS']) {
     return { execArgv, environment, address: undefined };
   }
   const inspector = await import('node:inspector');
@@ -59,11 +59,11 @@ export function prepareInspectors(): void {
 
 /** In a service's thread, opens its inspector if requested. @throws ConfigurationError for an unusable address. */
 export async function openInspector(serviceId: number): Promise<void> {
-  const first = process.env[INSPECT_VARIABLE];
-  if (first === undefined) {
+  const baseAddress = process.env[INSPECT_VARIABLE];
+  if (baseAddress === undefined) {
     return;
   }
-  const { host, port } = offsetAddress(JSON.parse(first), serviceId);
+  const { host, port } = offsetAddress(JSON.parse(baseAddress), serviceId);
   const inspector = await import('node:inspector');
   inspector.open(port, await resolveHost(host));
   if (inspector.url() === undefined) {

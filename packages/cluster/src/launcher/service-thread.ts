@@ -38,10 +38,10 @@ export class ServiceThread {
         onError(failure); // a service that has closed has already reported its failure
       }
     };
-    const wanted = new Promise<void>((resolve) => {
+    const startRequested = new Promise<void>((resolve) => {
       this.#onStartRequest = resolve;
     });
-    const handlers = { onError, logger, onFailure, onCall: () => wanted };
+    const handlers = { onError, logger, onFailure, onCall: () => startRequested };
     this.#server = new ThreadedServer(platform, 'server', { name: 'clustered-service', module, data }, handlers);
     this.#server.setKeepAlive(false);
   }

@@ -19,13 +19,13 @@ export async function withToolDriver<Result>(
   const { MediaDriver } = await import('@aeron/driver');
   // Only the security variables are taken from the environment. On a member's machine, the other variables name that
   // member's ports and directories.
-  const given = Object.keys(common.properties).map(environmentNameOf);
-  const keys = Object.entries(common.platform.host.environment).filter(
-    ([name]) => name.startsWith('AERON_SECURITY_') && !given.includes(name),
+  const overridden = Object.keys(common.properties).map(environmentNameOf);
+  const securityEnv = Object.entries(common.platform.host.environment).filter(
+    ([name]) => name.startsWith('AERON_SECURITY_') && !overridden.includes(name),
   );
   await using _driver = await MediaDriver.launch({
     ...common,
-    environment: Object.fromEntries(keys),
+    environment: Object.fromEntries(securityEnv),
     threadingMode: 'SHARED',
     callingThread: 'cooperative',
     dirDeleteOnShutdown: true,

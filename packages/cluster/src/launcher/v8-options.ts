@@ -31,5 +31,5 @@ export function enableEarlyOptimisation(): void {
 /** Whether the runtime is Node, and the process was started without this option. */
 function canSetOption(option: string): boolean {
   const nameOf = (text: string): string | undefined => text.replaceAll('_', '-').split('=')[0];
-  return !isBunOrDeno() && !process.execArgv.some((given) => nameOf(given) === nameOf(option));
+  return !isBunOrDeno() && !process.execArgv.some((arg) => nameOf(arg) === nameOf(option));
 }

@@ -89,9 +89,9 @@ export class WatchedCluster {
 
   /** Resets the watched files. Call it before the nodes load their code. */
   #beginWatch(paths: readonly string[]): void {
-    const known = [...this.#services, ...this.#files.keys()];
+    const knownPaths = [...this.#services, ...this.#files.keys()];
     this.#loadedMs = realTime.epochMs();
-    this.#timesAtLoad = new Map(known.map((path) => [path, changeTimeMsOf(path)]));
+    this.#timesAtLoad = new Map(knownPaths.map((path) => [path, changeTimeMsOf(path)]));
     this.#files.clear();
     for (const path of paths) {
       this.#watch(path);

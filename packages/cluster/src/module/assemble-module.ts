@@ -171,16 +171,16 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
   }
 }
 
-async function assemble(given: ConsensusModulePlan, resources: Resources, aeron: Aeron): Promise<ModuleServer> {
-  const { platform, authenticator, authorisationService, logger } = given;
+async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aeron: Aeron): Promise<ModuleServer> {
+  const { platform, authenticator, authorisationService, logger } = basePlan;
   const { markFile, errors, memberFiles } = resources;
   const { onError } = errors;
   const [serviceLink, consensusSubscription] = await Promise.all([
-    ServiceLink.open(aeron, given.config),
-    MemberInbox.open(aeron, given.config),
+    ServiceLink.open(aeron, basePlan.config),
+    MemberInbox.open(aeron, basePlan.config),
   ]);
   const storedMembership =
-    resources.storedMembership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
+    resources.storedMembership ?? (await joinCluster(basePlan, { aeron, consensusSubscription, markFile, onError }));
   if (resources.storedMembership === undefined) {
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
     // The stored member id must match the assigned one, unless the record is marked as lost, which a repair replaces,
@@ -188,16 +188,17 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
     const rejection = ownerRejection(isOwned ? memberId : undefined, storedMembership.memberId);
     if (rejection !== undefined) {
-      throw startRejectionError(rejection, given.config.clusterDirectoryName);
+      throw startRejectionError(rejection, basePlan.config.clusterDirectoryName);
     }
     memberFiles.change(storedMembership);
     logger.memberId = storedMembership.memberId;
     logger.log('MEMBERSHIP', `member ${storedMembership.memberId} joined the cluster`);
   }
   const membership = new CurrentMembership(memberFiles, storedMembership);
-  const { join } = given.config;
-  const isNamed = join.length === 0 || membership.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
-  if (resources.storedMembership !== undefined && !isNamed) {
+  const { join } = basePlan.config;
+  const isJoinListed =
+    join.length === 0 || membership.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
+  if (resources.storedMembership !== undefined && !isJoinListed) {
     const details = withFields`join=${join} members=${membership.members.map(addressOf)}`;
     logger.log(
       'SETTING_NOT_APPLIED',
@@ -205,8 +206,8 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     );
   }
   const id = membership.memberId;
-  const config = Object.freeze({ ...given.config, clusterMemberId: id, member: { ...given.config.member, id } });
-  const plan = { ...given, config };
+  const config = Object.freeze({ ...basePlan.config, clusterMemberId: id, member: { ...basePlan.config.member, id } });
+  const plan = { ...basePlan, config };
   const digests = new DigestExchange(id, membership.voters);
   membership.onChange(() => digests.setVoters(membership.voters));
   const counters = await addModuleCounters(aeron, config);

@@ -160,7 +160,7 @@ export class EffectActions {
     }
     switch (effect.type) {
       case 'send':
-        links.send(effect.memberId, this.#complete(effect.message));
+        links.send(effect.memberId, this.#fillInFields(effect.message));
         break;
       case 'storeCandidateTerm':
         this.#vote = effect;
@@ -264,7 +264,7 @@ export class EffectActions {
   }
 
   /** Fills in the fields of an outgoing message that the consensus rules do not know. */
-  #complete(message: MemberMessage): MemberMessage {
+  #fillInFields(message: MemberMessage): MemberMessage {
     if (message.type !== 'NewLeadershipTerm') {
       return message;
     }

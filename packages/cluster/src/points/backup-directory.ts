@@ -105,17 +105,17 @@ export class BackupDirectory {
   }
 
   load(): this {
-    const found = new Map<number, RestorePoint | undefined>();
+    const pointsById = new Map<number, RestorePoint | undefined>();
     // Lists again after reading, because a backup in follow mode may replace its point in the meantime.
     let ids = this.#listIds();
-    for (; ids.some((id) => !found.has(id)); ids = this.#listIds()) {
-      for (const id of ids.filter((each) => !found.has(each))) {
+    for (; ids.some((id) => !pointsById.has(id)); ids = this.#listIds()) {
+      for (const id of ids.filter((each) => !pointsById.has(each))) {
         const point = this.#read<RestorePoint>(this.manifestPath(id));
-        found.set(id, point?.id === id && point.log !== undefined ? point : undefined);
+        pointsById.set(id, point?.id === id && point.log !== undefined ? point : undefined);
       }
     }
-    this.points = ids.flatMap((id) => found.get(id) ?? []);
-    this.corruptIds = ids.filter((id) => found.get(id) === undefined);
+    this.points = ids.flatMap((id) => pointsById.get(id) ?? []);
+    this.corruptIds = ids.filter((id) => pointsById.get(id) === undefined);
     return this;
   }
 
@@ -174,20 +174,20 @@ export class BackupDirectory {
     }
     // Syncs the manifest deletions first, so that a power failure cannot restore a manifest without its parts.
     this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
-    const needed = new Set<string>();
+    const neededNames = new Set<string>();
     for (const point of this.points) {
-      for (const { name } of [this.extended(point), ...olderRestorePoint(point)].flatMap(partsOf)) {
-        needed.add(name);
+      for (const { name } of [this.withExtendedLog(point), ...olderRestorePoint(point)].flatMap(partsOf)) {
+        neededNames.add(name);
       }
     }
     for (const { name } of this.unfinished?.files.flatMap(({ parts }) => parts) ?? []) {
-      needed.add(name);
+      neededNames.add(name);
     }
-    return yield* this.parts.deleteAllExcept((name) => needed.has(name) || isInUse(name));
+    return yield* this.parts.deleteAllExcept((name) => neededNames.has(name) || isInUse(name));
   }
 
   /** Returns the point with its log extended up to the snapshot of the next point, if the backup has that log. */
-  extended(point: RestorePoint): RestorePoint {
+  withExtendedLog(point: RestorePoint): RestorePoint {
     const next = this.points.find(({ bridge }) => bridge?.afterId === point.id);
     if (next?.bridge === undefined || next.log.startPosition <= point.log.stopPosition) {
       return point;

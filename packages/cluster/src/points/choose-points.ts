@@ -37,8 +37,8 @@ export function parseTarget(text: string | undefined): RestoreTarget {
 
 /** @returns a point whose log ends at the position, or covers the time. @throws AeronError. */
 export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs }: RestoreTarget): RestorePoint {
-  const wanted = position ?? timeMs;
-  if (wanted === undefined || backup.points.length === 0) {
+  const target = position ?? timeMs;
+  if (target === undefined || backup.points.length === 0) {
     return pointWithId(backup, pointId ?? backup.nextId - 1);
   }
   const chosenId = pointId === undefined ? undefined : pointWithId(backup, pointId).id;
@@ -49,36 +49,36 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   // Points whose log was extended up to the next point come second, and the older log of a point comes last.
   const candidates = [
     ...points,
-    ...points.map((point) => backup.extended(point)),
+    ...points.map((point) => backup.withExtendedLog(point)),
     ...points.flatMap(olderRestorePoint),
   ];
-  const covering = candidates.filter((point) => rangeOf(point)[0] <= wanted && wanted <= rangeOf(point)[1]);
-  const textOf = position === undefined ? timeText : String;
+  const covering = candidates.filter((point) => rangeOf(point)[0] <= target && target <= rangeOf(point)[1]);
+  const format = position === undefined ? timeText : String;
   // Several entries can have the same time. Only a log that reaches beyond that time is guaranteed to have them all.
   const furthest = covering.toSorted((a, b) => b.log.stopPosition - a.log.stopPosition)[0];
-  const found = covering.find((point) => timeMs === undefined || timeMs < point.timeMs) ?? furthest;
-  if (found === undefined) {
+  const chosen = covering.find((point) => timeMs === undefined || timeMs < point.timeMs) ?? furthest;
+  if (chosen === undefined) {
     const nearest = [
-      candidates.toSorted((a, b) => rangeOf(a)[1] - rangeOf(b)[1]).findLast((point) => rangeOf(point)[1] < wanted),
-      candidates.toSorted((a, b) => rangeOf(a)[0] - rangeOf(b)[0]).find((point) => rangeOf(point)[0] > wanted),
+      candidates.toSorted((a, b) => rangeOf(a)[1] - rangeOf(b)[1]).findLast((point) => rangeOf(point)[1] < target),
+      candidates.toSorted((a, b) => rangeOf(a)[0] - rangeOf(b)[0]).find((point) => rangeOf(point)[0] > target),
     ].flatMap((point) =>
       point
         ? `point ${point.id} covers ${rangeOf(point)
-            .map((each) => textOf(each))
+            .map((each) => format(each))
             .join(' to ')}`
         : [],
     );
-    const problem = `the log in the backup does not cover --to=${textOf(wanted)}`;
+    const problem = `the log in the backup does not cover --to=${format(target)}`;
     const advice =
       'A range ends with its last entry, and list-points shows all ranges. Choose a time or position within a range, or a point with --point';
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Nearest to it, ${nearest.join(', and ')}. ${advice}`);
   }
-  const other = covering.find(({ incarnation }) => incarnation !== found.incarnation);
+  const other = covering.find(({ incarnation }) => incarnation !== chosen.incarnation);
   if (other !== undefined) {
-    const problem = `points of different incarnations cover --to=${textOf(wanted)}`;
-    throw new AeronError('INVALID_ARGUMENT', `${problem}. Add --point ${found.id} or --point ${other.id}`);
+    const problem = `points of different incarnations cover --to=${format(target)}`;
+    throw new AeronError('INVALID_ARGUMENT', `${problem}. Add --point ${chosen.id} or --point ${other.id}`);
   }
-  return position === undefined ? found : endingAt(found, position);
+  return position === undefined ? chosen : endingAt(chosen, position);
 }
 
 /**
@@ -98,10 +98,10 @@ export function checkNoGap(
   const to = `--to=${timeText(timeMs)}`;
   for (const point of points.flatMap((each) => [each, ...olderRestorePoint(each)])) {
     if (point.incarnation === restored.incarnation) {
-      const step = point.clockRegressions?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
-      if (step !== undefined) {
+      const regression = point.clockRegressions?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
+      if (regression !== undefined) {
         const problem = `cluster time moved backwards, so the log passes ${to} more than once`;
-        const details = withFields`firstPassPosition=${stopPosition} stepBackPosition=${step.position}`;
+        const details = withFields`firstPassPosition=${stopPosition} stepBackPosition=${regression.position}`;
         throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details}. Pass a log position to --to`);
       }
     } else if (pointId === undefined && restored.timeMs < point.timeMs && point.timeMs <= timeMs) {
@@ -168,16 +168,16 @@ export function expiredIds(
   if (newest === undefined || (keepLast === undefined && keepWithinMs === undefined)) {
     return droppedIds;
   }
-  const own = points.filter(({ incarnation }) => incarnation === newest.incarnation);
-  const agesMs = agesMsOf(own);
+  const currentPoints = points.filter(({ incarnation }) => incarnation === newest.incarnation);
+  const agesMs = agesMsOf(currentPoints);
   // Also keeps the last point before the retention period, because it has the state at the start of that period.
-  const expired = own
+  const expired = currentPoints
     .slice(0, -(keepLast ?? 1))
     .filter((_, index) => (agesMs[index + 1] as number) >= (keepWithinMs ?? 0))
     .map(({ id }) => id);
   // A corrupt manifest's incarnation is unknown. It is deleted only if a point of the newest incarnation continues it.
-  const isOwn = (id: number): boolean => own.some(({ continuedId }) => continuedId === id);
-  return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isOwn(id)), ...droppedIds, ...expired];
+  const isContinued = (id: number): boolean => currentPoints.some(({ continuedId }) => continuedId === id);
+  return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isContinued(id)), ...droppedIds, ...expired];
 }
 
 /** Returns the incarnations in a backup, except that of the newest point. */

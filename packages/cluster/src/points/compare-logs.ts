@@ -33,12 +33,12 @@ function isLeader({ response }: BackupSource): boolean {
  * Compares by term. A term has one leader, so a log that has the point's term up to the point's end has its entries.
  */
 function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
-  const found = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
-  if (term === undefined || found === undefined) {
+  const memberTerm = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
+  if (term === undefined || memberTerm === undefined) {
     return 'unknown';
   }
-  const endsEarly = found.endPosition >= 0 && found.endPosition < log.stopPosition;
-  return found.logSessionId !== term.logSessionId || endsEarly ? 'differs' : 'continues';
+  const endsEarly = memberTerm.endPosition >= 0 && memberTerm.endPosition < log.stopPosition;
+  return memberTerm.logSessionId !== term.logSessionId || endsEarly ? 'differs' : 'continues';
 }
 
 export class LogComparison {
@@ -175,14 +175,14 @@ export class LogComparison {
     const { config, platform } = this.#dependencies;
     let isFound = false;
     const range = { ...replayTarget(config, this.#stream), startPosition, stopPosition };
-    const comparing = readRecording(this.#archive, range, (...entry) => {
+    const readTask = readRecording(this.#archive, range, (...entry) => {
       isFound = matches(...entry);
       return isFound;
     });
     // The archive rejects a position at which its log has no frame, and ends a replay at a corrupt frame.
     yield* ignoreErrorCode(
       'ARCHIVE',
-      withTimeout(platform.clock, config.progressTimeoutNs, 'log comparison stalled:', comparing),
+      withTimeout(platform.clock, config.progressTimeoutNs, 'log comparison stalled:', readTask),
     );
     return isFound;
   }

@@ -33,12 +33,12 @@ export function* copyFiles(
   const known = new Map(
     [...(point?.files ?? []), ...(backup.unfinished?.files ?? [])].map((file) => [fileKey(file), file]),
   );
-  const wanted = filesOf(lists);
-  const knownFiles = (): PointFile[] => wanted.flatMap((file) => known.get(fileKey(file)) ?? []);
+  const listedFiles = filesOf(lists);
+  const knownFiles = (): PointFile[] => listedFiles.flatMap((file) => known.get(fileKey(file)) ?? []);
   const writer = new FileWriter(backup.parts);
   let saveAtNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
   try {
-    for (const file of wanted) {
+    for (const file of listedFiles) {
       const parts = yield* copyFile({ ...dependencies, pool, writer }, file, known.get(fileKey(file)));
       known.set(fileKey(file), { ...file, parts });
       if (platform.clock.nanoTime() >= saveAtNs) {
@@ -155,18 +155,18 @@ class FileWriter {
   /**
    * Starts a file.
    *
-   * @param earlier the parts of an earlier copy of this file. The new copy is split into parts at the same positions,
+   * @param oldParts the parts of an earlier copy of this file. The new copy is split into parts at the same positions,
    * so that it yields the same parts. That repairs the older points that reference those parts.
    */
   begin(
     { serviceId, length }: Omit<PointFile, 'parts'>,
     prefix: readonly BackupPart[],
-    earlier: readonly BackupPart[],
+    oldParts: readonly BackupPart[],
   ): void {
     this.parts = [...prefix];
     this.#length = 0;
     this.#directory = `service-files/${serviceId}`;
-    const ends = earlier.slice(prefix.length).map(({ endPosition }) => endPosition);
+    const ends = oldParts.slice(prefix.length).map(({ endPosition }) => endPosition);
     this.#splitPositions = [length, ...ends.filter((end) => end < length).reverse()];
     if (this.#buffer.length < Math.min(length, PART_LENGTH)) {
       this.#buffer = new Uint8Array(Math.min(length, PART_LENGTH));
@@ -176,16 +176,16 @@ class FileWriter {
   add(bytes: Uint8Array): void {
     for (let rest = bytes; rest.length > 0; ) {
       const position = this.parts.at(-1)?.endPosition ?? 0;
-      const cut = this.#splitPositions.at(-1) as number;
-      const partLength = Math.min(cut - position, PART_LENGTH);
-      const taken = rest.subarray(0, partLength - this.#length);
-      this.#buffer.set(taken, this.#length);
-      this.#length += taken.length;
-      rest = rest.subarray(taken.length);
+      const splitPosition = this.#splitPositions.at(-1) as number;
+      const partLength = Math.min(splitPosition - position, PART_LENGTH);
+      const chunk = rest.subarray(0, partLength - this.#length);
+      this.#buffer.set(chunk, this.#length);
+      this.#length += chunk.length;
+      rest = rest.subarray(chunk.length);
       if (this.#length === partLength) {
         this.parts.push(this.#store.add(this.#directory, this.#buffer.subarray(0, partLength), position));
         this.#length = 0;
-        this.#splitPositions.length -= position + partLength === cut ? 1 : 0;
+        this.#splitPositions.length -= position + partLength === splitPosition ? 1 : 0;
       }
     }
   }

@@ -224,13 +224,13 @@ function isWellFormed({
   bridge,
   older,
 }: Pick<PointFiles, 'files'> & Partial<RestorePoint>): boolean {
-  const isRow = (parts: readonly BackupPart[]): boolean =>
+  const isContiguous = (parts: readonly BackupPart[]): boolean =>
     parts.every((part, i) => PART_NAME.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition));
   const covers = (parts: readonly BackupPart[], from: number, to: number): boolean =>
-    isRow(parts) && (parts[0]?.position ?? from) <= from && (parts.at(-1)?.endPosition ?? from) >= to;
+    isContiguous(parts) && (parts[0]?.position ?? from) <= from && (parts.at(-1)?.endPosition ?? from) >= to;
   return (
     (older === undefined || isWellFormed(older)) &&
-    isRow(bridge?.parts ?? []) &&
+    isContiguous(bridge?.parts ?? []) &&
     [...snapshots, ...(log ? [log] : [])].every((each) => covers(each.parts, each.startPosition, each.stopPosition)) &&
     files.every(
       (file) => Number.isInteger(file.serviceId) && isFileName(file.name) && covers(file.parts, 0, file.length),

@@ -60,7 +60,7 @@ export class MemberCopier {
   /** Copies the snapshots that the member's response lists. */
   *snapshots(source: BackupSource): Task<readonly PointSnapshot[]> {
     const { backup } = this.#dependencies;
-    const known = this.#ownPoints.flatMap(withOlder).findLast((point) => hasSnapshots(point, source));
+    const known = this.#currentPoints.flatMap(withOlder).findLast((point) => hasSnapshots(point, source));
     if (known && (yield* backup.parts.findCorrupt(known.snapshots.flatMap(({ parts }) => parts))).length === 0) {
       return known.snapshots;
     }
@@ -114,13 +114,13 @@ export class MemberCopier {
     return undefined;
   }
 
-  get #ownPoints(): RestorePoint[] {
+  get #currentPoints(): RestorePoint[] {
     return this.#dependencies.backup.points.filter(({ incarnation }) => incarnation === this.#incarnation);
   }
 
   /** The last point and its older range, whose parts the next point can reuse. */
   get #lastCopies(): RestorePoint[] {
-    return this.#ownPoints.slice(-1).flatMap(withOlder);
+    return this.#currentPoints.slice(-1).flatMap(withOlder);
   }
 
   /** Lists the positions at which the member could start a replay before the snapshots of `source`, oldest first. */
@@ -131,12 +131,12 @@ export class MemberCopier {
     let position = snapshotPositionOf(source);
     while (position > startPosition) {
       const response = yield* queryMember(this.#dependencies, endpoint, position - 1);
-      const found = response.response.snapshots[0]?.logPosition ?? position;
-      if (found >= position || found < startPosition) {
+      const olderPosition = response.response.snapshots[0]?.logPosition ?? position;
+      if (olderPosition >= position || olderPosition < startPosition) {
         break;
       }
       starts.unshift(response);
-      position = found;
+      position = olderPosition;
     }
     const hasWholeLog = position > 0 && startPosition === 0 && origin?.isSeeded !== true;
     return hasWholeLog ? [{ ...source, response: { ...response, snapshots: [] } }, ...starts] : starts;
@@ -172,10 +172,10 @@ export class MemberCopier {
     const { parts: store } = this.#dependencies.backup;
     const startPosition = snapshotPositionOf(start);
     const byEnd = new Map(known.map((each) => [each.endPosition, each]));
-    const shared: BackupPart[] = [];
+    const reusedParts: BackupPart[] = [];
     let part = known.find(({ position, endPosition }) => position < stopPosition && stopPosition <= endPosition);
     while (part !== undefined && part.endPosition > startPosition && (yield* store.findCorrupt([part])).length === 0) {
-      shared.unshift(part);
+      reusedParts.unshift(part);
       part = byEnd.get(part.position);
     }
     const writer = new RecordingWriter(store, startPosition);
@@ -184,13 +184,13 @@ export class MemberCopier {
       writer.splitPositions.add(endPosition);
     }
     const stream = yield* requireRecording(this.#archive, start.response.logRecordingId);
-    const sharedPosition = Math.max(startPosition, shared[0]?.position ?? stopPosition);
+    const sharedPosition = Math.max(startPosition, reusedParts[0]?.position ?? stopPosition);
     const head = yield* this.#copy('the older log', stream, writer, sharedPosition);
     if (head.stopPosition !== sharedPosition) {
       const details = withFields`logPosition=${head.stopPosition} expected=${sharedPosition}`;
       throw new AeronError('LOG_GAP', withFields`the older log does not end at an entry boundary: ${details}`);
     }
-    return { ...head, stopPosition, parts: [...head.parts, ...shared] };
+    return { ...head, stopPosition, parts: [...head.parts, ...reusedParts] };
   }
 
   *#copy(

@@ -14,7 +14,7 @@ import { SourcePool } from '../recordings/fetch-file.ts';
 import { ArchiveFileSource, directorySource } from '../recordings/file-sources.ts';
 
 /** Interval between keep-alive reads. A member postpones purging for 5 s after each read of its files. */
-const HOLD_INTERVAL_NS = 1e9;
+const KEEP_ALIVE_INTERVAL_NS = 1e9;
 /** The MTU for a member on this machine. With it, one datagram carries a whole chunk of a file. */
 const LOOPBACK_MTU = '8k';
 
@@ -28,8 +28,8 @@ const WINDOW_LENGTH = '512k';
 export class MemberSources {
   readonly pool: SourcePool;
   readonly #archive: ArchiveSession;
-  readonly #hold: () => void;
-  #holdAtNs = Number.NEGATIVE_INFINITY;
+  readonly #sendKeepAlive: () => void;
+  #keepAliveAtNs = Number.NEGATIVE_INFINITY;
 
   constructor(
     { config, platform, readsLocalFiles }: BackupPlan & { readonly readsLocalFiles: boolean },
@@ -62,16 +62,16 @@ export class MemberSources {
       return new ArchiveFileSource(archive, source, clusterId);
     });
     const directory = Buffer.from(origin?.directory ?? []).toString();
-    const isHere = readsLocalFiles && origin !== undefined && diskIdOf(platform.files, directory) === origin.diskId;
+    const isLocal = readsLocalFiles && origin !== undefined && diskIdOf(platform.files, directory) === origin.diskId;
     this.pool = new SourcePool(
       platform.clock,
-      isHere ? [directorySource(platform.files, directory), ...remote] : remote,
+      isLocal ? [directorySource(platform.files, directory), ...remote] : remote,
     );
     this.#archive = archive;
     const serviceId = lists.findIndex(({ length }) => length > 0);
     const file = lists[serviceId]?.at(-1);
     // Reads one byte periodically, so that the member postpones purging even while the backup reads only local files.
-    this.#hold = () =>
+    this.#sendKeepAlive = () =>
       file &&
       archive.request('ReadFileRequest', {
         clusterId,
@@ -85,9 +85,9 @@ export class MemberSources {
   poll(): void {
     const nowNs = this.#archive.config.platform.clock.nanoTime();
     this.pool.poll();
-    if (nowNs >= this.#holdAtNs && this.#archive.state === 'CONNECTED') {
-      this.#holdAtNs = nowNs + HOLD_INTERVAL_NS;
-      this.#hold();
+    if (nowNs >= this.#keepAliveAtNs && this.#archive.state === 'CONNECTED') {
+      this.#keepAliveAtNs = nowNs + KEEP_ALIVE_INTERVAL_NS;
+      this.#sendKeepAlive();
     }
   }
 }

@@ -164,11 +164,11 @@ export class PartStore {
   /** Whether a part is intact. The part is read only once, unless its length changes or it is marked as corrupt. */
   isIntact(part: BackupPart): boolean {
     const { name } = part;
-    const verdict = this.#intactByName.get(name);
-    if (this.#pending.has(name) || verdict === false) {
+    const wasIntact = this.#intactByName.get(name);
+    if (this.#pending.has(name) || wasIntact === false) {
       return this.#pending.has(name);
     }
-    if (this.quickCheck(part) && (verdict === true || (this.isQuick && !name.startsWith(RECORDINGS_DIRECTORY)))) {
+    if (this.quickCheck(part) && (wasIntact === true || (this.isQuick && !name.startsWith(RECORDINGS_DIRECTORY)))) {
       return true;
     }
     try {
@@ -228,9 +228,9 @@ export class PartStore {
   }
 
   /** Runs an action that changes the backup. @throws BackupDiskError. */
-  writing(act: () => void): void {
+  writing(action: () => void): void {
     try {
-      act();
+      action();
     } catch (error) {
       throw new BackupDiskError(this.#directory, error);
     }

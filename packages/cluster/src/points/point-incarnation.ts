@@ -30,17 +30,17 @@ export function nextLineage(
   continuity: Continuity | undefined,
   accepted: string | undefined,
 ): Lineage {
-  const [known, last] = [lastPointOf(points, id), points.at(-1)];
+  const [lastWithId, last] = [lastPointOf(points, id), points.at(-1)];
   // Counts later points with corrupt manifests, because each may have more log and may have used a suffix.
-  const unreadIds = corruptIds.filter((each) => each > (known?.id ?? 0));
-  const step = unreadIds.length + Number(known !== undefined && continuity !== 'continues');
-  const suffix = Number(known?.incarnation.split('.')[1] ?? 0) + step;
+  const unreadIds = corruptIds.filter((each) => each > (lastWithId?.id ?? 0));
+  const increment = unreadIds.length + Number(lastWithId !== undefined && continuity !== 'continues');
+  const suffix = Number(lastWithId?.incarnation.split('.')[1] ?? 0) + increment;
   const incarnation = suffix === 0 ? id : `${id}.${suffix}`;
-  const continuedId = step === 0 ? known?.id : undefined;
+  const continuedId = increment === 0 ? lastWithId?.id : undefined;
   if (incarnation === accepted) {
     return { incarnation, continuedId };
   }
-  if (last === undefined || (last === known && continuity !== 'differs')) {
+  if (last === undefined || (last === lastWithId && continuity !== 'differs')) {
     const ids = [...(last?.unverifiedIds ?? []), ...(last && continuity === 'unknown' ? [last.id] : []), ...unreadIds];
     return { incarnation, continuedId, unverifiedIds: ids };
   }

@@ -22,13 +22,13 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
  */
 function agesByOneClock(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
-  let [sumMs, longestMs] = [0, TRUSTED_INTERVAL_MS];
+  let [sumMs, maxMs] = [0, TRUSTED_INTERVAL_MS];
   let laterMs = timesMs.at(-1) ?? 0;
   for (const timeMs of timesMs.toReversed()) {
     const intervalMs = Math.max(laterMs - timeMs, 0);
     sumMs += intervalMs;
-    longestMs = Math.max(longestMs, intervalMs);
-    agesMs.push(sumMs - longestMs + TRUSTED_INTERVAL_MS);
+    maxMs = Math.max(maxMs, intervalMs);
+    agesMs.push(sumMs - maxMs + TRUSTED_INTERVAL_MS);
     laterMs = timeMs;
   }
   return agesMs.reverse();
@@ -51,32 +51,32 @@ export function checkClusterTime(
   nowMs: number,
 ): MessageText | undefined {
   const { stopPosition } = restored.log;
-  const later = points.filter(
+  const laterPoints = points.filter(
     ({ incarnation, log }) => incarnation === restored.incarnation && log.stopPosition > stopPosition,
   );
   const reportedMsOf = ({ timeAhead }: RestorePoint): number =>
     timeAhead !== undefined && timeAhead.endPosition > stopPosition ? timeAhead.aheadMs : 0;
-  const [first] = later;
-  const trusted = later.find((point) => reportedMsOf(point) > 0 || hasClusterTimeJumped(points, point));
-  const witness =
-    trusted ??
-    later.find(isAheadOfBackup) ??
-    later.map((point) => ({ ...point, takenAtMs: nowMs })).find(isAheadOfBackup);
-  if (first === undefined || witness === undefined) {
+  const [first] = laterPoints;
+  const confirmedSkew = laterPoints.find((point) => reportedMsOf(point) > 0 || hasClusterTimeJumped(points, point));
+  const skewedPoint =
+    confirmedSkew ??
+    laterPoints.find(isAheadOfBackup) ??
+    laterPoints.map((point) => ({ ...point, takenAtMs: nowMs })).find(isAheadOfBackup);
+  if (first === undefined || skewedPoint === undefined) {
     return undefined;
   }
-  const aheadMs = reportedMsOf(witness) || aheadOfBackupMs(witness);
+  const aheadMs = reportedMsOf(skewedPoint) || aheadOfBackupMs(skewedPoint);
   const text = joinMessages(
     [
-      withFields`entries from before --to=${timeText(toMs)} may have a later time: point=${witness.id} aheadMs=${aheadMs}`,
+      withFields`entries from before --to=${timeText(toMs)} may have a later time: point=${skewedPoint.id} aheadMs=${aheadMs}`,
       `By cluster time, that moment is --to ${stopPosition}`,
       `If you took the time from a correct clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a restore point`,
     ],
     '. ',
   );
   // A jump leaves a gap between entry timestamps. Half the skew counts as a jump, because there may be several.
-  const hasJumpedLater = nextTimeMs - restored.timeMs < aheadMs / 2 && witness.timeMs - first.timeMs >= aheadMs / 2;
-  if (trusted !== undefined && !hasJumpedLater) {
+  const hasJumpedLater = nextTimeMs - restored.timeMs < aheadMs / 2 && skewedPoint.timeMs - first.timeMs >= aheadMs / 2;
+  if (confirmedSkew !== undefined && !hasJumpedLater) {
     throw new AeronError(
       'INVALID_ARGUMENT',
       withFields`pass a log position to --to, because cluster time was ahead, and ${text}`,
@@ -90,8 +90,8 @@ function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoi
   if (!isAheadOfBackup(point)) {
     return false;
   }
-  const agreed = points.findLast((each) => each.id < point.id && !isAheadOfBackup(each));
-  return agreed?.takenAtMs !== undefined && agreed.takenAtMs <= (point.takenAtMs ?? 0);
+  const lastInSync = points.findLast((each) => each.id < point.id && !isAheadOfBackup(each));
+  return lastInSync?.takenAtMs !== undefined && lastInSync.takenAtMs <= (point.takenAtMs ?? 0);
 }
 
 function isAheadOfBackup(point: PointTimes): boolean {

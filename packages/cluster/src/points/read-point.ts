@@ -81,8 +81,8 @@ export class SnapshotAndLogReader {
     });
     let pausePosition = this.logPosition + STEP_LENGTH;
     for (const { buffer, offset, length, position } of entries) {
-      const isOfExtension = buffer.getUint16(offset + SCHEMA_ID_OFFSET) !== CLUSTER_SCHEMA.id;
-      const timeMs = (isOfExtension ? undefined : router.route(buffer, offset, length, undefined)) ?? this.timeMs;
+      const isExtension = buffer.getUint16(offset + SCHEMA_ID_OFFSET) !== CLUSTER_SCHEMA.id;
+      const timeMs = (isExtension ? undefined : router.route(buffer, offset, length, undefined)) ?? this.timeMs;
       if (timeMs > untilMs) {
         this.nextTimeMs = timeMs;
         return;

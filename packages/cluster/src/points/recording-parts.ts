@@ -52,9 +52,9 @@ export class RecordingWriter {
     const usedLength = isPadding ? DATA_HEADER_BLOCK_LENGTH : frameLength;
     const [start, end] = [this.#length, this.#length + alignFrame(usedLength)];
     if (end > this.#buffer.capacity) {
-      const longer = AtomicBuffer.allocate(2 * end);
-      longer.putBytes(0, this.#buffer, 0, start);
-      this.#buffer = longer;
+      const grown = AtomicBuffer.allocate(2 * end);
+      grown.putBytes(0, this.#buffer, 0, start);
+      this.#buffer = grown;
     }
     const buffer = this.#buffer;
     buffer.putBytes(start, source, offset, usedLength);

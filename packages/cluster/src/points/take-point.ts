@@ -62,8 +62,8 @@ interface BaseSnapshots {
 
 export class RestorePointTaker {
   readonly #dependencies: TakerDependencies;
-  readonly #memory: RetryState;
-  #copies!: MemberCopier;
+  readonly #retryState: RetryState;
+  #copier!: MemberCopier;
   #lineage!: Lineage;
   #source!: BackupSource;
   #archive!: ArchiveSession;
@@ -77,9 +77,9 @@ export class RestorePointTaker {
   /** The log position that the next point must reach. */
   #targetPosition = 0;
 
-  constructor(dependencies: TakerDependencies, memory: RetryState) {
+  constructor(dependencies: TakerDependencies, retryState: RetryState) {
     this.#dependencies = dependencies;
-    this.#memory = memory;
+    this.#retryState = retryState;
   }
 
   /** Polls the archive session and the running copies. Call it between task steps. */
@@ -94,7 +94,7 @@ export class RestorePointTaker {
 
   close(): void {
     if (this.#base === undefined && this.#log !== undefined && this.#log.position < this.#snapshotPosition) {
-      this.#memory.failedBridgeCount++;
+      this.#retryState.failedBridgeCount++;
     }
     this.#log?.close();
     this.#archive?.close();
@@ -111,20 +111,20 @@ export class RestorePointTaker {
     yield* this.#setTarget();
     const comparison = new LogComparison(dependencies, this.#archive, this.#source, this.#stream, this.#targetPosition);
     this.#lineage = yield* this.#findLineage(comparison);
-    this.#copies = new MemberCopier(dependencies, this.#archive, this.#incarnation);
+    this.#copier = new MemberCopier(dependencies, this.#archive, this.#incarnation);
     this.#previous = yield* this.#continuedPoint(comparison);
     dependencies.progress.begin('backing up');
-    const snapshots = yield* this.#copies.snapshots(this.#source);
+    const snapshots = yield* this.#copier.snapshots(this.#source);
     yield* this.#startLog();
     this.#base = yield* this.#withOlder(yield* this.#copyBase(snapshots));
-    const point = yield* this.#complete(this.#base, true);
+    const point = yield* this.#finishPoint(this.#base, true);
     dependencies.progress.end();
     return point;
   }
 
   /** Takes the next point, and returns the newest. @param refresh whether to check for new snapshots and lost parts. */
-  *takeNext(asks: boolean): Task<RestorePoint> {
-    if (asks) {
+  *takeNext(refresh: boolean): Task<RestorePoint> {
+    if (refresh) {
       const { endpoint, response: before } = this.#source;
       const incarnation = this.#memberIncarnation;
       this.#source = yield* queryMember(this.#dependencies, endpoint);
@@ -140,12 +140,12 @@ export class RestorePointTaker {
         );
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
-        this.#base = yield* this.#copyBase(yield* this.#copies.snapshots(this.#source));
+        this.#base = yield* this.#copyBase(yield* this.#copier.snapshots(this.#source));
       }
     }
-    const silent = withFields`no response from the member. It is down, partitioned or stalled: endpoint=${this.endpoint}`;
-    yield* withTimeout(this.#dependencies.platform.clock, STALL_TIMEOUT_NS, silent, this.#setTarget());
-    return yield* this.#complete(this.#base as BaseSnapshots, asks);
+    const timeoutMessage = withFields`no response from the member. It is down, partitioned or stalled: endpoint=${this.endpoint}`;
+    yield* withTimeout(this.#dependencies.platform.clock, STALL_TIMEOUT_NS, timeoutMessage, this.#setTarget());
+    return yield* this.#finishPoint(this.#base as BaseSnapshots, refresh);
   }
 
   /** The endpoint of the member that is being copied. Undefined until a member has been found. */
@@ -171,10 +171,10 @@ export class RestorePointTaker {
 
   *#findLineage(comparison: LogComparison): Task<Lineage> {
     const { acceptedIncarnation, backup } = this.#dependencies;
-    const known = lastPointOf(backup.points, this.#memberIncarnation);
-    const continuity = known && (yield* comparison.compare(known));
-    if (known !== undefined && continuity === 'differs') {
-      backup.markContradicted(known.id);
+    const lastPoint = lastPointOf(backup.points, this.#memberIncarnation);
+    const continuity = lastPoint && (yield* comparison.compare(lastPoint));
+    if (lastPoint !== undefined && continuity === 'differs') {
+      backup.markContradicted(lastPoint.id);
     }
     return nextLineage(backup, this.#memberIncarnation, continuity, acceptedIncarnation);
   }
@@ -195,7 +195,7 @@ export class RestorePointTaker {
     const { log } = point;
     const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#targetPosition;
     const isBridgeAbandoned =
-      log.stopPosition < this.#snapshotPosition && this.#memory.failedBridgeCount >= MAX_FAILED_BRIDGE_COUNT;
+      log.stopPosition < this.#snapshotPosition && this.#retryState.failedBridgeCount >= MAX_FAILED_BRIDGE_COUNT;
     if (!isKept || isBridgeAbandoned || (yield* backup.parts.findCorrupt(log.parts)).length > 0) {
       return undefined;
     }
@@ -265,21 +265,24 @@ export class RestorePointTaker {
     const previous = this.#previous;
     // Only the first point in follow mode copies the older log, because later points are contiguous with it. Otherwise,
     // without purging, each manifest would list every part that the run has written.
-    if (previous !== undefined && previous.id === this.#memory.pointId) {
+    if (previous !== undefined && previous.id === this.#retryState.pointId) {
       return { ...base, older: previous.log.startPosition === this.#snapshotPosition ? previous.older : undefined };
     }
     this.#writer.flushPart();
     yield* this.#dependencies.backup.parts.flush();
     const logParts = [...(previous?.older?.log.parts ?? []), ...this.#writer.parts];
-    return { ...base, older: yield* this.#copies.older(this.#source, { ...base, logParts }, !this.#memory.hasFailed) };
+    return {
+      ...base,
+      older: yield* this.#copier.older(this.#source, { ...base, logParts }, !this.#retryState.hasFailed),
+    };
   }
 
   #reachTarget(): Task<void> {
-    const stalled = 'no log data arrived, or the member has no majority to commit it:';
-    return this.#log.reach(this.#targetPosition, this.#dependencies.config.progressTimeoutNs, stalled);
+    const timeoutMessage = 'no log data arrived, or the member has no majority to commit it:';
+    return this.#log.reach(this.#targetPosition, this.#dependencies.config.progressTimeoutNs, timeoutMessage);
   }
 
-  *#complete({ snapshots, files, reader, older }: BaseSnapshots, checksAll: boolean): Task<RestorePoint> {
+  *#finishPoint({ snapshots, files, reader, older }: BaseSnapshots, checksAll: boolean): Task<RestorePoint> {
     const { backup, platform } = this.#dependencies;
     const { configuration, response } = this.#source;
     yield* this.#reachTarget();
@@ -319,21 +322,21 @@ export class RestorePointTaker {
       throw new AeronError('FILE_ACCESS', 'a part of the restore point must be copied again');
     }
     this.#previous = this.#store(point, checksAll);
-    Object.assign(this.#memory, { pointId: this.#previous.id, failedBridgeCount: 0, hasFailed: false });
+    Object.assign(this.#retryState, { pointId: this.#previous.id, failedBridgeCount: 0, hasFailed: false });
     this.#writer.parts = partsWithin(this.#writer.parts, log.startPosition, Number.POSITIVE_INFINITY);
     return this.#previous;
   }
 
   /** Stores the point, or replaces this run's previous one. @param force store it even if the log has not grown. */
-  #store(point: RestorePoint, isDue: boolean): RestorePoint {
+  #store(point: RestorePoint, force: boolean): RestorePoint {
     const { backup } = this.#dependencies;
     const previous = this.#previous;
     if (previous === undefined) {
       backup.add(point);
-    } else if (previous.id !== this.#memory.pointId || previous.log.startPosition !== point.log.startPosition) {
+    } else if (previous.id !== this.#retryState.pointId || previous.log.startPosition !== point.log.startPosition) {
       const parts = partsWithin(this.#writer.parts, previous.log.stopPosition, point.log.startPosition);
       backup.add({ ...point, continuedId: previous.id, bridge: { afterId: previous.id, parts } });
-    } else if (isDue || previous.log.stopPosition < point.log.stopPosition) {
+    } else if (force || previous.log.stopPosition < point.log.stopPosition) {
       const replaced = [...previous.replaced, { id: previous.id, logPosition: previous.log.stopPosition }];
       backup.add({
         ...point,

@@ -8,14 +8,14 @@ import { computeMaxMessageLength, DATA_HEADER_BLOCK_LENGTH, TERM_MAX_LENGTH } fr
 import { AtomicBuffer, copyLongs, Expect } from '@aeron/core/internal';
 
 /** Buffer views up to this length are cached, so that small messages cause no allocation. */
-const MAX_KEPT_LENGTH = 2048;
+const MAX_CACHED_LENGTH = 2048;
 
 /** The message lengths that a stream accepts. */
 export const CLAIM_LENGTH = Expect.integer(0, computeMaxMessageLength(TERM_MAX_LENGTH));
 
 /** The returned buffers share memory, so each is valid only until the next one is requested. */
 export class BoundedBuffers {
-  #memory = new Uint8Array(MAX_KEPT_LENGTH);
+  #memory = new Uint8Array(MAX_CACHED_LENGTH);
   /** The most recently returned buffer, cached because messages often have the same length. */
   #last = new AtomicBuffer(this.#memory);
   readonly #byLength = new Map<number, AtomicBuffer>();
@@ -51,18 +51,18 @@ export class BoundedBuffers {
 
   #take(length: number): AtomicBuffer {
     // The memory is empty if the application has transferred it to another thread.
-    return length === this.#last.capacity && length < this.#memory.length ? this.#last : this.#takeOther(length);
+    return length === this.#last.capacity && length < this.#memory.length ? this.#last : this.#takeUncached(length);
   }
 
-  #takeOther(length: number): AtomicBuffer {
+  #takeUncached(length: number): AtomicBuffer {
     if (length >= this.#memory.length) {
-      this.#memory = new Uint8Array(Math.max(MAX_KEPT_LENGTH, length + (length >> 2)));
+      this.#memory = new Uint8Array(Math.max(MAX_CACHED_LENGTH, length + (length >> 2)));
       this.#byLength.clear();
     }
     let buffer = this.#byLength.get(length);
     if (buffer === undefined) {
       buffer = new AtomicBuffer(this.#memory, 0, length);
-      if (length <= MAX_KEPT_LENGTH) {
+      if (length <= MAX_CACHED_LENGTH) {
         this.#byLength.set(length, buffer);
       }
     }

@@ -11,9 +11,9 @@ import { ChannelUri, hasTransportSecurity } from '@aeron/codecs/internal';
 const secureClients = new WeakMap<Aeron, boolean>();
 
 export function isSecure(aeron: Aeron): boolean {
-  const known = secureClients.get(aeron) ?? hasTransportSecurity(aeron.countersReader);
-  secureClients.set(aeron, known);
-  return known;
+  const hasKeys = secureClients.get(aeron) ?? hasTransportSecurity(aeron.countersReader);
+  secureClients.set(aeron, hasKeys);
+  return hasKeys;
 }
 
 /** Adds the parameter `security` to a UDP channel that lacks it, if the driver has security keys. */

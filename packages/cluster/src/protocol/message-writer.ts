@@ -39,13 +39,13 @@ export class MessageWriter {
 
   /** @returns the length of the message in `buffer`. */
   encode<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): number {
-    const sent = 'responseChannel' in fields || 'logChannel' in fields ? channelsWithAeronUnits(fields) : fields;
-    const required = FIXED_LENGTH + variableLength(sent);
-    if (required > this.#buffer.capacity) {
-      this.#buffer = AtomicBuffer.allocate(required);
+    const wireFields = 'responseChannel' in fields || 'logChannel' in fields ? channelsWithAeronUnits(fields) : fields;
+    const capacity = FIXED_LENGTH + variableLength(wireFields);
+    if (capacity > this.#buffer.capacity) {
+      this.#buffer = AtomicBuffer.allocate(capacity);
     }
     const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(this.#buffer, 0);
-    message.set(sent as never);
+    message.set(wireFields as never);
     const { encodedLength } = message;
     if (this.#trailer === undefined) {
       return encodedLength;

@@ -24,26 +24,26 @@ export function routeRequest<Context>(
   try {
     router.route(buffer, offset, length, context);
   } catch (error) {
-    const whole = isAeronError(error, 'INVALID_MESSAGE') ? withLastField(buffer, offset, length) : undefined;
-    if (whole === undefined) {
+    const padded = isAeronError(error, 'INVALID_MESSAGE') ? withLastField(buffer, offset, length) : undefined;
+    if (padded === undefined) {
       throw error;
     }
-    router.route(whole, 0, whole.capacity, context);
+    router.route(padded, 0, padded.capacity, context);
   }
 }
 
 /** Returns a copy of the request with an empty last field appended, or undefined if it is still invalid. */
 function withLastField(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer | undefined {
   const templateId = length < header.length ? undefined : header.templateId(buffer, offset);
-  const row = [messages.AdminRequest, messages.BackupQuery].find((each) => each.templateId === templateId);
-  if (row === undefined) {
+  const messageType = [messages.AdminRequest, messages.BackupQuery].find((each) => each.templateId === templateId);
+  if (messageType === undefined) {
     return undefined;
   }
-  const whole = AtomicBuffer.allocate(length + LENGTH_FIELD_LENGTH);
-  whole.putBytes(0, buffer, offset, length);
-  const message = new row.Flyweight().wrap(whole, 0);
-  const isWhole = message.validate(whole.capacity) === undefined && message.encodedLength === whole.capacity;
-  return isWhole && ('payload' in message ? message.payload : message.encodedCredentials).length === 0
-    ? whole
+  const padded = AtomicBuffer.allocate(length + LENGTH_FIELD_LENGTH);
+  padded.putBytes(0, buffer, offset, length);
+  const message = new messageType.Flyweight().wrap(padded, 0);
+  const isValid = message.validate(padded.capacity) === undefined && message.encodedLength === padded.capacity;
+  return isValid && ('payload' in message ? message.payload : message.encodedCredentials).length === 0
+    ? padded
     : undefined;
 }

@@ -55,11 +55,11 @@ export function* makeDurable(archive: ArchiveSession, recordingId: number, posit
   );
   for (;;) {
     const nextNs = clock.nanoTime() + SYNC_QUERY_INTERVAL_NS;
-    const durable = yield* durablePosition(archive, recordingId);
-    if (durable === undefined || durable >= position) {
+    const syncedPosition = yield* durablePosition(archive, recordingId);
+    if (syncedPosition === undefined || syncedPosition >= position) {
       return;
     }
-    checkProgress(durable);
+    checkProgress(syncedPosition);
     yield* until('AWAIT_DURABLE', () => clock.nanoTime() >= nextNs || undefined);
   }
 }
@@ -141,13 +141,14 @@ export function* withArchive<Result>(
  * meantime, the member restarts. Such corruption occurred after the recordings were verified.
  */
 export function* restartOnCorruption<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
-  const known = JSON.stringify(yield* withPolling(archive, listCorruption(archive)));
+  const oldCorruption = JSON.stringify(yield* withPolling(archive, listCorruption(archive)));
   try {
     return yield* task;
   } catch (error) {
     // Only new corruption counts, so that restarts can't repeat indefinitely.
     const isNew =
-      archive.state === 'CONNECTED' && JSON.stringify(yield* withPolling(archive, listCorruption(archive))) !== known;
+      archive.state === 'CONNECTED' &&
+      JSON.stringify(yield* withPolling(archive, listCorruption(archive))) !== oldCorruption;
     throw isNew ? restartRequest(toError(error).message) : error;
   }
 }

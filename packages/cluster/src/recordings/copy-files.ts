@@ -69,10 +69,10 @@ export class FileCopier {
    * @param sources in the order in which to try them. They are closed at the end.
    * @throws AeronError SNAPSHOT_UNUSABLE for the first file that no source delivered; Error if the local disk fails.
    */
-  *copy(wanted: FileLists, sources: readonly FileSource[]): Task<CopiedFiles> {
+  *copy(lists: FileLists, sources: readonly FileSource[]): Task<CopiedFiles> {
     const pool = new SourcePool(this.#platform.clock, sources);
     try {
-      const copied = yield* this.copyAvailable(wanted, pool);
+      const copied = yield* this.copyAvailable(lists, pool);
       if (copied.incomplete[0] !== undefined) {
         throw new AeronError('SNAPSHOT_UNUSABLE', incompleteText(copied.incomplete[0]));
       }
@@ -83,16 +83,16 @@ export class FileCopier {
   }
 
   /** Like `copy`, but lists the blocks that no source has in the result instead of throwing. */
-  *copyAvailable(wanted: FileLists, pool: SourcePool): Task<CopiedFiles> {
+  *copyAvailable(lists: FileLists, pool: SourcePool): Task<CopiedFiles> {
     const { files } = this.#platform;
-    const targets = this.#targetsOf(wanted);
+    const targets = this.#targetsOf(lists);
     const directories = [...new Set(targets.map(({ directory }) => directory))];
     const copied = { fileCount: 0, length: 0, incomplete: [] as (Target & RepairResult)[] };
     for (const directory of directories) {
       files.createDirectories(directory);
     }
     for (const [index, target] of targets.entries()) {
-      const repaired = yield* withPolling(pool, this.#complete(target, pool));
+      const repaired = yield* withPolling(pool, this.#repairFile(target, pool));
       copied.fileCount += repaired?.writtenLength ? 1 : 0;
       copied.length += repaired?.writtenLength ?? 0;
       if (repaired !== undefined && repaired.missing.length > 0) {
@@ -117,15 +117,15 @@ export class FileCopier {
   }
 
   /** Verifies and repairs one file. @returns undefined if the file is already known to be complete. */
-  *#complete(target: Target, pool: SourcePool): Task<RepairResult | undefined> {
+  *#repairFile(target: Target, pool: SourcePool): Task<RepairResult | undefined> {
     const { files } = this.#platform;
     const { directory, file } = target;
     const path = filePath(directory, file.name);
-    const trusted = this.#trustedPrefix(target);
-    if (trusted.length === file.length) {
+    const prefix = this.#trustedPrefix(target);
+    if (prefix.length === file.length) {
       return undefined;
     }
-    const { corrupt } = yield* inspectFile(files, directory, file, neededBlockRanges(file, trusted));
+    const { corrupt } = yield* inspectFile(files, directory, file, neededBlockRanges(file, prefix));
     if (corrupt.length > 0 && pool.sources.length > 0) {
       // Marks the file as unverified first, because a crash during the repair could leave holes at the correct length.
       markFile(files, directory, file.name, 'unverified');
@@ -133,8 +133,8 @@ export class FileCopier {
     }
     const onBadSector = (): void => void this.#known.delete(path);
     const repaired = yield* repairBlocks(pool, { ...target, files, onBadSector }, corrupt);
-    if (trusted.length > 0 && !this.#known.has(path)) {
-      return yield* this.#complete(target, pool);
+    if (prefix.length > 0 && !this.#known.has(path)) {
+      return yield* this.#repairFile(target, pool);
     }
     if (repaired.writtenLength === 0 && files.kind(path) === 'file') {
       yield* synced(startFileSync(files, path));

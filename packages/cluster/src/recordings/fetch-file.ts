@@ -27,7 +27,7 @@ export class SourcePool {
   readonly #clock: Clock;
   readonly #connectLimitNs: number;
   readonly #requestedNs = new Map<FileSource, number>();
-  readonly #rejecting = new Set<FileSource>();
+  readonly #failedSources = new Set<FileSource>();
   #lastRequestNs = 0;
 
   /** @param connectLimitNs a source that has not connected within this time counts as unreachable. */
@@ -83,7 +83,7 @@ export class SourcePool {
     try {
       return yield* source.read(range);
     } catch (error) {
-      this.#rejecting.add(source);
+      this.#failedSources.add(source);
       throw error;
     }
   }
@@ -93,7 +93,7 @@ export class SourcePool {
    * errors.
    */
   hasResponded(source: FileSource): boolean {
-    return source.poll() === true && !this.#rejecting.has(source);
+    return source.poll() === true && !this.#failedSources.has(source);
   }
 
   close(): void {
@@ -135,8 +135,13 @@ export function problemsText(problems: Fetched['problems']): string {
  *
  * @throws only what `onBytes` throws.
  */
-export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePrefix, onBytes: OnBytes): Task<Fetched> {
-  const { file } = wanted;
+export function* fetchFile(
+  pool: SourcePool,
+  request: FetchedFile,
+  prefix: FilePrefix,
+  onBytes: OnBytes,
+): Task<Fetched> {
+  const { file } = request;
   let result: Fetched = { missing: [], problems: new Map() };
   if (prefix.length >= file.length) {
     return { ...result, isPrefixForeign: prefix.length > file.length || prefix.checksum !== file.checksum };
@@ -148,7 +153,7 @@ export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePr
     }
   };
   for (const blockRange of neededBlockRanges(file, prefix)) {
-    const fetched = yield* fetchBlockRange(pool, wanted, blockRange, (position, bytes) => {
+    const fetched = yield* fetchBlockRange(pool, request, blockRange, (position, bytes) => {
       fillTo(position);
       onBytes(position, bytes);
       end += bytes.length;
@@ -166,26 +171,26 @@ export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePr
 /** Fetches a block range of a file. It delivers each block of which at least one source has an intact copy. */
 export function fetchBlockRange(
   pool: SourcePool,
-  wanted: FetchedFile,
+  request: FetchedFile,
   blockRange: BlockRange,
   onBytes: OnBytes,
 ): Task<Fetched> {
-  return new BlockRangeFetch(pool, wanted, blockRange).run(onBytes);
+  return new BlockRangeFetch(pool, request, blockRange).run(onBytes);
 }
 
 class BlockRangeFetch {
   readonly #pool: SourcePool;
-  readonly #wanted: FetchedFile;
+  readonly #request: FetchedFile;
   readonly #blockRange: BlockRange;
   readonly #readers = new Map<FileSource, FileBlockReader>();
   /** The sources that were notified that their copy is corrupt. Each such source then verifies its whole file. */
-  readonly #notified = new Set<FileSource>();
+  readonly #notifiedSources = new Set<FileSource>();
   /** The source that delivered the last blocks. It is tried first, because its next read is already in progress. */
   #source: FileSource | undefined;
 
-  constructor(pool: SourcePool, wanted: FetchedFile, blockRange: BlockRange) {
+  constructor(pool: SourcePool, request: FetchedFile, blockRange: BlockRange) {
     this.#pool = pool;
-    this.#wanted = wanted;
+    this.#request = request;
     this.#blockRange = blockRange;
   }
 
@@ -194,12 +199,12 @@ class BlockRangeFetch {
     let result: Fetched = { missing: [], problems: new Map() };
     let checksum = this.#blockRange.previousChecksum;
     for (let position = from; position < to; ) {
-      const problems = new Map(this.#wanted.without?.map((source) => [source, OTHER_INCARNATION]));
-      const run = yield* this.#readFromAnySource(position, checksum, problems);
-      if (run !== undefined) {
-        onBytes(position, run.bytes);
+      const problems = new Map(this.#request.without?.map((source) => [source, OTHER_INCARNATION]));
+      const intactRange = yield* this.#readFromAnySource(position, checksum, problems);
+      if (intactRange !== undefined) {
+        onBytes(position, intactRange.bytes);
         this.#pool.poll();
-        position = run.end;
+        position = intactRange.end;
       } else if (position > 0 && checksum !== undefined && (yield* this.#isContradicted(position, problems))) {
         return { missing: [{ from, to }], problems, isPrefixForeign: position === from, foreignSource: this.#source };
       } else {
@@ -208,7 +213,7 @@ class BlockRangeFetch {
         position = end;
         yield DISK_STEP;
       }
-      checksum = run?.checksum;
+      checksum = intactRange?.checksum;
     }
     return checksumsDiffer(checksum, this.#blockRange.checksum)
       ? { ...result, missing: [{ from, to }], foreignSource: this.#source }
@@ -224,19 +229,19 @@ class BlockRangeFetch {
     for (let source = this.#source ?? (yield* pool.next(problems)); source; source = yield* pool.next(problems)) {
       const reader = this.#readers.get(source) ?? this.#newReader(source);
       this.#readers.set(source, reader);
-      const run = yield* reader.intactRangeAt(position);
-      if (run !== undefined && !checksumsDiffer(run.previousChecksum, checksum)) {
+      const intactRange = yield* reader.intactRangeAt(position);
+      if (intactRange !== undefined && !checksumsDiffer(intactRange.previousChecksum, checksum)) {
         this.#source = source;
-        return run;
+        return intactRange;
       }
       if (source.poll() === true) {
         problems.set(
           source,
-          run === undefined ? (reader.problem ?? 'its copy is corrupt in that range') : OTHER_INCARNATION,
+          intactRange === undefined ? (reader.problem ?? 'its copy is corrupt in that range') : OTHER_INCARNATION,
         );
-        if (run === undefined && reader.problem === undefined && !this.#notified.has(source)) {
-          const { serviceId, file } = this.#wanted;
-          this.#notified.add(source);
+        if (intactRange === undefined && reader.problem === undefined && !this.#notifiedSources.has(source)) {
+          const { serviceId, file } = this.#request;
+          this.#notifiedSources.add(source);
           yield* source.reportCorruption?.({ serviceId, name: file.name, position }) ?? [];
         }
       }
@@ -247,7 +252,7 @@ class BlockRangeFetch {
   /** Whether a source's blocks before `position` are from another incarnation, e.g. if its block boundaries differ. */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
-      const mayBeWithin = source !== this.#source && reader.isHeaderMissingAt(position) && !this.#wanted.isRetry;
+      const mayBeWithin = source !== this.#source && reader.isHeaderMissingAt(position) && !this.#request.isRetry;
       if (mayBeWithin && (yield* this.#newReader(source).isWithinBlock(position))) {
         problems.set(source, OTHER_INCARNATION);
       }
@@ -267,7 +272,7 @@ class BlockRangeFetch {
   }
 
   #newReader(source: FileSource): FileBlockReader {
-    const { serviceId, file } = this.#wanted;
+    const { serviceId, file } = this.#request;
     const { name } = file;
     const { to } = this.#blockRange;
     const read: ReadBytes = (position, length) => this.#pool.read(source, { serviceId, name, position, length });

@@ -44,7 +44,7 @@ export interface FileSource {
    */
   read(range: FileRange): Task<Uint8Array>;
   /** Notifies the owner of the copy that the block at this position is corrupt. It never throws. */
-  reportCorruption?(place: Omit<FileRange, 'length'>): Task<void>;
+  reportCorruption?(location: Omit<FileRange, 'length'>): Task<void>;
   close(): void;
 }
 
@@ -128,8 +128,8 @@ export class ArchiveFileSource implements FileSource {
   }
 
   /** Notifies the member that its copy is corrupt. Best effort, because its scrub also finds the corruption. */
-  *reportCorruption({ name, ...place }: Omit<FileRange, 'length'>): Task<void> {
-    const fields = { ...place, length: 0, clusterId: this.#clusterId, fileName: storedName(name) };
+  *reportCorruption({ name, ...location }: Omit<FileRange, 'length'>): Task<void> {
+    const fields = { ...location, length: 0, clusterId: this.#clusterId, fileName: storedName(name) };
     const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
     yield* until('REPORT_CORRUPTION', () => this.poll() !== true || request.isDone || undefined);
   }

@@ -58,20 +58,20 @@ export function openRange(archive: ArchiveSession, range: RecordingRange): Task<
  * @throws AeronError ARCHIVE if the replay ends early; what `onMessage` throws.
  */
 export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?: OnMessage): Task<number> {
-  let isEnough = false;
+  let isDone = false;
   let failure: Error | undefined;
   const onFragment: ControlledFragmentHandler =
     onMessage === undefined
       ? () => ControlledAction.CONTINUE
       : new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
           try {
-            isEnough = onMessage(buffer, offset, length, header.position);
+            isDone = onMessage(buffer, offset, length, header.position);
           } catch (error) {
             // Rethrown below, because an error thrown here would go to the Aeron client's error handler.
             failure = toError(error);
-            isEnough = true;
+            isDone = true;
           }
-          return isEnough ? ControlledAction.BREAK : ControlledAction.CONTINUE;
+          return isDone ? ControlledAction.BREAK : ControlledAction.CONTINUE;
         }).onFragment;
   const { recordingId, stopPosition } = range;
   let fragmentCount = 0;
@@ -81,7 +81,7 @@ export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?
     if (failure !== undefined) {
       throw failure;
     }
-    if (isEnough || image.position >= stopPosition) {
+    if (isDone || image.position >= stopPosition) {
       return fragmentCount;
     }
     if (image.position === position && (image.isClosed || image.isEndOfStream)) {

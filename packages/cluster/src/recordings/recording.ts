@@ -31,7 +31,7 @@ export class Recording {
   /** Asks the archive to start a new recording, or to extend the recording `recordingId`. */
   constructor(archive: ArchiveSession, { channel, streamId, sourceLocation }: RecordingSource, recordingId?: number) {
     const fields = { channel, streamId, sourceLocation: SourceLocation[sourceLocation], autoStop: true };
-    const follower: Parameters<ArchiveSession['request']>[2] = {
+    const listener: Parameters<ArchiveSession['request']>[2] = {
       onSignal: (event) => {
         this.#recordingId = event.recordingId;
         if (event.signal === 'STOP') {
@@ -46,8 +46,8 @@ export class Recording {
     this.#archive = archive;
     this.#request =
       recordingId === undefined
-        ? archive.request('StartRecordingRequest2', fields, follower)
-        : archive.request('ExtendRecordingRequest2', { ...fields, recordingId }, follower);
+        ? archive.request('StartRecordingRequest2', fields, listener)
+        : archive.request('ExtendRecordingRequest2', { ...fields, recordingId }, listener);
   }
 
   /** Valid after `started()` has completed. */

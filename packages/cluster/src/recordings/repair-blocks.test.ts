@@ -105,13 +105,13 @@ it('exactly the blocks stay corrupt that no copy has intact', () => {
     minLength: 1,
     maxLength: 8,
   });
-  const harm = fc.record({
+  const corruption = fc.record({
     flips: fc.array(fc.tuple(fc.nat(), fc.nat(40)), { maxLength: 4 }),
     cut: fc.option(fc.nat(), { freq: 2 }),
   });
-  const property = fc.property(lengths, fc.array(harm, { minLength: 1, maxLength: 4 }), (sizes, harms) => {
+  const property = fc.property(lengths, fc.array(corruption, { minLength: 1, maxLength: 4 }), (sizes, corruptions) => {
     const { bytes, file, ranges } = build(sizes.map((length, index) => Buffer.alloc(length, 65 + index)));
-    const copies = harms.map(({ flips, cut }) => {
+    const copies = corruptions.map(({ flips, cut }) => {
       const positions = flips.map(([index, offset]) => (ranges[index % ranges.length]?.from ?? 0) + offset);
       return flipped(bytes, ...positions).subarray(0, cut === null ? undefined : cut % bytes.length);
     });

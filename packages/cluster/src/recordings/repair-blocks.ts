@@ -69,8 +69,8 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
     // incarnation. The repair restarts at an earlier position, and accepts only blocks that chain to the known checksum
     // at the end.
     const from = neededBlockRanges(target.file).findLast((each) => each.from <= blockRange.from)?.from ?? 0;
-    const wider = { ...blockRange, from, previousChecksum: undefined };
-    const repaired = yield* repairBlockRange(pool, { ...target, needsVerification: true }, wider);
+    const widerRange = { ...blockRange, from, previousChecksum: undefined };
+    const repaired = yield* repairBlockRange(pool, { ...target, needsVerification: true }, widerRange);
     return repaired.missing.length === 0 ? repaired : { ...fetched, writtenLength: 0 };
   }
   const verifiedFrom =

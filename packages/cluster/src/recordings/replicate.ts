@@ -197,8 +197,8 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
 /** Deletes pending copies that recording.log does not list. Add finished copies to recording.log first. */
 export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
   for (const pending of memberFiles.record.pendingCopies) {
-    const found = yield* listRecordings(archive, pending.minRecordingId);
-    const id = found.find(({ sessionId }) => sessionId === pending.sessionId)?.recordingId;
+    const recordings = yield* listRecordings(archive, pending.minRecordingId);
+    const id = recordings.find(({ sessionId }) => sessionId === pending.sessionId)?.recordingId;
     // A standby's entry does not count, because its recording id belongs to another archive.
     const isStored = memberFiles.recordingLog.entries.some(
       ({ type, recordingId }) => type !== 'STANDBY_SNAPSHOT' && recordingId === id,
@@ -228,14 +228,14 @@ function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | u
 }
 
 function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<RecordingDescriptor[]> {
-  const found: RecordingDescriptor[] = [];
+  const recordings: RecordingDescriptor[] = [];
   for (;;) {
-    const fromRecordingId = (found.at(-1)?.recordingId ?? minRecordingId - 1) + 1;
+    const fromRecordingId = (recordings.at(-1)?.recordingId ?? minRecordingId - 1) + 1;
     const request = archive.request('ListRecordingsRequest', { fromRecordingId, recordCount: PAGE_LENGTH });
     const { descriptors } = yield* settled('LIST_RECORDINGS', request);
-    found.push(...descriptors);
+    recordings.push(...descriptors);
     if (descriptors.length < PAGE_LENGTH) {
-      return found;
+      return recordings;
     }
   }
 }

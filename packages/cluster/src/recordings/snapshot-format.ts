@@ -151,8 +151,8 @@ function channelForSnapshot({ channel, entries, bodyLengths }: NewSnapshot): str
     largestLength = Math.max(largestLength, length);
     totalLength += length;
   }
-  const needed = Math.max(MESSAGES_PER_TERM * largestLength, Math.min(totalLength, STREAMING_TERM_LENGTH));
-  const termLength = Math.min(2 ** Math.ceil(Math.log2(Math.max(needed, MIN_TERM_LENGTH))), MAX_TERM_LENGTH);
+  const minLength = Math.max(MESSAGES_PER_TERM * largestLength, Math.min(totalLength, STREAMING_TERM_LENGTH));
+  const termLength = Math.min(2 ** Math.ceil(Math.log2(Math.max(minLength, MIN_TERM_LENGTH))), MAX_TERM_LENGTH);
   uri.put('term-length', String(termLength));
   return uri.toString();
 }
@@ -220,10 +220,10 @@ export interface OpenSnapshot {
  */
 export function* openSnapshot(
   archive: ArchiveSession,
-  place: SnapshotLocation,
+  location: SnapshotLocation,
   reader: HeadReader = {},
 ): Task<OpenSnapshot> {
-  const { owner, recordingId, replayChannel, replayStreamId } = place;
+  const { owner, recordingId, replayChannel, replayStreamId } = location;
   const stopPosition = yield* snapshotLength(archive, recordingId);
   const range = { recordingId, replayChannel, replayStreamId, startPosition: 0, stopPosition };
   const unusable = (problem: string) =>
@@ -276,12 +276,12 @@ export function* openSnapshot(
  */
 export function* readFileLists(
   archive: ArchiveSession,
-  place: Omit<ReplaySource, 'recordingId'>,
+  location: Omit<ReplaySource, 'recordingId'>,
   set: readonly { readonly serviceId: number; readonly recordingId: number }[],
 ): Task<FileLists> {
   const lists: (readonly ListedFile[])[] = [];
   for (const { serviceId, recordingId } of set.filter((each) => each.serviceId >= 0)) {
-    const { files, replay } = yield* openSnapshot(archive, { ...place, recordingId, owner: 'service' });
+    const { files, replay } = yield* openSnapshot(archive, { ...location, recordingId, owner: 'service' });
     replay.close();
     lists[serviceId] = files;
   }
@@ -351,20 +351,20 @@ function minReaderVersionOf({ appVersion, index }: { readonly appVersion: number
  */
 export function* verifySnapshot(
   archive: ArchiveSession,
-  place: SnapshotLocation,
+  location: SnapshotLocation,
   logPosition: number,
 ): Task<(SnapshotLabel & Pick<OpenSnapshot, 'files'>) | string> {
-  const corruption = yield* verifyRecording(archive, place.recordingId);
+  const corruption = yield* verifyRecording(archive, location.recordingId);
   if (corruption !== undefined) {
     return plainText(corruptionText('a snapshot', corruption));
   }
   const problem = 'a recording is not the snapshot listed in recording.log';
   let snapshot: OpenSnapshot | undefined;
   try {
-    snapshot = yield* openSnapshot(archive, place);
+    snapshot = yield* openSnapshot(archive, location);
     const { label, files, range, replay } = snapshot;
     if (logPosition > 0 && label.logPosition !== logPosition) {
-      return `${problem}: recordingId=${place.recordingId} logPosition=${label.logPosition} expected=${logPosition}`;
+      return `${problem}: recordingId=${location.recordingId} logPosition=${label.logPosition} expected=${logPosition}`;
     }
     if (!(yield* canVerify(archive))) {
       yield* readReplay(replay, range); // a Java archive checks frames only while it replays them

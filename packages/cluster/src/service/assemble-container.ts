@@ -155,7 +155,7 @@ async function assemble(
   const link = new ModuleLink(publication, serviceId);
   const meter = new CostMeter(link, state, serviceId);
   const ioObserver = newIoObserver(plan, state, link);
-  const count = (): void => {
+  const countError = (): void => {
     if (!counters.errors.isClosed) {
       counters.errors.increment();
     }
@@ -165,7 +165,7 @@ async function assemble(
     serviceId,
     clock: platform.clock,
     onError: errors.onCallerError,
-    count,
+    count: countError,
     entry,
     past,
   });
@@ -204,15 +204,15 @@ async function assemble(
   const readiness = new Readiness(counters.problems, plan.logger);
   const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
   const archiveConfig = archiveConfigOf(plan, aeron, errors);
-  const forFiles = { platform, store, link, state, ioObserver, onError };
+  const fileDependencies = { platform, store, link, state, ioObserver, onError };
   const fileRepair = new OnlineFileRepair({
-    ...forFiles,
+    ...fileDependencies,
     config,
     corruptBytes: counters.corruptBytes,
     logger: plan.logger,
     openSource: (archive) => new ArchiveFileSource({ aeron, config: archiveConfig }, archive, config.clusterId),
   });
-  const files = new FileMaintenance({ ...forFiles, serviceId, fileRepair, readiness });
+  const files = new FileMaintenance({ ...fileDependencies, serviceId, fileRepair, readiness });
   const serviceFiles = new ServiceFiles({ store, state, callbacks, corruption: fileRepair });
   const file = new MinReaderFile(platform.files, config.clusterDirectoryName, serviceId);
   const dependencies = {

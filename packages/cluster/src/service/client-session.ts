@@ -20,7 +20,7 @@ import {
   toError,
   withFields,
 } from '@aeron/core/internal';
-import type { ResponseHold } from '../divergence/answer-hold.ts';
+import type { ResponseHold } from '../divergence/response-hold.ts';
 import { withSecurity } from '../protocol/client-security.ts';
 import { cloneMessage, messageView, toByteArray } from '../protocol/clone-message.ts';
 import { addConcurrentPublication, MAX_CONCURRENT_EGRESS_ADDS } from '../protocol/concurrent-publication.ts';
@@ -344,7 +344,7 @@ export class SessionEgress {
       .filter((each) => each.#owner() === owner)
       .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
     const advice = 'If the client is reading, raise rcv-wnd and so-rcvbuf in its egress channel';
-    slowest.#giveUp(
+    slowest.#abort(
       'a client reads more slowly than the service sends',
       withFields`waiting=${slowest.#waitingLength} bytes. ${advice}`,
     );
@@ -384,7 +384,7 @@ export class SessionEgress {
       } else if (sent > 0 || closing.deadlineNs === undefined) {
         closing.deadlineNs = nowNs + CLOSE_TIMEOUT_NS;
       } else if (nowNs >= closing.deadlineNs) {
-        this.#giveUp('a client is not reading its final messages', withFields`waiting=${this.#waitingLength} bytes`);
+        this.#abort('a client is not reading its final messages', withFields`waiting=${this.#waitingLength} bytes`);
       }
     }
     return sent;
@@ -448,7 +448,7 @@ export class SessionEgress {
       }
       return publication;
     } catch (error) {
-      this.#giveUp(
+      this.#abort(
         'a client is unreachable',
         withFields`responseChannel=${this.#info.responseChannel} ${toError(error).message}`,
       );
@@ -470,20 +470,20 @@ export class SessionEgress {
     } catch (error) {
       // Not rethrown to the service: a message too long for the client's channel fails only on the leader, so the
       // members would diverge.
-      this.#giveUp('failed to send a message to a client', toError(error).message);
+      this.#abort('failed to send a message to a client', toError(error).message);
       return true;
     }
   }
 
   #isDone(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
-      this.#giveUp('the stream to a client closed', withFields`result=${errorString(result)}`);
+      this.#abort('the stream to a client closed', withFields`result=${errorString(result)}`);
       return true;
     }
     return result > 0;
   }
 
-  #giveUp(problem: string, details: MessageText): void {
+  #abort(problem: string, details: MessageText): void {
     const { clusterSessionId } = this.#info;
     this.#postClose();
     this.disconnect();

@@ -98,12 +98,12 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     driverAgentInvoker,
     signal,
     onError: await withDelegatingHandler(config, onError),
-    service: checked(service ?? (await createService(config))),
+    service: checkService(service ?? (await createService(config))),
   };
 }
 
 /** Fails at launch if `onSessionMessage` is missing. Otherwise the member would look healthy but fail every message. */
-function checked(service: ClusteredService): ClusteredService {
+function checkService(service: ClusteredService): ClusteredService {
   if (typeof service?.onSessionMessage !== 'function') {
     throw new ConfigurationError(
       withFields`a service must be an object with an onSessionMessage function: type=${typeof service}`,

@@ -53,7 +53,7 @@ export class CostMeter {
   readonly #link: ModuleLink;
   readonly #state: ServiceLogState;
   readonly #serviceId: number;
-  readonly #prices = new Map<string, CostEstimate>();
+  readonly #estimates = new Map<string, CostEstimate>();
   #costs: SessionCost[] = [];
   /** The session that is charged for the current unit of work, and the length of the message being handled. */
   #current: SessionCost | undefined;
@@ -135,10 +135,10 @@ export class CostMeter {
    * do this, so that a new leader already knows the costs of commands.
    */
   onCall(name: string, durationNs: number): void {
-    let estimate = this.#prices.get(name);
+    let estimate = this.#estimates.get(name);
     if (estimate === undefined) {
       estimate = { costNs: Number.NaN, sumNs: 0, count: 0 };
-      this.#prices.set(name, estimate);
+      this.#estimates.set(name, estimate);
     }
     estimate.sumNs += durationNs;
     const averageNs = estimate.sumNs / ++estimate.count;

@@ -77,7 +77,7 @@ export class FileMaintenance {
   readonly #dependencies: FileMaintenanceDependencies;
   readonly #syncs = new Set<{ readonly file: StoredFile; readonly length: number; readonly sync: FileSync }>();
   /** The files that were not yet durable when the current snapshot started, with their lengths at that time. */
-  #changed: (readonly [StoredFile, number])[] = [];
+  #unsyncedFiles: (readonly [StoredFile, number])[] = [];
   #isSyncingForSnapshot = false;
   #toFlush: StoredFile[] = [];
   #toRemove: string[] = [];
@@ -137,12 +137,12 @@ export class FileMaintenance {
   /** Returns the snapshot entries that list the files. Call it before the next log entry, then call `makeDurable`. */
   list(): SnapshotEntry[] {
     const listed: ListedFile[] = [];
-    this.#changed = [];
+    this.#unsyncedFiles = [];
     for (const file of this.store.live.values()) {
       const { name, length, checksum, abandoned } = file;
       listed.push({ name, length, checksum, abandoned });
       if (file.syncedLength < length) {
-        this.#changed.push([file, length]);
+        this.#unsyncedFiles.push([file, length]);
       }
     }
     return formatFileList(listed).map((lines) => {
@@ -153,7 +153,7 @@ export class FileMaintenance {
 
   /** Whether `makeDurable` has to wait for the disk. */
   get needsSync(): boolean {
-    return this.#changed.length > 0 || this.store.hasNewFiles;
+    return this.#unsyncedFiles.length > 0 || this.store.hasNewFiles;
   }
 
   /**
@@ -165,7 +165,7 @@ export class FileMaintenance {
     const { store } = this;
     this.#isSyncingForSnapshot = true;
     try {
-      for (const [file, length] of this.#changed.splice(0)) {
+      for (const [file, length] of this.#unsyncedFiles.splice(0)) {
         yield* until('SYNC_FILES', () => this.#pollSyncs() < MAX_SYNC_COUNT || undefined);
         if (file.writtenLength < length && !store.flush(file)) {
           throw store.failure?.error;
@@ -286,24 +286,24 @@ export class FileMaintenance {
       return;
     }
     let [totalLength, largestLength] = [0, 0];
-    let longest: StoredFile | undefined;
+    let largest: StoredFile | undefined;
     for (const file of this.store.unsynced) {
       const length = file.writtenLength - file.syncedLength;
       totalLength += length;
       if (length > largestLength) {
-        longest = file;
+        largest = file;
         largestLength = length;
       }
     }
-    if (longest !== undefined && (largestLength >= UNSYNCED_FILE_LENGTH || totalLength >= UNSYNCED_TOTAL_LENGTH)) {
-      this.#startSync(longest);
+    if (largest !== undefined && (largestLength >= UNSYNCED_FILE_LENGTH || totalLength >= UNSYNCED_TOTAL_LENGTH)) {
+      this.#startSync(largest);
     }
   }
 
   #startSync(file: StoredFile): void {
     const { store } = this;
     try {
-      const open = store.openedForWriting(file);
+      const open = store.openForWriting(file);
       this.#syncs.add({ file, length: file.writtenLength, sync: open.startSync() });
       store.unsynced.delete(file);
     } catch (error) {
@@ -353,15 +353,15 @@ export class FileMaintenance {
       return;
     }
     const { directory, live } = this.store;
-    const taken = new Set<StoredFile>();
+    const scheduled = new Set<StoredFile>();
     this.#reportsAtNs = nowNs + REPORT_INTERVAL_NS;
     try {
       for (const { name, position } of takeCorruptionReports(this.#dependencies.platform.files, directory)) {
         const file = live.get(name);
         const isNewCorruption =
-          file !== undefined && !taken.has(file) && this.fileRepair.corruptionAt(name, position) === undefined;
+          file !== undefined && !scheduled.has(file) && this.fileRepair.corruptionAt(name, position) === undefined;
         if (isNewCorruption && position < file.writtenLength) {
-          taken.add(file);
+          scheduled.add(file);
           this.fileRepair.onReported(name);
           this.#reportsAtNs += REPORT_NS_PER_BYTE * file.writtenLength;
         }
@@ -388,9 +388,9 @@ export class FileMaintenance {
     const first = (platform.host.randomInt32() >>> 0) % Math.max(1, all.length);
     for (const file of [...all.slice(first), ...all.slice(0, first)]) {
       const isLive = (): boolean => live.get(file.name) === file;
-      const found = isLive() && (yield* inspectFile(platform.files, directory, file.written));
-      if (found && isLive()) {
-        this.fileRepair.onFound(file.name, found.corrupt);
+      const inspection = isLive() && (yield* inspectFile(platform.files, directory, file.written));
+      if (inspection && isLive()) {
+        this.fileRepair.onFound(file.name, inspection.corrupt);
       }
     }
   }

@@ -141,7 +141,7 @@ export class FileStore {
     const diskBytes = Math.max(0, Math.min(length, file.writtenLength - position));
     try {
       if (diskBytes > 0) {
-        readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskBytes));
+        readAroundBadSectors(this.#descriptorOf(file), position, bytes.subarray(0, diskBytes));
       }
     } catch {
       // Ignored: the unread bytes stay zero and are detected as corruption, and the repair then reports the error.
@@ -179,7 +179,7 @@ export class FileStore {
     this.deleted.delete(name);
   }
 
-  #opened(file: StoredFile, mayCreate = false): OpenFile {
+  #descriptorOf(file: StoredFile, mayCreate = false): OpenFile {
     let open = this.#open.get(file);
     if (open === undefined) {
       if (this.#open.size >= MAX_OPEN_COUNT) {
@@ -199,12 +199,12 @@ export class FileStore {
    * @returns a descriptor that is valid until the next call of the store.
    * @throws Error if the disk fails.
    */
-  openedForWriting(file: StoredFile): OpenFile {
-    let open = this.#opened(file, true);
+  openForWriting(file: StoredFile): OpenFile {
+    let open = this.#descriptorOf(file, true);
     if (isRemoved(this.#files, open)) {
       this.release(file);
       this.unverifiedFiles.add(file);
-      open = this.#opened(file, true);
+      open = this.#descriptorOf(file, true);
     }
     if (open.length() < file.writtenLength) {
       this.unverifiedFiles.add(file);
@@ -224,9 +224,9 @@ export class FileStore {
   #create(name: string): StoredFile {
     // The name may belong to a deleted file, because a replay re-creates the files that an earlier run created after
     // the snapshot.
-    const { file: earlier } = this.deleted.get(name) ?? {};
-    if (earlier !== undefined) {
-      this.#discard(earlier);
+    const { file: oldFile } = this.deleted.get(name) ?? {};
+    if (oldFile !== undefined) {
+      this.#discard(oldFile);
     }
     this.deleted.delete(name);
     const file = new StoredFile(name);
@@ -271,7 +271,7 @@ export class FileStore {
   #write(file: StoredFile, parts: readonly Uint8Array[]): boolean {
     let position = file.writtenLength;
     try {
-      const open = this.openedForWriting(file);
+      const open = this.openForWriting(file);
       for (const part of parts) {
         if (writeOverBadSectors(open, position, part)) {
           this.unverifiedFiles.add(file);

@@ -17,7 +17,7 @@ import {
 } from '@aeron/codecs/internal-cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, withFields } from '@aeron/core/internal';
-import { ResponseHold } from '../divergence/answer-hold.ts';
+import { ResponseHold } from '../divergence/response-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { cloneMessage } from '../protocol/clone-message.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
@@ -78,7 +78,9 @@ export class ModuleLink {
         withFields`message is too large: length=${length} maxMessageLength=${maxMessageLength}`,
       );
     }
-    if (!(this.isFlushed && this.#isTaken(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))) {
+    if (
+      !(this.isFlushed && this.#isAccepted(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))
+    ) {
       const copy = cloneMessage(bytes, offset, length);
       this.#waiting.push(() => offerWithHeader(this.#header, this.#publication, copy));
     }
@@ -87,7 +89,7 @@ export class ModuleLink {
   /** Sends a request of at most `REQUEST_LENGTH` bytes. */
   post<Fields>(message: FixedMessage<Fields>, fields: Fields): void {
     const { encodedLength } = message.wrapAndApplyHeader(this.#buffer, 0).set(fields);
-    if (this.isFlushed && this.#isTaken(this.#publication.offer(this.#buffer, 0, encodedLength))) {
+    if (this.isFlushed && this.#isAccepted(this.#publication.offer(this.#buffer, 0, encodedLength))) {
       return;
     }
     const copy = this.#buffer.bytes.slice(0, encodedLength);
@@ -137,7 +139,7 @@ export class ModuleLink {
   /** Sends queued messages until the module applies back pressure. @returns the number of messages sent. */
   flush(): number {
     let sent = 0;
-    for (let offer = this.#waiting[0]; offer !== undefined && this.#isTaken(offer()); offer = this.#waiting[0]) {
+    for (let offer = this.#waiting[0]; offer !== undefined && this.#isAccepted(offer()); offer = this.#waiting[0]) {
       this.#waiting.shift();
       sent++;
     }
@@ -148,7 +150,7 @@ export class ModuleLink {
     this.#publication.close();
   }
 
-  #isTaken(result: number): boolean {
+  #isAccepted(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
       throw new AeronError('CLUSTER', withFields`cannot send to the consensus module: result=${errorString(result)}`);
     }

@@ -78,7 +78,7 @@ class UnverifiedFile {
   scanned = NO_RANGES;
   corrupt: readonly BlockRange[] = [];
   /** The ranges that the last attempt could not repair, and the other members' responses to that attempt. */
-  tried = NO_RANGES;
+  unrepairedRanges = NO_RANGES;
   responses = '';
   mayHaveCopy = true;
   /** Set when the running attempt's results are stale, so that another attempt follows immediately. */
@@ -132,7 +132,7 @@ export class OnlineFileRepair implements CorruptionListener {
       return undefined;
     }
     const awaitsLog = unverified.requestedEnd !== undefined && blockRange.to > unverified.unwritableEnd;
-    if (subtractRanges(blockRange, unverified.tried).length === 0 && !awaitsLog) {
+    if (subtractRanges(blockRange, unverified.unrepairedRanges).length === 0 && !awaitsLog) {
       return {
         isRepairing: false,
         mayHaveCopy: unverified.mayHaveCopy,
@@ -152,24 +152,24 @@ export class OnlineFileRepair implements CorruptionListener {
   }
 
   onScanned(name: string, blocks: readonly FileBlock[]): void {
-    const known = this.#unverifiedFiles.get(name);
+    const existing = this.#unverifiedFiles.get(name);
     for (const { position: from, end: to, bytes } of blocks) {
       if (bytes === undefined) {
         this.onFound(name, [{ from, to }]);
-      } else if (known !== undefined && rangeAt(known.tried, from) !== undefined) {
-        this.#retryNow(known); // the block is intact again, so an operator repaired it
+      } else if (existing !== undefined && rangeAt(existing.unrepairedRanges, from) !== undefined) {
+        this.#retryNow(existing); // the block is intact again, so an operator repaired it
       }
     }
   }
 
   /** Starts a repair, unless all of the corruption is already known. */
   onFound(name: string, ranges: readonly ByteRange[]): void {
-    const known = this.#unverifiedFiles.get(name);
-    if (known?.isOnlyReported && ranges.length > 0) {
-      known.isOnlyReported = false;
+    const existing = this.#unverifiedFiles.get(name);
+    if (existing?.isOnlyReported && ranges.length > 0) {
+      existing.isOnlyReported = false;
       this.retryRepair(name);
     }
-    for (const range of outside(outside(ranges, known?.corrupt ?? []), known?.scanned ?? [])) {
+    for (const range of subtractAll(subtractAll(ranges, existing?.corrupt ?? []), existing?.scanned ?? [])) {
       const unverified = this.#scheduleCheck(name);
       unverified.scanned = addRange(unverified.scanned, range);
     }
@@ -192,7 +192,7 @@ export class OnlineFileRepair implements CorruptionListener {
     const unverified = this.#unverifiedFiles.get(name);
     if (unverified !== undefined) {
       unverified.mustRetry = true;
-      unverified.tried = NO_RANGES;
+      unverified.unrepairedRanges = NO_RANGES;
       unverified.foundNs = this.#dependencies.platform.clock.nanoTime();
       this.#retryNow(unverified);
     }
@@ -293,7 +293,7 @@ export class OnlineFileRepair implements CorruptionListener {
           return;
         }
         yield* this.#whileLive(unverified, withPolling(pool, this.#attempt(unverified, pool)));
-        this.#count();
+        this.#updateCounter();
         yield DISK_STEP;
       }
     } finally {
@@ -326,9 +326,9 @@ export class OnlineFileRepair implements CorruptionListener {
       if (writtenLength > 0) {
         yield* this.#check(unverified, true);
       }
-      const otherwise =
+      const fallback =
         pool.sources.length === 0 ? 'there is no other member' : 'the repaired data did not persist on disk';
-      unverified.responses = problemsText(problems) || otherwise;
+      unverified.responses = problemsText(problems) || fallback;
       unverified.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || !pool.hasResponded(source));
     } catch (error) {
       unverified.mayHaveCopy = true;
@@ -338,7 +338,7 @@ export class OnlineFileRepair implements CorruptionListener {
     if (unverified.mustRetry) {
       return; // the file is still due, so another attempt follows immediately
     }
-    unverified.tried = unverified.corrupt;
+    unverified.unrepairedRanges = unverified.corrupt;
     unverified.retryAtNs = platform.clock.nanoTime() + unverified.backoffNs.next();
     if (unverified.corrupt.length > 0) {
       this.#onStillCorrupt(unverified);
@@ -353,18 +353,23 @@ export class OnlineFileRepair implements CorruptionListener {
   *#check(unverified: UnverifiedFile, isOnlyKnown = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
     const { file, scanned } = unverified;
-    const known = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
+    const existing = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
     unverified.needsCheck &&= isOnlyKnown;
-    const found = yield* inspectFile(platform.files, store.directory, file.written, isOnlyKnown ? known : undefined);
+    const inspection = yield* inspectFile(
+      platform.files,
+      store.directory,
+      file.written,
+      isOnlyKnown ? existing : undefined,
+    );
     store.release(file);
-    unverified.corrupt = found.corrupt;
-    unverified.problem = found.problem;
-    unverified.scanned = isOnlyKnown ? unverified.scanned : outside(unverified.scanned, scanned);
-    this.#count();
-    if (outside(found.corrupt, unverified.reported).length > 0) {
-      unverified.reported = found.corrupt.reduce(addRange, unverified.reported);
+    unverified.corrupt = inspection.corrupt;
+    unverified.problem = inspection.problem;
+    unverified.scanned = isOnlyKnown ? unverified.scanned : subtractAll(unverified.scanned, scanned);
+    this.#updateCounter();
+    if (subtractAll(inspection.corrupt, unverified.reported).length > 0) {
+      unverified.reported = inspection.corrupt.reduce(addRange, unverified.reported);
       this.#mark(file.name, 'unverified');
-      const text = `${fileCorruptionText(store.directory, file.name, foundText(found))}; the member is searching for an intact copy`;
+      const text = `${fileCorruptionText(store.directory, file.name, foundText(inspection))}; the member is searching for an intact copy`;
       onError(new AeronError('FILE_CORRUPT', text));
     }
   }
@@ -372,7 +377,7 @@ export class OnlineFileRepair implements CorruptionListener {
   #onStillCorrupt(unverified: UnverifiedFile): void {
     const { config, link, onError, store } = this.#dependencies;
     const { name } = unverified.file;
-    const end = unverified.tried.at(-1)?.to;
+    const end = unverified.unrepairedRanges.at(-1)?.to;
     if (end === undefined || unverified.requestedEnd !== undefined || unverified.isOnlyReported) {
       return;
     }
@@ -380,9 +385,9 @@ export class OnlineFileRepair implements CorruptionListener {
     if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'unverified')) {
       unverified.requestedEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
-    } else if (unverified.reportedLoss !== plainText(rangesText(unverified.tried))) {
-      unverified.reportedLoss = plainText(rangesText(unverified.tried));
-      const details = withFields`path=${filePath(store.directory, name)} ${rangesText(unverified.tried)}; ${unverified.responses}`;
+    } else if (unverified.reportedLoss !== plainText(rangesText(unverified.unrepairedRanges))) {
+      unverified.reportedLoss = plainText(rangesText(unverified.unrepairedRanges));
+      const details = withFields`path=${filePath(store.directory, name)} ${rangesText(unverified.unrepairedRanges)}; ${unverified.responses}`;
       const advice = `The member continues to serve other data and keeps retrying. ${fileFix(config.clusterDirectoryName)}`;
       onError(
         new AeronError('FILE_ACCESS', withFields`part of a service file is still corrupt: ${details}. ${advice}`),
@@ -392,7 +397,7 @@ export class OnlineFileRepair implements CorruptionListener {
 
   #onRepaired({ file, reported }: UnverifiedFile): void {
     const { logger, onError, platform, store } = this.#dependencies;
-    const repaired = outside(reported, file.abandoned);
+    const repaired = subtractAll(reported, file.abandoned);
     this.#unverifiedFiles.delete(file.name);
     if (repaired.length > 0) {
       logger.log(
@@ -407,7 +412,7 @@ export class OnlineFileRepair implements CorruptionListener {
     }
   }
 
-  #count(): void {
+  #updateCounter(): void {
     const ranges = [...this.#unverifiedFiles.values()].flatMap(({ corrupt }) => corrupt);
     this.#dependencies.corruptBytes.set(lengthOfRanges(ranges));
   }
@@ -425,6 +430,6 @@ export class OnlineFileRepair implements CorruptionListener {
   }
 }
 
-function outside(ranges: readonly ByteRange[], others: readonly ByteRange[]): ByteRange[] {
+function subtractAll(ranges: readonly ByteRange[], others: readonly ByteRange[]): ByteRange[] {
   return ranges.flatMap((range) => subtractRanges(range, others));
 }

@@ -35,7 +35,7 @@ export class RollbackGuard {
   #hasFailed = false;
   #isInEntry = false;
   /** The entry that last raised the version. A leader defers responses until a majority has applied and stored it. */
-  #risePosition = 0;
+  #increasePosition = 0;
   #deadlineNs: number | undefined;
 
   constructor(dependencies: GuardDependencies) {
@@ -45,9 +45,9 @@ export class RollbackGuard {
   /** @throws AeronError CLUSTER_APP_VERSION if this version must not replay the log after this position. */
   checkReplay(startPosition: number): void {
     const { config, file, logger } = this.#dependencies;
-    const rises = file.read().filter(({ logPosition }) => logPosition > startPosition);
-    for (const rise of rises.sort((a, b) => b.appVersion - a.appVersion)) {
-      requireReplayable(rise, config, logger);
+    const increases = file.read().filter(({ logPosition }) => logPosition > startPosition);
+    for (const increase of increases.sort((a, b) => b.appVersion - a.appVersion)) {
+      requireReplayable(increase, config, logger);
     }
   }
 
@@ -78,7 +78,7 @@ export class RollbackGuard {
       file.add({ appVersion: config.appVersion, minReaderVersion, logPosition: state.logPosition });
       // Followers track the position too, because they may become leader before a majority has reached it.
       if (link.hasExtendedProtocol && tap.digests !== undefined) {
-        this.#risePosition = state.logPosition;
+        this.#increasePosition = state.logPosition;
         tap.digests.post();
       }
     }
@@ -88,21 +88,21 @@ export class RollbackGuard {
   }
 
   poll(nowNs: number): void {
-    if (this.#risePosition === 0) {
+    if (this.#increasePosition === 0) {
       return;
     }
     const { link, logger, state } = this.#dependencies;
     this.#deadlineNs = state.role === 'LEADER' ? (this.#deadlineNs ?? nowNs + CONFIRMATION_TIMEOUT_NS) : undefined;
-    const isConfirmed = link.hold.ackedPosition >= this.#risePosition;
+    const isConfirmed = link.hold.ackedPosition >= this.#increasePosition;
     if (isConfirmed || (this.#deadlineNs !== undefined && nowNs >= this.#deadlineNs)) {
       if (!isConfirmed) {
-        const details = withFields`minReaderVersion=${formatVersion(this.#version)} logPosition=${this.#risePosition}`;
+        const details = withFields`minReaderVersion=${formatVersion(this.#version)} logPosition=${this.#increasePosition}`;
         logger.log(
           'WEAK_DURABILITY',
           withFields`no majority acknowledged storing the new minReaderVersion: ${details}. Take a snapshot before any rollback`,
         );
       }
-      this.#risePosition = 0;
+      this.#increasePosition = 0;
       this.#deadlineNs = undefined;
     }
     this.#updateHold();
@@ -110,7 +110,7 @@ export class RollbackGuard {
 
   #updateHold(): void {
     const { link, state } = this.#dependencies;
-    link.hold.isBlocked = state.role === 'LEADER' && (this.#isInEntry || this.#risePosition > 0);
+    link.hold.isBlocked = state.role === 'LEADER' && (this.#isInEntry || this.#increasePosition > 0);
   }
 
   /** Reads `minReaderVersion`. Falls back to `appVersion` on an error, which would otherwise stop all members. */

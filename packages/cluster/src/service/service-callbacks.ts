@@ -93,14 +93,14 @@ export class ServiceCallbacks {
 
   /** Calls a callback whose failure is fatal. @throws AgentTerminationError with the failure's message. */
   run<T>(name: CallbackName, call: () => T): T {
-    const outer = this.#current;
+    const previous = this.#current;
     this.#current = name;
     try {
       return call();
     } catch (error) {
       throw this.failure(name, error);
     } finally {
-      this.#current = outer;
+      this.#current = previous;
     }
   }
 
@@ -111,19 +111,19 @@ export class ServiceCallbacks {
    * @throws AgentTerminationError if the service throws that to terminate the node.
    */
   attempt<T>(name: CallbackName, call: () => T): T | undefined {
-    const outer = this.#current;
+    const previous = this.#current;
     this.#current = name;
     try {
-      return this.#checked(name, call());
+      return this.#checkResult(name, call());
     } catch (error) {
       this.#onThrown(error);
       return undefined;
     } finally {
-      this.#current = outer;
+      this.#current = previous;
     }
   }
 
-  #checked<T>(name: CallbackName, result: T): T {
+  #checkResult<T>(name: CallbackName, result: T): T {
     if (this.#ioObserver.termination !== undefined) {
       throw this.#ioObserver.termination;
     }
@@ -170,24 +170,24 @@ export class ServiceCallbacks {
   ): void {
     const { progress, state } = this.#dependencies;
     const isApplied = progress.begin(state.logPosition);
-    const outer = this.#current;
+    const previous = this.#current;
     this.#current = 'onSessionMessage';
     this.sender = session;
     try {
       if (isApplied) {
-        this.#checked(
+        this.#checkResult(
           'onSessionMessage',
           service.onSessionMessage(session, state.time, payload, 0, payload.capacity, header),
         );
       } else {
         this.#reportSkipped();
         service.onSkippedMessage?.(session, payload, 0, payload.capacity);
-        this.#checked('onSessionMessage', undefined);
+        this.#checkResult('onSessionMessage', undefined);
       }
     } catch (error) {
       this.#onThrown(error);
     } finally {
-      this.#current = outer;
+      this.#current = previous;
     }
     this.#endEntry();
   }
@@ -243,10 +243,10 @@ export class ServiceCallbacks {
     if (name !== undefined && HANDLES_ENTRY[name]) {
       return;
     }
-    const place = name === undefined ? "outside the service's callbacks" : `in ${name}`;
+    const location = name === undefined ? "outside the service's callbacks" : `in ${name}`;
     throw new AeronError(
       'CLUSTER_CALL_NOT_ALLOWED',
-      `${operation} is not allowed ${place}, because the members would diverge. Call it in one of ${ALLOWED_CALLBACKS}`,
+      `${operation} is not allowed ${location}, because the members would diverge. Call it in one of ${ALLOWED_CALLBACKS}`,
     );
   }
 }

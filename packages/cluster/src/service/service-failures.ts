@@ -33,7 +33,7 @@ interface FailureTargets {
 export class ServiceFailures {
   readonly #targets: FailureTargets;
   readonly #startMs: number;
-  readonly #records = new CallerLogLimiter();
+  readonly #logLimiter = new CallerLogLimiter();
 
   constructor(targets: FailureTargets) {
     this.#targets = targets;
@@ -41,24 +41,30 @@ export class ServiceFailures {
   }
 
   /** Formats a failure message. `cause` can be any thrown value, even an unprintable one. */
-  describe(place: string, cause: unknown): string {
-    const shown = printed(() => String(cause instanceof Error ? cause.message : cause)).slice(0, MAX_TEXT_LENGTH);
-    return `service ${this.#targets.serviceId} failed in ${place}: ${shown}`;
+  describe(location: string, cause: unknown): string {
+    const causeText = safeString(() => String(cause instanceof Error ? cause.message : cause)).slice(
+      0,
+      MAX_TEXT_LENGTH,
+    );
+    return `service ${this.#targets.serviceId} failed in ${location}: ${causeText}`;
   }
 
   /** @param caller the caller whose message caused the failure. Without one, each call site counts as a caller. */
-  report(place: string, cause: unknown, caller = place): void {
+  report(location: string, cause: unknown, caller = location): void {
     const { clock, onError, count, entry, past } = this.#targets;
-    if (!this.#records.admit(caller, clock.nanoTime() / NS_PER_MS)) {
+    if (!this.#logLimiter.admit(caller, clock.nanoTime() / NS_PER_MS)) {
       count();
     } else {
       const { logPosition, timeMs } = entry();
       // Only a warning if an earlier run already applied this entry, and so reported its failure.
       const isDuplicate = logPosition > 0 && logPosition <= past.appliedPosition;
       const isReplay = isDuplicate || (timeMs > 0 && timeMs < this.#startMs);
-      const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(place, cause)}`;
+      const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(location, cause)}`;
       onError(
-        new AeronError('CLUSTER_SERVICE', text, { cause: plainError(cause), category: isDuplicate ? 'WARN' : 'ERROR' }),
+        new AeronError('CLUSTER_SERVICE', text, {
+          cause: flattenError(cause),
+          category: isDuplicate ? 'WARN' : 'ERROR',
+        }),
         caller,
       );
     }
@@ -66,16 +72,16 @@ export class ServiceFailures {
 }
 
 /** Flattens an error's cause chain into its stack, because causes may be unprintable or not cloneable. */
-function plainError(thrown: unknown): Error | undefined {
+function flattenError(thrown: unknown): Error | undefined {
   if (!(thrown instanceof Error) || typeof thrown.message !== 'string') {
     return undefined;
   }
   return thrown.cause === undefined
     ? thrown
-    : Object.assign(new Error(thrown.message), { stack: printed(() => errorText(thrown)) });
+    : Object.assign(new Error(thrown.message), { stack: safeString(() => errorText(thrown)) });
 }
 
-function printed(print: () => string): string {
+function safeString(print: () => string): string {
   try {
     return print();
   } catch {

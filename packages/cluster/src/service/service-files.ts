@@ -114,7 +114,7 @@ export class ServiceFiles {
   read(name: string, position: number): Uint8Array {
     checkArgument('position', position, Expect.nonNegativeInteger);
     const { corruption } = this.#dependencies;
-    const file = this.#fileWith(name, position, position + FILE_BLOCK_HEADER_BYTES);
+    const file = this.#requireFile(name, position, position + FILE_BLOCK_HEADER_BYTES);
     if (rangeAt(file.abandoned, position) !== undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
@@ -150,7 +150,7 @@ export class ServiceFiles {
    */
   scan(name: string, from: number, to: number): FileBlock[] {
     const { corruption } = this.#dependencies;
-    const file = this.#fileWith(name, from, to);
+    const file = this.#requireFile(name, from, to);
     const window = this.#window(name, from, to);
     return blocksInRange({ from, to }, file.abandoned, (needed) => {
       const blocks = blocksInRange(needed, corruption.foreignRanges(name), (part) =>
@@ -187,7 +187,7 @@ export class ServiceFiles {
   abandon(name: string, from: number, to: number): void {
     const { callbacks, corruption, store } = this.#dependencies;
     callbacks.requireEntry('files.abandon');
-    this.#fileWith(name, from, to);
+    this.#requireFile(name, from, to);
     if (from < to) {
       store.abandon(name, { from, to });
       corruption.onAbandoned(name);
@@ -213,7 +213,7 @@ export class ServiceFiles {
     }
   }
 
-  #fileWith(name: string, from: number, to: number): ListedFile {
+  #requireFile(name: string, from: number, to: number): ListedFile {
     checkArgument('name', name, Expect.text);
     checkArgument('from', from, Expect.nonNegativeInteger);
     checkArgument('to', to, Expect.nonNegativeInteger);

@@ -132,12 +132,12 @@ export class ServiceLifecycle {
     }
     link.postPosition(logPosition);
     const { service } = this.#dependencies;
-    const served = {
+    const querySupport = {
       servesClients: service.onQuery !== undefined,
       servesReaders: service.onStandbyQuery !== undefined,
     };
-    if (served.servesClients || served.servesReaders) {
-      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, ...served });
+    if (querySupport.servesClients || querySupport.servesReaders) {
+      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, ...querySupport });
     }
     const traits = { validates: service.onValidate !== undefined, hasTypedCalls: service.hasTypedCalls === true };
     link.post(new AcceptAdmissionFlyweight(), { serviceId: config.serviceId, ...traits });
@@ -191,7 +191,7 @@ export class ServiceLifecycle {
   /** Joins the requested log. @returns undefined if that fails, or if a newer join request has arrived. */
   *#join(request: JoinRequest): Task<JoinedLog | undefined> {
     const { aeron, clock, config, requests, onError } = this.#dependencies;
-    const isOld = (): boolean => requests.join !== request;
+    const isSuperseded = (): boolean => requests.join !== request;
     const channel = new ChannelUriStringBuilder(request.logChannel).alias(`log-sc-${config.serviceId}`).build();
     const pending = addSubscription(aeron, losslessChannel(channel), request.logStreamId, NO_HANDLERS);
     let log: JoinedLog | undefined;
@@ -203,12 +203,12 @@ export class ServiceLifecycle {
           throw new AeronError('TIMEOUT', withFields`timed out waiting for the log image: ${details}`);
         }
         const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
-        return found ?? (isOld() ? 'OLD' : undefined);
+        return found ?? (isSuperseded() ? 'OLD' : undefined);
       });
       if (image !== 'OLD') {
         yield* this.#reach(request, image);
       }
-      if (image !== 'OLD' && !isOld()) {
+      if (image !== 'OLD' && !isSuperseded()) {
         log = { request, image };
         this.#onJoined(log);
       }
@@ -222,7 +222,7 @@ export class ServiceLifecycle {
         new AeronError('CLUSTER', withFields`failed to join the log, retrying: ${toError(error).message}: ${details}`),
       );
       const retryAtNs = clock.nanoTime() + RETRY_DELAY_NS;
-      yield* until('PAUSE', () => isOld() || clock.nanoTime() >= retryAtNs || undefined);
+      yield* until('PAUSE', () => isSuperseded() || clock.nanoTime() >= retryAtNs || undefined);
       return undefined;
     } finally {
       if (log === undefined) {

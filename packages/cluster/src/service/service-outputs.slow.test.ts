@@ -72,11 +72,14 @@ async function started(callbacks: Partial<ClusteredService> = {}, skipPositions:
   return { stage, module, service, cluster, session: cluster.session(SESSION_ID) as ClientSession, responses, errors };
 }
 
-type Scene = Awaited<ReturnType<typeof started>>;
+type Fixture = Awaited<ReturnType<typeof started>>;
 type Output = (...parameters: unknown[]) => void;
 
 /** Calls `act` for an entry. Then it sends a last message through the log and to the client, and returns what came. */
-async function outputsOf({ module, service, cluster, session, responses }: Scene, act: () => void): Promise<string[]> {
+async function outputsOf(
+  { module, service, cluster, session, responses }: Fixture,
+  act: () => void,
+): Promise<string[]> {
   service.onSessionMessage = () => {
     act();
     cluster.offer('end');
@@ -104,8 +107,8 @@ function failureOf(act: () => void): unknown {
 }
 
 it.each(outputsWith('ClaimWriter'))('%s.%s sends only a message whose writer has succeeded', async (owner, method) => {
-  const scene = await started();
-  const claim = (Reflect.get(scene[owner], method) as Output).bind(scene[owner]) as (
+  const fixture = await started();
+  const claim = (Reflect.get(fixture[owner], method) as Output).bind(fixture[owner]) as (
     length: unknown,
     write: ClaimWriter,
   ) => void;
@@ -128,9 +131,9 @@ it.each(outputsWith('ClaimWriter'))('%s.%s sends only a message whose writer has
     ['none', () => claim(4, (buffer, offset) => void buffer.putAscii(offset, 'last'))],
   ];
   const failures: unknown[] = [];
-  const sent = await outputsOf(scene, () => failures.push(...attempts.map(([, act]) => failureOf(act))));
+  const sent = await outputsOf(fixture, () => failures.push(...attempts.map(([, act]) => failureOf(act))));
   expect(failures).toEqual(attempts.map(([expected]) => expected));
-  expect([sent, scene.errors]).toEqual([['\0\0', 'ab\0\0', 'last'], []]);
+  expect([sent, fixture.errors]).toEqual([['\0\0', 'ab\0\0', 'last'], []]);
 });
 
 function transfer({ buffer }: Uint8Array): void {
@@ -138,8 +141,8 @@ function transfer({ buffer }: Uint8Array): void {
 }
 
 it.each(outputsWith('MessageBytes'))('%s.%s rejects what is not within a message', async (owner, method) => {
-  const scene = await started();
-  const send = (Reflect.get(scene[owner], method) as Output).bind(scene[owner]);
+  const fixture = await started();
+  const send = (Reflect.get(fixture[owner], method) as Output).bind(fixture[owner]);
   const bytes = new Uint8Array(8);
   const ranges = [
     [-1, 4],
@@ -157,7 +160,7 @@ it.each(outputsWith('MessageBytes'))('%s.%s rejects what is not within a message
     ...(send.length > 1 ? ranges.map((range) => [bytes, ...range]) : []),
   ];
   const failures: unknown[] = [];
-  const sent = await outputsOf(scene, () => failures.push(...calls.map((call) => failureOf(() => send(...call)))));
+  const sent = await outputsOf(fixture, () => failures.push(...calls.map((call) => failureOf(() => send(...call)))));
   expect([failures, sent]).toEqual([calls.map(() => 'INVALID_ARGUMENT'), []]);
 });
 

@@ -395,16 +395,16 @@ export interface LoadedSnapshot {
  */
 export function* loadSnapshot(
   archive: ArchiveSession,
-  place: ReplaySource & AppVersionRule & SnapshotReader,
+  location: ReplaySource & AppVersionRule & SnapshotReader,
   logger: ComponentLogger,
 ): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
   const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
   const { label, files, range, replay } = yield* openSnapshot(
     archive,
-    { ...place, owner: 'service' },
+    { ...location, owner: 'service' },
     {
-      onBegin: (found) => checkVersion(place, found, logger),
+      onBegin: (label) => checkVersion(location, label, logger),
       onEntry: (buffer, offset, length) => router.route(buffer, offset, length, undefined),
     },
   );

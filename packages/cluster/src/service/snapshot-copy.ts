@@ -28,7 +28,7 @@ export class SnapshotCopy {
   largestLength = 0;
   readonly #clock: Clock;
   #messages: (string | Uint8Array)[] = [];
-  #heldLength = 0;
+  #bufferedLength = 0;
   #stepEndNs = 0;
   #stepCount = 0;
 
@@ -63,7 +63,7 @@ export class SnapshotCopy {
         const message = messages[i] as string | Uint8Array;
         messages[i] = ''; // frees the copy
         yield* write(message);
-        this.#heldLength -= message.length + MESSAGE_OVERHEAD;
+        this.#bufferedLength -= message.length + MESSAGE_OVERHEAD;
       }
       if (messages.length === 0) {
         yield 'AWAIT_COPY';
@@ -86,11 +86,11 @@ export class SnapshotCopy {
     const copy = typeof message === 'string' ? message : cloneMessage(message);
     const length = Buffer.byteLength(copy);
     this.#messages.push(copy);
-    this.#heldLength += copy.length + MESSAGE_OVERHEAD;
+    this.#bufferedLength += copy.length + MESSAGE_OVERHEAD;
     this.totalLength += length;
     this.largestLength = Math.max(this.largestLength, length);
     return (
-      this.#heldLength < MAX_COPY_LENGTH &&
+      this.#bufferedLength < MAX_COPY_LENGTH &&
       ++this.#stepCount < MESSAGES_PER_STEP &&
       this.#clock.nanoTime() < this.#stepEndNs
     );
@@ -98,7 +98,7 @@ export class SnapshotCopy {
 
   *#endStep(): Task<void> {
     yield 'COPY_STATE';
-    yield* until('AWAIT_ARCHIVE', () => this.#heldLength < MAX_COPY_LENGTH || undefined);
+    yield* until('AWAIT_ARCHIVE', () => this.#bufferedLength < MAX_COPY_LENGTH || undefined);
     this.#beginStep();
   }
 

@@ -88,7 +88,7 @@ export class StandbyReaders {
     if (this.#marks.length < MAX_MARK_COUNT) {
       this.#marks.push(mark);
     }
-    this.#passMarks();
+    this.#consumeMarks();
   }
 
   /** @returns false if the query must be delivered again. */
@@ -123,7 +123,7 @@ export class StandbyReaders {
   /** Call it after the log was read, while there are readers. @returns the work count. */
   poll(nowNs: number): number {
     const { callbacks, clock, sessions, state } = this.#dependencies;
-    this.#passMarks();
+    this.#consumeMarks();
     if (this.#sweep === undefined && this.#hasChanges) {
       this.#sweptPosition = state.logPosition;
       this.#sweptAtMs = this.#currentAtMs;
@@ -148,7 +148,7 @@ export class StandbyReaders {
     return this.#sweptPosition !== this.#dependencies.state.logPosition || this.#sweptAtMs !== this.#currentAtMs;
   }
 
-  #passMarks(): void {
+  #consumeMarks(): void {
     const { logPosition } = this.#dependencies.state;
     for (let mark = this.#marks[0]; mark !== undefined && mark.logPosition <= logPosition; mark = this.#marks[0]) {
       this.#currentAtMs = Math.max(this.#currentAtMs, mark.timeMs);
@@ -174,7 +174,7 @@ export class StandbyReaders {
    */
   #dispatch(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;
-    this.#passMarks();
+    this.#consumeMarks();
     const ageMs = query.timeMs - this.#currentAtMs;
     callbacks.sender = reader.session;
     const call = () => service.onStandbyQuery?.(reader.session, { data: query.data, ageMs, mayWait });

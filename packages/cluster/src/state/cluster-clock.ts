@@ -49,7 +49,7 @@ export class SlewedClock {
   #baseTime = 0;
   #elapsedUnits = 0;
   #readAtNs: number;
-  #givenTime = 0;
+  #minTime = 0;
   #loggedTime = 0;
   #rate = 1;
 
@@ -63,8 +63,8 @@ export class SlewedClock {
     const nowNs = elapsedNs(this.#clock);
     this.#elapsedUnits += ((nowNs - this.#readAtNs) / NS_PER_MS) * this.#unitsPerMs * this.#rate;
     this.#readAtNs = nowNs;
-    if (this.#givenTime > this.#baseTime + this.#elapsedUnits) {
-      this.#baseTime = this.#givenTime;
+    if (this.#minTime > this.#baseTime + this.#elapsedUnits) {
+      this.#baseTime = this.#minTime;
       this.#elapsedUnits = 0;
     }
     return this.#baseTime + Math.floor(this.#elapsedUnits);
@@ -81,7 +81,7 @@ export class SlewedClock {
 
   /** Advances the clock to a leader's timestamp. Runs for each entry, so it does not read the monotonic clock. */
   advanceTo(timestamp: number): void {
-    this.#givenTime = Math.max(this.#givenTime, timestamp);
+    this.#minTime = Math.max(this.#minTime, timestamp);
     this.#loggedTime = Math.max(this.#loggedTime, timestamp);
   }
 
@@ -98,7 +98,7 @@ export class SlewedClock {
    * of the leader's, and cluster time would jump when the follower becomes leader.
    */
   follow(wallMs: number | undefined): void {
-    this.#givenTime = Math.max(this.#givenTime, Math.floor(wallMs ?? 0) * this.#unitsPerMs);
+    this.#minTime = Math.max(this.#minTime, Math.floor(wallMs ?? 0) * this.#unitsPerMs);
     const aheadMs = this.timeMs() - (wallMs ?? 0);
     this.#rate = aheadMs > MAX_SKEW_MS / 2 ? 1 - SLEW_RATE : 1;
   }
@@ -213,7 +213,7 @@ export class WallClocks {
     return undefined;
   }
 
-  get wrongCount(): number {
+  get skewedCount(): number {
     return [...this.#readings.values()].filter(({ isReported }) => isReported).length;
   }
 

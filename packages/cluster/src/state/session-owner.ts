@@ -231,18 +231,18 @@ export function withoutIncarnationId(text: string): string {
   return text.replace(INCARNATION, '');
 }
 
-export function withMaxMessageLength(introduction: string, length: number | undefined): string {
-  return length === undefined ? introduction : `${introduction},maxMessageLength=${length}`;
+export function withMaxMessageLength(clusterInfo: string, length: number | undefined): string {
+  return length === undefined ? clusterInfo : `${clusterInfo},maxMessageLength=${length}`;
 }
 
 /** @returns undefined if the cluster info does not state the length, as with a Java leader. */
-export function maxMessageLengthOf(introduction: string): number | undefined {
-  const digits = MAX_MESSAGE.exec(introduction)?.[1];
+export function maxMessageLengthOf(clusterInfo: string): number | undefined {
+  const digits = MAX_MESSAGE.exec(clusterInfo)?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
 
-export function withFirstTermId(introduction: string, firstTermId: number): string {
-  return `${introduction},firstTermId=${firstTermId}`;
+export function withFirstTermId(clusterInfo: string, firstTermId: number): string {
+  return `${clusterInfo},firstTermId=${firstTermId}`;
 }
 
 /** @returns the first leadership term since the leader started; -1 if `detail` does not state it. */

@@ -124,7 +124,7 @@ export class SessionTable {
       this.#uncommitted.delete(session);
       this.#closed.push({ session, closedLogPosition });
       if (this.#direct.delete(clusterSessionId)) {
-        this.#remember(session);
+        this.#addRecentlyClosed(session);
       }
     }
   }
@@ -280,7 +280,7 @@ export class SessionTable {
     }
   }
 
-  #remember(session: SessionIdentity): void {
+  #addRecentlyClosed(session: SessionIdentity): void {
     this.#former.set(session.clusterSessionId, session);
     const [oldest] = this.#former.keys();
     if (oldest !== undefined && this.#former.size > MAX_FORMER_SESSIONS) {

@@ -83,10 +83,10 @@ export class SuppliedClock implements ClusterTime {
 }
 
 function readTime(clock: ClusterClock): number {
-  const given = requireSyncResult('time', clock.time());
-  const time = Math.floor(Number(given));
+  const rawTime = requireSyncResult('time', clock.time());
+  const time = Math.floor(Number(rawTime));
   if (!(time >= 0 && time < MAX_TIME)) {
-    throw new RangeError(`a time must be a number from 0 to 2^63: time=${given}`);
+    throw new RangeError(`a time must be a number from 0 to 2^63: time=${rawTime}`);
   }
   return time;
 }

@@ -219,15 +219,15 @@ export async function addContainerCounters(
 
 function tracker(
   aeron: Aeron,
-  longest: Counter,
-  exceeded: Counter,
+  maxCounter: Counter,
+  exceededCounter: Counter,
   thresholdNs: number,
   onStall?: (durationNs: number) => void,
 ): DutyCycleTracker {
   const { valuesBuffer } = aeron.countersReader;
   return new DutyCycleTracker({
-    maxCycleTime: new AtomicCounter(valuesBuffer, longest.id),
-    cycleTimeThresholdExceededCount: new AtomicCounter(valuesBuffer, exceeded.id),
+    maxCycleTime: new AtomicCounter(valuesBuffer, maxCounter.id),
+    cycleTimeThresholdExceededCount: new AtomicCounter(valuesBuffer, exceededCounter.id),
     cycleTimeThresholdNs: thresholdNs,
     onStall,
   });

@@ -67,8 +67,8 @@ export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, wo
       ['it was stopped, or blocked in a system call, for', restNs],
     );
   }
-  const named = parts.filter(([, partNs]) => partNs >= MIN_FRACTION * durationNs).sort(([, a], [, b]) => b - a);
-  const texts = named.map(([text, partNs]) => `${text} ${inMs(Math.min(partNs, durationNs))} ms`);
+  const causes = parts.filter(([, partNs]) => partNs >= MIN_FRACTION * durationNs).sort(([, a], [, b]) => b - a);
+  const texts = causes.map(([text, partNs]) => `${text} ${toMs(Math.min(partNs, durationNs))} ms`);
   return texts.join('; ') || 'the cause is unknown';
 }
 
@@ -105,7 +105,7 @@ export class PauseMonitor {
   #lastStallNs = 0;
   #excludedNs = 0;
   /** The short pauses that were not logged yet. */
-  #short = NO_PAUSES;
+  #shortPauses = NO_PAUSES;
 
   constructor(dependencies: PauseMonitorDependencies) {
     this.#dependencies = dependencies;
@@ -141,8 +141,8 @@ export class PauseMonitor {
   readonly onStall = (durationNs: number): void => {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     // Ignores duplicates: a module that shares its thread can report the same stall several times in one duty cycle.
-    const isSame = this.#watch !== undefined && durationNs === this.#lastStallNs;
-    if (!this.#isWatching || isSame || nowNs - this.stallEndNs < durationNs / 2) {
+    const isDuplicate = this.#watch !== undefined && durationNs === this.#lastStallNs;
+    if (!this.#isWatching || isDuplicate || nowNs - this.stallEndNs < durationNs / 2) {
       return;
     }
     const [before, after] = [this.#earlierSample ?? this.#sample, this.#watch?.times()];
@@ -195,31 +195,31 @@ export class PauseMonitor {
   #log(durationNs: number, cause: MessageText): void {
     const { logger, platform, subject } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
-    const text = withFields`${subject} paused for ${inMs(durationNs)} ms: ${cause}`;
+    const text = withFields`${subject} paused for ${toMs(durationNs)} ms: ${cause}`;
     if (durationNs >= (nowNs < this.#longPauseAtNs + PERIOD_NS ? REPEATED_LONG_PAUSE_NS : LONG_PAUSE_NS)) {
       this.#longPauseAtNs = nowNs;
-      logger.log('LONG_PAUSE', withFields`${text} (durationMs=${inMs(durationNs)})`);
+      logger.log('LONG_PAUSE', withFields`${text} (durationMs=${toMs(durationNs)})`);
       return;
     }
-    const { count, totalNs, ...earlier } = this.#short;
-    const longest = durationNs > earlier.longestNs ? { longestNs: durationNs, longestText: text } : earlier;
-    this.#short = { count: count + 1, totalNs: totalNs + durationNs, ...longest };
+    const { count, totalNs, ...earlier } = this.#shortPauses;
+    const max = durationNs > earlier.longestNs ? { longestNs: durationNs, longestText: text } : earlier;
+    this.#shortPauses = { count: count + 1, totalNs: totalNs + durationNs, ...max };
   }
 
   #summarise(): void {
     const { logger, platform } = this.#dependencies;
-    const { count, totalNs, longestNs, longestText } = this.#short;
+    const { count, totalNs, longestNs, longestText } = this.#shortPauses;
     if (count > 0) {
-      this.#short = NO_PAUSES;
+      this.#shortPauses = NO_PAUSES;
       this.#periodEndNs = platform.clock.nanoTime() + PERIOD_NS;
       logger.log(
         'PAUSES',
-        withFields`short pauses in the last minute: count=${count} totalMs=${inMs(totalNs)} longestMs=${inMs(longestNs)}. During the longest pause, ${longestText}`,
+        withFields`short pauses in the last minute: count=${count} totalMs=${toMs(totalNs)} longestMs=${toMs(longestNs)}. During the longest pause, ${longestText}`,
       );
     }
   }
 }
 
-function inMs(durationNs: number): number {
+function toMs(durationNs: number): number {
   return Math.round(durationNs / NS_PER_MS);
 }

@@ -65,10 +65,10 @@ export class Readiness {
    * logged, so a reason should not contain values that change.
    *
    * @param text completes "not ready, because …".
-   * @param isUsual whether a healthy startup or shutdown explains it. If so, it is not a warning until a later call
+   * @param isExpected whether a healthy startup or shutdown explains it. If so, it is not a warning until a later call
    * finds that it persists.
    */
-  report(subject: string, code: ProblemCode, text: MessageText, isUsual = false): void {
+  report(subject: string, code: ProblemCode, text: MessageText, isExpected = false): void {
     const logger = this.#logger;
     const problem = this.#problems.get(subject) ?? {
       code,
@@ -77,11 +77,11 @@ export class Readiness {
       elapsedMs: logger.startTimer(),
       ends: new Map(),
     };
-    // Only a code's first report uses `isUsual`, because the signs of a startup or shutdown vanish before the wait
+    // Only a code's first report uses `isExpected`, because the signs of a startup or shutdown vanish before the wait
     // ends.
     const isWarned =
       code !== 'WAITING' &&
-      (problem.isWarned || (!isUsual && !problem.ends.has(code)) || problem.elapsedMs() >= EXPECTED_WAIT_MS);
+      (problem.isWarned || (!isExpected && !problem.ends.has(code)) || problem.elapsedMs() >= EXPECTED_WAIT_MS);
     if (problem.code === code && problem.text === plainText(text) && problem.isWarned === isWarned) {
       return;
     }
@@ -137,9 +137,9 @@ export class Readiness {
     let label = this.#label;
     for (const { code, text } of problems) {
       const start = label + (label === this.#label ? NOT_READY_MARK : '; ');
-      const room = MAX_COUNTER_LABEL_LENGTH - `${start} [${code}]`.length;
-      if (room >= Math.min(text.length, MIN_TEXT_LENGTH)) {
-        label = `${start}${text.length > room ? `${text.slice(0, room - 3)}...` : text} [${code}]`;
+      const freeLength = MAX_COUNTER_LABEL_LENGTH - `${start} [${code}]`.length;
+      if (freeLength >= Math.min(text.length, MIN_TEXT_LENGTH)) {
+        label = `${start}${text.length > freeLength ? `${text.slice(0, freeLength - 3)}...` : text} [${code}]`;
       }
     }
     if (!this.#counter.isClosed) {

@@ -51,7 +51,7 @@ export class ScriptedModule {
   /** Whether this module reads what the service sends. */
   isReading = true;
   time = 1000;
-  readonly #stage: ArchiveFixture;
+  readonly #fixture: ArchiveFixture;
   readonly #aeron: Aeron;
   readonly #archive: ArchiveClient;
   readonly #commitPosition: Counter;
@@ -62,12 +62,12 @@ export class ScriptedModule {
   #log: RecordedPublication | undefined;
 
   private constructor(
-    stage: ArchiveFixture,
+    fixture: ArchiveFixture,
     archive: ArchiveClient,
     counters: readonly [Counter, Counter],
     streams: readonly [ExclusivePublication, Subscription],
   ) {
-    this.#stage = stage;
+    this.#fixture = fixture;
     this.#aeron = archive.aeron;
     this.#archive = archive;
     [this.#commitPosition, this.#recovery] = counters;
@@ -89,21 +89,21 @@ export class ScriptedModule {
     });
   }
 
-  static async open(stage: ArchiveFixture, recovery: Partial<RecoveryInfo> = {}): Promise<ScriptedModule> {
-    const aeron = stage.connect();
-    const archive = await stage.settle(ArchiveClient.connect({ aeron }));
+  static async open(fixture: ArchiveFixture, recovery: Partial<RecoveryInfo> = {}): Promise<ScriptedModule> {
+    const aeron = fixture.connect();
+    const archive = await fixture.settle(ArchiveClient.connect({ aeron }));
     const commitPosition = clusterCounter('COMMIT_POSITION', CLUSTER_ID);
     const recoveryState = recoveryCounter(CLUSTER_ID, { ...NO_SNAPSHOT, ...recovery });
     return new ScriptedModule(
-      stage,
+      fixture,
       archive,
       [
-        await stage.settle(addDescribedCounter(aeron, commitPosition)),
-        await stage.settle(addDescribedCounter(aeron, recoveryState)),
+        await fixture.settle(addDescribedCounter(aeron, commitPosition)),
+        await fixture.settle(addDescribedCounter(aeron, recoveryState)),
       ],
       [
-        await stage.settle(aeron.addExclusivePublication(CONTROL_CHANNEL, SERVICE_STREAM_ID)),
-        await stage.settle(aeron.addSubscription(CONTROL_CHANNEL, MODULE_STREAM_ID)),
+        await fixture.settle(aeron.addExclusivePublication(CONTROL_CHANNEL, SERVICE_STREAM_ID)),
+        await fixture.settle(aeron.addSubscription(CONTROL_CHANNEL, MODULE_STREAM_ID)),
       ],
     );
   }
@@ -121,7 +121,7 @@ export class ScriptedModule {
 
   /** Lets time pass until the condition holds, and reads what the service sends. */
   async until(condition: () => boolean): Promise<void> {
-    await this.#stage.until(() => {
+    await this.#fixture.until(() => {
       if (this.isReading) {
         this.#subscription.controlledPoll(this.#assembler.onFragment, 10);
       }
@@ -133,10 +133,10 @@ export class ScriptedModule {
   async openLog(join: Partial<JoinLogFields> = {}): Promise<void> {
     const last = this.#log;
     if (last === undefined) {
-      this.#log = await this.#stage.settle(this.#archive.addRecordedPublication(LOG_CHANNEL, LOG_STREAM_ID));
+      this.#log = await this.#fixture.settle(this.#archive.addRecordedPublication(LOG_CHANNEL, LOG_STREAM_ID));
     } else {
       last.publication.close();
-      this.#log = await this.#stage.settle(this.#archive.extendRecording(last.recording.recordingId));
+      this.#log = await this.#fixture.settle(this.#archive.extendRecording(last.recording.recordingId));
     }
     this.join(join);
   }
@@ -222,8 +222,8 @@ export class ScriptedModule {
 
   /** Shuts down gracefully, as a consensus module does. */
   async close(): Promise<void> {
-    await this.#stage.settle(this.#archive.close());
-    await this.#stage.settle(this.#aeron.close());
+    await this.#fixture.settle(this.#archive.close());
+    await this.#fixture.settle(this.#aeron.close());
   }
 
   get #openLog(): RecordedPublication {
@@ -256,14 +256,14 @@ export class ScriptedMember {
   /** The messages of the client, as text. */
   readonly texts: string[] = [];
   keepAliveCount = 0;
-  readonly #stage: ArchiveFixture;
+  readonly #fixture: ArchiveFixture;
   readonly #aeron: Aeron;
   readonly #subscription: Subscription;
   readonly #assembler: FragmentAssembler;
   #egress: ExclusivePublication | undefined;
 
-  private constructor(stage: ArchiveFixture, memberId: number, aeron: Aeron, subscription: Subscription) {
-    this.#stage = stage;
+  private constructor(fixture: ArchiveFixture, memberId: number, aeron: Aeron, subscription: Subscription) {
+    this.#fixture = fixture;
     this.memberId = memberId;
     this.endpoint = endpointOf(memberId);
     this.#aeron = aeron;
@@ -283,28 +283,28 @@ export class ScriptedMember {
     this.#assembler = new FragmentAssembler((buffer, offset, length) => router.route(buffer, offset, length, length));
   }
 
-  static async open(stage: ArchiveFixture, memberId: number): Promise<ScriptedMember> {
-    const aeron = stage.connect();
+  static async open(fixture: ArchiveFixture, memberId: number): Promise<ScriptedMember> {
+    const aeron = fixture.connect();
     const channel = `aeron:udp?endpoint=${endpointOf(memberId)}`;
-    const subscription = await stage.settle(aeron.addSubscription(channel, INGRESS_STREAM_ID));
-    const member = new ScriptedMember(stage, memberId, aeron, subscription);
-    stage.invoke({ invoke: () => subscription.poll(member.#assembler.onFragment, FRAGMENT_LIMIT) });
+    const subscription = await fixture.settle(aeron.addSubscription(channel, INGRESS_STREAM_ID));
+    const member = new ScriptedMember(fixture, memberId, aeron, subscription);
+    fixture.invoke({ invoke: () => subscription.poll(member.#assembler.onFragment, FRAGMENT_LIMIT) });
     return member;
   }
 
   /** Waits for the next connect request. */
   async awaitConnectRequest(): Promise<SessionConnectRequestFields> {
-    await this.#stage.until(() => this.connectRequests.length > 0);
+    await this.#fixture.until(() => this.connectRequests.length > 0);
     const request = this.connectRequests.shift() as SessionConnectRequestFields;
     this.#egress?.close();
     const { responseChannel, responseStreamId } = request;
-    this.#egress = await this.#stage.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
+    this.#egress = await this.#fixture.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
     return request;
   }
 
   /** Opens an egress publication to the client of another member. */
   async takeOver({ responseChannel, responseStreamId }: SessionConnectRequestFields): Promise<void> {
-    this.#egress = await this.#stage.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
+    this.#egress = await this.#fixture.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
   }
 
   /** Responds to a connect request. */
@@ -344,14 +344,14 @@ export class ScriptedMember {
   }
 
   async sendBytes(parts: (string | Uint8Array)[]): Promise<void> {
-    await this.#stage.until(() => (this.#egress?.offer(parts) ?? -1) > 0);
+    await this.#fixture.until(() => (this.#egress?.offer(parts) ?? -1) > 0);
   }
 
   /** Stops as if the process had died, but without the wait for a timeout. */
   async close(): Promise<void> {
     this.#subscription.close();
     this.#egress?.revoke();
-    await this.#stage.settle(this.#aeron.close());
+    await this.#fixture.settle(this.#aeron.close());
   }
 }
 

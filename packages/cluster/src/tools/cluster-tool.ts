@@ -72,11 +72,11 @@ export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & C
  * calls.
  */
 export class ClusterTool {
-  readonly #call: ClusterToolContext;
+  readonly #context: ClusterToolContext;
 
   /** @param directory the cluster directory of the member or backup. @throws ConfigurationError for invalid options. */
   constructor(directory: string, options: ClusterToolOptions = {}) {
-    this.#call = createToolContext(directory, clusterToolSettings, options);
+    this.#context = createToolContext(directory, clusterToolSettings, options);
   }
 
   /**
@@ -90,16 +90,16 @@ export class ClusterTool {
     for (const argument of args) {
       checkArgument('args', argument, Expect.text);
     }
-    return await runCommand(this.#call, CLUSTER_COMMANDS, command, args);
+    return await runCommand(this.#context, CLUSTER_COMMANDS, command, args);
   }
 
   /** Queries the running member about the cluster. @throws AeronError TIMEOUT if it does not respond. */
   async members(): Promise<ClusterMembership> {
-    const membership = await withNode(this.#call, (node) => queryMembers(this.#call, node));
+    const membership = await withNode(this.#context, (node) => queryMembers(this.#context, node));
     if (membership === undefined) {
       throw new AeronError(
         'TIMEOUT',
-        withFields`the consensus module did not respond: directory=${this.#call.directory}`,
+        withFields`the consensus module did not respond: directory=${this.#context.directory}`,
       );
     }
     return membership;
@@ -111,12 +111,12 @@ export class ClusterTool {
    * @throws DriverTimeoutError if the member does not run.
    */
   isLeader(): Promise<boolean> {
-    return withNode(this.#call, isLeader);
+    return withNode(this.#context, isLeader);
   }
 
   /** The leadership terms and snapshots, oldest first. The member may be stopped. */
   recordingLog(): readonly RecordingLogEntry[] {
-    return readRecordingLog(this.#call.platform.files, this.#call.directory);
+    return readRecordingLog(this.#context.platform.files, this.#context.directory);
   }
 }
 
@@ -164,17 +164,17 @@ export function createToolContext<Table extends SettingsTable>(
 
 /** Checks the arguments and the directory, and runs one of the commands. @returns its exit code. */
 export async function runCommand<Call extends ClusterToolContext>(
-  given: Call,
+  baseContext: Call,
   commands: Readonly<Record<string, CommandRow<Call>>>,
   command: string,
   args: readonly string[],
 ): Promise<number> {
   const row = findCommand(commands, command, args);
-  const call = row.takesPoints ? given : { ...given, directory: clusterDirectoryOf(given) };
-  if (call.settings.isDryRun && !row.options?.includes('isDryRun')) {
+  const context = row.takesPoints ? baseContext : { ...baseContext, directory: clusterDirectoryOf(baseContext) };
+  if (context.settings.isDryRun && !row.options?.includes('isDryRun')) {
     throw new ConfigurationError(withFields`the command does not support a dry run: command=${command}`);
   }
-  const { directory, platform, settings } = call;
+  const { directory, platform, settings } = context;
   const archives = archiveDirectoryCandidates(platform.files, directory, settings.archiveDirectoryName);
   for (const path of [directory, `${directory}/points`, ...archives]) {
     checkNoNewerFiles(platform.files, path);
@@ -188,5 +188,5 @@ export async function runCommand<Call extends ClusterToolContext>(
     const advice = `To roll back to an earlier state, choose a restore point with list-points, and run: cluster-tool ${directory} restore CLUSTER_DIR ARCHIVE_DIR --point ID`;
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${advice}`);
   }
-  return await row.run(call, args);
+  return await row.run(context, args);
 }

@@ -35,7 +35,7 @@ export interface CommandRow<Call extends ClusterToolContext = ClusterToolContext
   /** Whether the command also accepts a directory of restore points. */
   readonly takesPoints?: true;
   /** @returns the exit code. */
-  readonly run: (call: Call, args: readonly string[]) => number | Promise<number>;
+  readonly run: (context: Call, args: readonly string[]) => number | Promise<number>;
 }
 
 export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
@@ -269,25 +269,25 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
 
 /** Wraps a command that needs the mark file of a member, which may still be starting. */
 export function withMark(run: CommandRow['run']): CommandRow['run'] {
-  return async (call, args) => ((await awaitMark(call)) ? run(call, args) : fail(call, NO_MARK_TEXT));
+  return async (context, args) => ((await awaitMark(context)) ? run(context, args) : fail(context, NO_MARK_TEXT));
 }
 
 function toggle(row: ToggleRow): CommandRow['run'] {
-  return withMark((call) => applyToggle(call, row));
+  return withMark((context) => applyToggle(context, row));
 }
 
-async function reportIsLeader(call: ClusterToolContext): Promise<number> {
-  const leads = await withNode(call, isLeader);
-  call.print('', { isLeader: leads });
+async function reportIsLeader(context: ClusterToolContext): Promise<number> {
+  const leads = await withNode(context, isLeader);
+  context.print('', { isLeader: leads });
   return leads ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 /** Prints the process id and nothing else, because scripts pass the output to `kill`. */
-async function printPid(call: ClusterToolContext): Promise<number> {
-  if (!(await awaitMark(call))) {
+async function printPid(context: ClusterToolContext): Promise<number> {
+  if (!(await awaitMark(context))) {
     throw new AeronError('FILE_ACCESS', NO_MARK_TEXT);
   }
-  const { pid } = readMark(call).header;
-  call.print(String(pid), { pid });
+  const { pid } = readMark(context).header;
+  context.print(String(pid), { pid });
   return EXIT_SUCCESS;
 }

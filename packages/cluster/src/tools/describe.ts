@@ -22,45 +22,45 @@ const HEADER = {
 };
 const componentName = enumNames(ClusterComponentType);
 
-export function describe(call: ClusterToolContext): Promise<number> {
-  return printMarks(call, (title, { header }) => {
+export function describe(context: ClusterToolContext): Promise<number> {
+  return printMarks(context, (title, { header }) => {
     const componentType = componentName(header.componentType);
     const text = sbeText(HEADER, header).replace(/componentType=\d+/, `componentType=${componentType}`);
-    call.print(`${title}\n${text}`, { ...header, componentType });
+    context.print(`${title}\n${text}`, { ...header, componentType });
   });
 }
 
-export function printErrors(call: ClusterToolContext): Promise<number> {
-  return printMarks(call, (title, { header, errorLog }) => {
+export function printErrors(context: ClusterToolContext): Promise<number> {
+  return printMarks(context, (title, { header, errorLog }) => {
     const info = { component: componentName(header.componentType), errors: distinctErrors(errorLog) };
-    call.print(`${title}\nCluster component error log:\n${formatErrorLog(errorLog).text}`, info);
+    context.print(`${title}\nCluster component error log:\n${formatErrorLog(errorLog).text}`, info);
     if (header.componentType !== ClusterComponentType.CONTAINER) {
-      printDriverErrors(call, header.aeronDirectory);
+      printDriverErrors(context, header.aeronDirectory);
     }
   });
 }
 
 async function printMarks(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   printDetails: (title: string, mark: Mark) => void,
 ): Promise<number> {
   const printMark = (mark: Mark): void => {
     const { componentType, startTimestamp, activityTimestamp } = mark.header;
-    const [, now] = localTime(call.platform.clock.epochMs()).split(' ');
+    const [, now] = localTime(context.platform.clock.epochMs()).split(' ');
     const times = `start: ${localTime(startTimestamp)}, activity: ${localTime(activityTimestamp)}`;
     printDetails(`Type: ${componentName(componentType)} ${now} (${times})`, mark);
   };
-  const module = (await awaitMark(call)) ? readMark(call) : undefined;
-  const services = readServiceMarks(call, module);
+  const module = (await awaitMark(context)) ? readMark(context) : undefined;
+  const services = readServiceMarks(context, module);
   if (module !== undefined) {
     printMark(module);
   } else if (services.length > 0) {
-    call.print(NO_MARK_TEXT);
+    context.print(NO_MARK_TEXT);
   } else {
-    return fail(call, NO_MARK_TEXT);
+    return fail(context, NO_MARK_TEXT);
   }
   for (const { path } of services) {
-    call.print(`INFO: mark file exists: ${path}`, { markFile: path });
+    context.print(`INFO: mark file exists: ${path}`, { markFile: path });
   }
   services.forEach(printMark);
   return EXIT_SUCCESS;
@@ -90,38 +90,38 @@ function printDriverErrors({ platform, print }: ClusterToolContext, aeronDirecto
 const TIME_UNITS = ['MILLISECONDS', 'MICROSECONDS', 'NANOSECONDS'];
 const ROW_LENGTH = 16;
 
-export async function describeSnapshot(call: ClusterToolContext): Promise<number> {
-  const recordingId = latestSnapshots(readRecordingLog(call.platform.files, call.directory))?.[0].recordingId;
+export async function describeSnapshot(context: ClusterToolContext): Promise<number> {
+  const recordingId = latestSnapshots(readRecordingLog(context.platform.files, context.directory))?.[0].recordingId;
   if (recordingId === undefined) {
-    return fail(call, 'Snapshot not found');
+    return fail(context, 'Snapshot not found');
   }
   const router = textRouter();
   const reader: HeadReader = {
     onBegin: ({ appVersion, timeUnit }) =>
-      call.print(...entry('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] })),
+      context.print(...entry('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] })),
     onEntry: (buffer, offset, length) => {
-      const found = router.route(buffer, offset, length, buffer.subarray(offset, length));
-      if (found !== undefined) {
-        call.print(...found);
+      const output = router.route(buffer, offset, length, buffer.subarray(offset, length));
+      if (output !== undefined) {
+        context.print(...output);
       }
     },
     onEnd: (buffer, offset, length) =>
-      call.print(`End Snapshot, offset=${offset}, length=${length}\n${hexDump(buffer.subarray(offset, length))}`, {
+      context.print(`End Snapshot, offset=${offset}, length=${length}\n${hexDump(buffer.subarray(offset, length))}`, {
         entry: 'End Snapshot',
         offset,
         length,
       }),
   };
-  const endPosition = await withNodeArchive(call, async (archive) => {
-    const place = { ...call.settings, recordingId, owner: 'module' } as const;
-    const { replay } = await runTask(call, archive, openSnapshot(archive.session, place, reader));
+  const endPosition = await withNodeArchive(context, async (archive) => {
+    const location = { ...context.settings, recordingId, owner: 'module' } as const;
+    const { replay } = await runTask(context, archive, openSnapshot(archive.session, location, reader));
     const { position } = replay.image;
     replay.close();
     return position;
   });
-  call.print(
+  context.print(
     ...entry('Consensus Module Snapshot End', {
-      memberId: readMark(call).header.memberId,
+      memberId: readMark(context).header.memberId,
       recordingId,
       length: endPosition,
     }),

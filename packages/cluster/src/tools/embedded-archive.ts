@@ -20,30 +20,30 @@ const DEFAULTS = {
 };
 
 /** Returns a unique path for temporary files. */
-export function scratchDirectoryOf(call: ClusterToolContext): string {
-  const { clock, files, host } = call.platform;
+export function scratchDirectoryOf(context: ClusterToolContext): string {
+  const { clock, files, host } = context.platform;
   const name = `cluster-tool-${host.pid}-${Math.floor(clock.nanoTime())}`;
-  return files.canonical(`${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${name}`);
+  return files.canonical(`${context.settings.scratchDirectoryName ?? host.temporaryDirectory}/${name}`);
 }
 
-export function embeddedDriverOptions(call: ClusterToolContext) {
-  const { platform, print } = call;
+export function embeddedDriverOptions(context: ClusterToolContext) {
+  const { platform, print } = context;
   return {
     platform,
     // If the command is killed, a later driver recognises a directory of this form, and deletes it.
     aeronDirectoryName: randomAeronDirectory(platform.host),
-    properties: { ...DEFAULTS, ...call.properties },
+    properties: { ...DEFAULTS, ...context.properties },
     errorHandler: (error: Error): void => print(error.message),
   };
 }
 
 export async function withEmbeddedArchive<Result>(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   archiveDirectoryName: string,
-  act: (archive: AeronArchive, aeronDirectoryName: string) => Promise<Result>,
+  action: (archive: AeronArchive, aeronDirectoryName: string) => Promise<Result>,
 ): Promise<Result> {
-  const { platform, print } = call;
-  const { aeronDirectoryName, errorHandler, properties } = embeddedDriverOptions(call);
+  const { platform, print } = context;
+  const { aeronDirectoryName, errorHandler, properties } = embeddedDriverOptions(context);
   const common = { platform, threadingMode: 'SHARED', callingThread: 'cooperative' } as const;
   const server = await ArchivingMediaDriver.launch({
     errorHandler,
@@ -63,7 +63,7 @@ export async function withEmbeddedArchive<Result>(
       controlResponseChannel: 'aeron:ipc',
       controlRequestStreamId: server.archive.config.localControlStreamId,
     });
-    return await act(archive, aeronDirectoryName);
+    return await action(archive, aeronDirectoryName);
   } finally {
     await archive?.close();
     await server.close();

@@ -23,23 +23,23 @@ import { corruptionMessage, ownLogOf, recordingsOf, stopOrInfinity } from './sto
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /** Advice for a corrupt catalog, which a starting archive rebuilds from its commit files but this tool does not. */
-const START_ONCE = 'In case only the archive catalog is corrupt, start the member once, stop it, and retry';
+const CATALOG_ADVICE = 'In case only the archive catalog is corrupt, start the member once, stop it, and retry';
 
-export function forceNewCluster(call: ClusterToolContext): Promise<number> {
-  return whileStopped(call, () => {
-    const { directory, platform, print, settings } = call;
+export function forceNewCluster(context: ClusterToolContext): Promise<number> {
+  return whileStopped(context, () => {
+    const { directory, platform, print, settings } = context;
     const newest = readNewestCopy(platform.files, directory);
     if (newest === undefined) {
-      return fail(call, `nothing was changed, because the directory has no intact member record: path=${directory}`);
+      return fail(context, `nothing was changed, because the directory has no intact member record: path=${directory}`);
     }
     if (settings.isDryRun) {
-      return force(call, newest, () => undefined);
+      return force(context, newest, () => undefined);
     }
     const files = new MemberFiles(platform, directory, { canRepair: false, onError: (error) => print(error.message) });
     try {
-      return force(call, files.record, (incarnation) => {
+      return force(context, files.record, (incarnation) => {
         clearRemovalMarker(platform.files, directory);
-        prepareIncarnation(call, files, incarnation);
+        prepareIncarnation(context, files, incarnation);
       });
     } finally {
       files.close();
@@ -47,39 +47,43 @@ export function forceNewCluster(call: ClusterToolContext): Promise<number> {
   });
 }
 
-function force(call: ClusterToolContext, record: MemberRecord, store: (incarnation: NewIncarnation) => void): number {
+function force(
+  context: ClusterToolContext,
+  record: MemberRecord,
+  store: (incarnation: NewIncarnation) => void,
+): number {
   const { commitPosition, configuration, incarnationId = NO_INCARNATION, repairCause, latestTermId, memberId } = record;
-  const own = configuration?.members.find(({ id }) => id === memberId);
+  const self = configuration?.members.find(({ id }) => id === memberId);
   const advice = 'Choose another member, or restore a backup';
-  if (configuration === undefined || own === undefined || latestTermId < 0) {
-    return fail(call, `nothing was changed, because no member has run with a log in this directory. ${advice}`);
+  if (configuration === undefined || self === undefined || latestTermId < 0) {
+    return fail(context, `nothing was changed, because no member has run with a log in this directory. ${advice}`);
   }
   if (repairCause !== undefined && repairCause.kind !== 'OUTDATED') {
     return fail(
-      call,
-      `nothing was changed, because this member needs a repair: ${repairCause.reason}. ${advice}. ${fixText('SALVAGE', call.directory)}`,
+      context,
+      `nothing was changed, because this member needs a repair: ${repairCause.reason}. ${advice}. ${fixText('SALVAGE', context.directory)}`,
     );
   }
-  if (votersOf(configuration, own.id).otherIds.length === 0 && record.foreignMemberAddress === undefined) {
-    call.print(`nothing was changed, because member ${own.id} is already the only voter and can start alone`);
+  if (votersOf(configuration, self.id).otherIds.length === 0 && record.foreignMemberAddress === undefined) {
+    context.print(`nothing was changed, because member ${self.id} is already the only voter and can start alone`);
     return EXIT_SUCCESS;
   }
-  const status = checkRecordings(call, record);
+  const status = checkRecordings(context, record);
   if (status !== EXIT_SUCCESS) {
     return status;
   }
-  const incarnation = singleMemberIncarnation(call, { ...record, configuration }, commitPosition);
+  const incarnation = singleMemberIncarnation(context, { ...record, configuration }, commitPosition);
   store(incarnation);
   const details = withFields`commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
-  call.print(withFields`Member ${own.id} has a log that is known to be committed at least up to: ${details}`);
+  context.print(withFields`Member ${self.id} has a log that is known to be committed at least up to: ${details}`);
   if (record.isRejoining) {
-    call.print('This member was still catching up after a repair or a join, so it may be far behind.');
+    context.print('This member was still catching up after a repair or a join, so it may be far behind.');
   }
-  describeIncarnation(call, incarnation);
-  call.print(
-    call.settings.isDryRun
+  describeIncarnation(context, incarnation);
+  context.print(
+    context.settings.isDryRun
       ? 'This was a dry run: nothing was changed.'
-      : `Member ${own.id} is now the only member of a new cluster. Start it, and then each other member in turn. ${FIXES.JOIN}`,
+      : `Member ${self.id} is now the only member of a new cluster. Start it, and then each other member in turn. ${FIXES.JOIN}`,
   );
   return EXIT_SUCCESS;
 }
@@ -92,25 +96,25 @@ function force(call: ClusterToolContext, record: MemberRecord, store: (incarnati
  * client.
  * @returns the exit code.
  */
-function checkRecordings(call: ClusterToolContext, record: MemberRecord): number {
-  const { directory, platform, print, settings } = call;
+function checkRecordings(context: ClusterToolContext, record: MemberRecord): number {
+  const { directory, platform, print, settings } = context;
   const { commitPosition, logOrigin, memberId } = record;
-  const reject = (reason: string, advice: string) => fail(call, `nothing was changed, because ${reason}. ${advice}`);
+  const reject = (reason: string, advice: string) => fail(context, `nothing was changed, because ${reason}. ${advice}`);
   const entries = validEntries(record.recordingLog) ?? [];
   const recordings = recordingsOf(platform.files, directory, settings.archiveDirectoryName);
   const log = ownLogOf(recordings, entries, logOrigin);
   if (recordings === undefined || log === undefined) {
-    const advice = `If its archive is elsewhere, specify it with --archive-dir. ${START_ONCE}`;
+    const advice = `If its archive is elsewhere, specify it with --archive-dir. ${CATALOG_ADVICE}`;
     return reject(`this member's log was not found: path=${directory}`, advice);
   }
-  const advice = `${START_ONCE}. Otherwise choose another member, unless salvage keeps more. ${fixText('SALVAGE', directory)}`;
+  const advice = `${CATALOG_ADVICE}. Otherwise choose another member, unless salvage keeps more. ${fixText('SALVAGE', directory)}`;
   const extent = { startPosition: log.startPosition, stopPosition: stopOrInfinity(log) };
   const bases = recoveryBases(entries, extent, snapshotServiceCount(entries) ?? 0);
-  const base = bases.find((each) => verifySnapshots(call, recordings, each));
+  const base = bases.find((each) => verifySnapshots(context, recordings, each));
   if (base === undefined) {
     return reject(`this member's log has no intact snapshots to start from: path=${directory}`, advice);
   }
-  const logEndPosition = intactEndOf(call, log, base.logPosition);
+  const logEndPosition = intactEndOf(context, log, base.logPosition);
   if (logEndPosition < commitPosition) {
     const details = `intactPosition=${logEndPosition} expected=${commitPosition}`;
     return reject(`this member's log is missing committed entries: ${details}`, advice);

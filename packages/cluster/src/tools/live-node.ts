@@ -32,22 +32,22 @@ export interface LiveNode {
  * @throws AeronError DRIVER_TIMEOUT if the node is not running, or exits in the meantime.
  */
 export async function withNode<Result>(
-  call: ClusterToolContext,
-  act: (node: LiveNode) => Result | Promise<Result>,
+  context: ClusterToolContext,
+  action: (node: LiveNode) => Result | Promise<Result>,
   isGone: typeof hasExited = hasExited,
 ): Promise<Result> {
-  const { header } = readMark(call);
-  if (isGone(call, header)) {
+  const { header } = readMark(context);
+  if (isGone(context, header)) {
     throw new DriverTimeoutError(
-      withFields`this command requires a running node: path=${call.directory}; start it, or use the directory of another member`,
+      withFields`this command requires a running node: path=${context.directory}; start it, or use the directory of another member`,
     );
   }
   const done = new AbortController();
-  const ended = watchNode(call, () => isGone(call, header), done.signal);
+  const nodeExit = watchNode(context, () => isGone(context, header), done.signal);
   let aeron: Aeron | undefined;
   try {
-    aeron = await Promise.race([connect(call, header, AbortSignal.any([call.signal, done.signal])), ended]);
-    return await Promise.race([act({ aeron, header }), ended]);
+    aeron = await Promise.race([connect(context, header, AbortSignal.any([context.signal, done.signal])), nodeExit]);
+    return await Promise.race([action({ aeron, header }), nodeExit]);
   } finally {
     done.abort();
     await aeron?.close();
@@ -58,16 +58,16 @@ export async function withNode<Result>(
  * Prints progress, and rejects when the node exits or `done` is aborted. It waits one more check after an exit, so that
  * a command that stops the node can report its own outcome.
  */
-async function watchNode(call: ClusterToolContext, isGone: () => boolean, done: AbortSignal): Promise<never> {
+async function watchNode(context: ClusterToolContext, isGone: () => boolean, done: AbortSignal): Promise<never> {
   for (let count = 1, wasGone = false; ; count++) {
-    await delay(call.platform.scheduler, WATCH_INTERVAL_MS, done);
+    await delay(context.platform.scheduler, WATCH_INTERVAL_MS, done);
     done.throwIfAborted();
     if (wasGone) {
-      throw unknownOutcome(call);
+      throw unknownOutcome(context);
     }
     wasGone = isGone();
     if (count % CHECKS_PER_PROGRESS_LINE === 0) {
-      call.printProgress(`waiting for the member: ${formatHumanDuration(count * WATCH_INTERVAL_MS)}`);
+      context.printProgress(`waiting for the member: ${formatHumanDuration(count * WATCH_INTERVAL_MS)}`);
     }
   }
 }
@@ -78,8 +78,8 @@ export function unknownOutcome({ directory }: ClusterToolContext): Error {
   );
 }
 
-function connect(call: ClusterToolContext, header: MarkFileHeaderFields, signal: AbortSignal): Promise<Aeron> {
-  const { platform, properties } = call;
+function connect(context: ClusterToolContext, header: MarkFileHeaderFields, signal: AbortSignal): Promise<Aeron> {
+  const { platform, properties } = context;
   return Aeron.connect({
     platform,
     properties,
@@ -88,34 +88,34 @@ function connect(call: ClusterToolContext, header: MarkFileHeaderFields, signal:
     clientName: CLIENT_NAME,
     // Prints a warning instead of a stack trace. Fatal errors are skipped, because the command reports them itself.
     errorHandler: (error) =>
-      (isAeronError(error) && error.isFatal) || call.print(`warning: ${error.message}`, { warning: error.message }),
+      (isAeronError(error) && error.isFatal) || context.print(`warning: ${error.message}`, { warning: error.message }),
   });
 }
 
 /** Like `withNode`, with a client of the node's archive. */
 export function withNodeArchive<Result>(
-  call: ClusterToolContext,
-  act: (archive: AeronArchive) => Promise<Result>,
+  context: ClusterToolContext,
+  action: (archive: AeronArchive) => Promise<Result>,
 ): Promise<Result> {
   const actOnArchive = async ({ aeron, header }: LiveNode): Promise<Result> => {
     // Overrides the control channel and stream id, because the member's settings have those for remote clients.
     const archive = await AeronArchive.connect({
       aeron,
-      properties: call.properties,
+      properties: context.properties,
       controlRequestChannel: 'aeron:ipc',
       controlRequestStreamId: header.archiveStreamId,
       controlResponseChannel: 'aeron:ipc',
-      signal: call.signal,
+      signal: context.signal,
       clientName: CLIENT_NAME,
     });
     try {
-      return await act(archive);
+      return await action(archive);
     } finally {
       await archive.close();
     }
   };
   // An archive in another process can outlive its consensus module.
-  return withNode(call, actOnArchive, (_, header) => hasExited(call, header) && !hasDriver(call, header));
+  return withNode(context, actOnArchive, (_, header) => hasExited(context, header) && !hasDriver(context, header));
 }
 
 function hasDriver({ platform }: ClusterToolContext, { aeronDirectory }: MarkFileHeaderFields): boolean {
@@ -163,7 +163,7 @@ interface ModuleRequest<Name extends ClusterMessageName, Response> {
 
 /** Sends a request to the consensus module, as a service does. @returns undefined if it does not respond in time. */
 export async function requestFromModule<Name extends ClusterMessageName, Response>(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   { aeron, header }: LiveNode,
   { name, fields, timeoutMs, handlers, cancellation, onSent }: ModuleRequest<Name, Response>,
 ): Promise<Response | undefined> {
@@ -180,7 +180,7 @@ export async function requestFromModule<Name extends ClusterMessageName, Respons
     isSent = false;
     return waitFor(waiter, waitMs, () => {
       if (aeron.isClosed) {
-        throw unknownOutcome(call);
+        throw unknownOutcome(context);
       }
       if (!isSent && subscription.isConnected && writer.send(publication, name, message)) {
         isSent = true;
@@ -191,12 +191,12 @@ export async function requestFromModule<Name extends ClusterMessageName, Respons
     });
   };
   try {
-    return await exchange(call, limitMs(call, timeoutMs), fields);
+    return await exchange(context, limitMs(context, timeoutMs), fields);
   } catch (error) {
-    if (!(isSent && call.signal.aborted && cancellation !== undefined)) {
+    if (!(isSent && context.signal.aborted && cancellation !== undefined)) {
       throw error;
     }
-    return await exchange({ ...call, signal: new AbortController().signal }, CANCEL_TIMEOUT_MS, cancellation);
+    return await exchange({ ...context, signal: new AbortController().signal }, CANCEL_TIMEOUT_MS, cancellation);
   } finally {
     // Close immediately, because the services share this stream. An unpolled subscription would block their messages.
     subscription.close();

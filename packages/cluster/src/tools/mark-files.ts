@@ -26,21 +26,21 @@ export interface Mark {
 }
 
 /** Waits up to `timeoutNs` for a mark file. @returns whether a module or backup has run in the directory. */
-export async function awaitMark(call: ClusterToolContext): Promise<boolean> {
-  const { files } = call.platform;
-  const exists = (): boolean => files.kind(markPath(call)) === 'file' && files.length(markPath(call)) > 0;
+export async function awaitMark(context: ClusterToolContext): Promise<boolean> {
+  const { files } = context.platform;
+  const exists = (): boolean => files.kind(markPath(context)) === 'file' && files.length(markPath(context)) > 0;
   const isReady = (): boolean => {
-    const buffer = new AtomicBuffer(files.read(markPath(call)));
+    const buffer = new AtomicBuffer(files.read(markPath(context)));
     return buffer.getInt32(existingLayout(buffer).version) !== 0;
   };
-  await waitFor(call, limitMs(call, 0), () => (exists() && isReady()) || undefined);
+  await waitFor(context, limitMs(context, 0), () => (exists() && isReady()) || undefined);
   return exists();
 }
 
 /** Resolves the cluster directory. The user may have given the member's data directory instead. */
-export function clusterDirectoryOf(call: ClusterToolContext): string {
-  const hasMark = (directory: string) => call.platform.files.kind(markPath({ ...call, directory })) === 'file';
-  return clusterDirectoryCandidates(call.directory).find(hasMark) ?? call.directory;
+export function clusterDirectoryOf(context: ClusterToolContext): string {
+  const hasMark = (directory: string) => context.platform.files.kind(markPath({ ...context, directory })) === 'file';
+  return clusterDirectoryCandidates(context.directory).find(hasMark) ?? context.directory;
 }
 
 /**
@@ -55,8 +55,8 @@ export function clusterDirectoryCandidates(directory: string): string[] {
  *
  * @throws AeronError FILE_ACCESS if it is missing or corrupt.
  */
-export function readMark(call: ClusterToolContext, path = markPath(call)): Mark {
-  const buffer = new AtomicBuffer(call.platform.files.read(path));
+export function readMark(context: ClusterToolContext, path = markPath(context)): Mark {
+  const buffer = new AtomicBuffer(context.platform.files.read(path));
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);
   const problem = markHeaderProblem(message, CLUSTER_PROTOCOL_VERSION);
   if (problem !== undefined) {
@@ -68,31 +68,33 @@ export function readMark(call: ClusterToolContext, path = markPath(call)): Mark 
 }
 
 /** The mark files of the services, by service id. */
-export function readServiceMarks(call: ClusterToolContext, module: Mark | undefined): Mark[] {
-  const { files } = call.platform;
-  const named = module?.header.servicesClusterDir ?? '';
-  const directory = named !== '' && files.kind(named) === 'directory' ? named : call.directory;
+export function readServiceMarks(context: ClusterToolContext, module: Mark | undefined): Mark[] {
+  const { files } = context.platform;
+  const servicesDir = module?.header.servicesClusterDir ?? '';
+  const directory = servicesDir !== '' && files.kind(servicesDir) === 'directory' ? servicesDir : context.directory;
   const ids = files
     .list(directory)
     .flatMap((name) => /^cluster-mark-service-(\d+)\.(?:dat|lnk)$/.exec(name)?.[1] ?? []);
-  return [...new Set(ids)].map((id) => readMark(call, markPath({ ...call, directory }, 'CONTAINER', Number(id))));
+  return [...new Set(ids)].map((id) => readMark(context, markPath({ ...context, directory }, 'CONTAINER', Number(id))));
 }
 
 /**
  * Returns the services' directory from the mark file, unless that is another cluster directory. In that case the tool
  * runs on a copy, and must not modify the original.
  */
-export async function servicesDirectory(call: ClusterToolContext): Promise<string> {
-  const { files } = call.platform;
-  const named = (await awaitMark(call)) ? readMark(call).header.servicesClusterDir : '';
+export async function servicesDirectory(context: ClusterToolContext): Promise<string> {
+  const { files } = context.platform;
+  const servicesDir = (await awaitMark(context)) ? readMark(context).header.servicesClusterDir : '';
   const isSeparate =
-    named !== '' && files.kind(named) === 'directory' && files.kind(`${named}/${RECORDING_LOG_NAME}`) === 'none';
-  return isSeparate ? named : call.directory;
+    servicesDir !== '' &&
+    files.kind(servicesDir) === 'directory' &&
+    files.kind(`${servicesDir}/${RECORDING_LOG_NAME}`) === 'none';
+  return isSeparate ? servicesDir : context.directory;
 }
 
 /** Whether no node uses the directory. */
-export function isStopped(call: ClusterToolContext): boolean {
-  const unlock = lockUnusedMarkFile(call.platform, markPath(call), existingLayout);
+export function isStopped(context: ClusterToolContext): boolean {
+  const unlock = lockUnusedMarkFile(context.platform, markPath(context), existingLayout);
   unlock?.();
   return unlock !== undefined;
 }
@@ -101,28 +103,28 @@ export function isStopped(call: ClusterToolContext): boolean {
  * Whether the node's process has exited. Faster than `isStopped`, which takes 10 s for a Java node, but can be wrong
  * about a paused node in another container. So never rely on it before modifying files.
  */
-export function hasExited(call: ClusterToolContext, { pid }: MarkFileHeaderFields): boolean {
-  const { clock, host } = call.platform;
+export function hasExited(context: ClusterToolContext, { pid }: MarkFileHeaderFields): boolean {
+  const { clock, host } = context.platform;
   return (
-    isStopped(call) ||
-    (!host.isProcessAlive(pid) && clock.epochMs() - readMark(call).header.activityTimestamp > MISSED_ACTIVITY_MS)
+    isStopped(context) ||
+    (!host.isProcessAlive(pid) && clock.epochMs() - readMark(context).header.activityTimestamp > MISSED_ACTIVITY_MS)
   );
 }
 
 /** Runs an action while no node uses the directory. @throws AeronError ACTIVE_MARK_FILE if one does. */
 export async function whileStopped<Result>(
-  call: ClusterToolContext,
-  act: () => Result | Promise<Result>,
+  context: ClusterToolContext,
+  action: () => Result | Promise<Result>,
 ): Promise<Result> {
-  const unlock = lockUnusedMarkFile(call.platform, markPath(call), existingLayout);
+  const unlock = lockUnusedMarkFile(context.platform, markPath(context), existingLayout);
   if (unlock === undefined) {
     throw new AeronError(
       'ACTIVE_MARK_FILE',
-      withFields`a member or backup is running in this directory: path=${call.directory}; stop it first`,
+      withFields`a member or backup is running in this directory: path=${context.directory}; stop it first`,
     );
   }
   try {
-    return await act();
+    return await action();
   } finally {
     unlock();
   }

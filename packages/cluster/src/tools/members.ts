@@ -52,9 +52,9 @@ export interface ClusterMemberStatus {
 }
 
 /** @returns undefined if the consensus module does not respond in time. */
-export function queryMembers(call: ClusterToolContext, node: LiveNode): Promise<ClusterMembership | undefined> {
+export function queryMembers(context: ClusterToolContext, node: LiveNode): Promise<ClusterMembership | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
-  return requestFromModule<'ClusterMembersQuery', ClusterMembership>(call, node, {
+  return requestFromModule<'ClusterMembersQuery', ClusterMembership>(context, node, {
     name: 'ClusterMembersQuery',
     fields: { correlationId, extended: true },
     timeoutMs: QUERY_TIMEOUT_MS,
@@ -72,12 +72,12 @@ export function isLeader(node: LiveNode): boolean {
   );
 }
 
-export async function listMembers(call: ClusterToolContext): Promise<number> {
-  const membership = await withNode(call, (node) => queryMembers(call, node));
+export async function listMembers(context: ClusterToolContext): Promise<number> {
+  const membership = await withNode(context, (node) => queryMembers(context, node));
   if (membership === undefined) {
-    return fail(call, 'timeout waiting for response from node');
+    return fail(context, 'timeout waiting for response from node');
   }
-  call.print(javaLine(membership), membership);
+  context.print(javaLine(membership), membership);
   return EXIT_SUCCESS;
 }
 
@@ -88,10 +88,10 @@ type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
     | null;
 } & { readonly appVersion: string | null };
 
-export async function showMembers(call: ClusterToolContext): Promise<number> {
-  const shown = await withNode(call, async (node) => {
-    const membership = await queryMembers(call, node);
-    const known = membership && !isJavaMember(node) ? await queryStates(call, node) : undefined;
+export async function showMembers(context: ClusterToolContext): Promise<number> {
+  const report = await withNode(context, async (node) => {
+    const membership = await queryMembers(context, node);
+    const known = membership && !isJavaMember(node) ? await queryStates(context, node) : undefined;
     return (
       membership && {
         queriedId: membership.memberId,
@@ -100,10 +100,10 @@ export async function showMembers(call: ClusterToolContext): Promise<number> {
       }
     );
   });
-  if (shown === undefined) {
-    return fail(call, 'timeout waiting for response from node');
+  if (report === undefined) {
+    return fail(context, 'timeout waiting for response from node');
   }
-  const { queriedId, members, featureLevel } = shown;
+  const { queriedId, members, featureLevel } = report;
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [
     ...alignColumns([HEADING, ...members.map(formatCells)]),
@@ -112,7 +112,7 @@ export async function showMembers(call: ClusterToolContext): Promise<number> {
   if (featureLevel !== undefined) {
     lines.push(`the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which is held' : ''}`);
   }
-  call.print(lines.join('\n'), { queriedId, leaderId, members, ...(featureLevel && { featureLevel }) });
+  context.print(lines.join('\n'), { queriedId, leaderId, members, ...(featureLevel && { featureLevel }) });
   return EXIT_SUCCESS;
 }
 
@@ -127,9 +127,9 @@ function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: numbe
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
 
 /** Queries the member for the leader's view of all members. @returns undefined while it is starting. */
-async function queryStates(call: ClusterToolContext, node: LiveNode): Promise<KnownMember[] | undefined> {
+async function queryStates(context: ClusterToolContext, node: LiveNode): Promise<KnownMember[] | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
-  const response = await requestFromModule<'MemberRequest', OperatorResponseFields>(call, node, {
+  const response = await requestFromModule<'MemberRequest', OperatorResponseFields>(context, node, {
     name: 'MemberRequest',
     fields: memberRequestFields({ action: 'list', target: '', address: '' }, correlationId),
     timeoutMs: QUERY_TIMEOUT_MS,

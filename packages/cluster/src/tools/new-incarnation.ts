@@ -50,14 +50,14 @@ export function prepareIncarnation(
 ): void {
   // Raises the member's term to the configuration's term, because a backup's log may end before that term.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
-  const cleared = {
+  const clearedFields = {
     incarnationId: undefined,
     foreignMemberAddress: undefined,
     repairCause: undefined,
     isRejoining: false,
   };
   const origin = { sourceId, initialDiskIds: [], ...(hasNewAddresses && { copiedPosition: logPosition }) };
-  files.change({ ...cleared, ...changes, origin, configuration }, editLog);
+  files.change({ ...clearedFields, ...changes, origin, configuration }, editLog);
 }
 
 /** Replaces all entries of the recording log. The last argument lists the log's recording id, then the snapshots'. */

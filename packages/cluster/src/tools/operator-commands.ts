@@ -22,22 +22,25 @@ import { type ClusterToolContext, fail, waitFor } from './tool-context.ts';
 const TIMEOUT_MS = 30_000;
 const LOOKUP_TIMEOUT_MS = 2000;
 
-export function transferLeadership(call: ClusterToolContext, [memberId]: readonly string[]): number | Promise<number> {
+export function transferLeadership(
+  context: ClusterToolContext,
+  [memberId]: readonly string[],
+): number | Promise<number> {
   if (memberId !== undefined && !/^\d{1,9}$/.test(memberId)) {
     throw new ConfigurationError(`expected a member id: ${memberId}`);
   }
-  return request(call, 'TransferLeadershipRequest', (correlationId) => ({
+  return request(context, 'TransferLeadershipRequest', (correlationId) => ({
     correlationId,
     transfereeMemberId: Number(memberId ?? -1),
   }));
 }
 
-export function purge(call: ClusterToolContext, [count]: readonly string[]): number | Promise<number> {
+export function purge(context: ClusterToolContext, [count]: readonly string[]): number | Promise<number> {
   if (count !== undefined && !/^[1-9]\d{0,8}$/.test(count)) {
     throw new ConfigurationError(`expected the number of snapshot sets to keep, 1 or more: ${count}`);
   }
-  const { isDryRun } = call.settings;
-  return request(call, 'PurgeRequest', (correlationId) => ({
+  const { isDryRun } = context.settings;
+  return request(context, 'PurgeRequest', (correlationId) => ({
     correlationId,
     isDryRun,
     snapshotCount: Number(count ?? 0),
@@ -45,40 +48,40 @@ export function purge(call: ClusterToolContext, [count]: readonly string[]): num
 }
 
 export function addMember(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   [address = '', ...rest]: readonly string[],
 ): number | Promise<number> {
   if (rest.length > 0 && rest.join(' ') !== 'standby') {
     throw new ConfigurationError(`expected only the word standby after the address: ${rest.join(' ')}`);
   }
-  return changeMembers(rest.length > 0 ? 'addStandby' : 'add')(call, [address]);
+  return changeMembers(rest.length > 0 ? 'addStandby' : 'add')(context, [address]);
 }
 
 export function changeMembers(action: MemberRequest['action']) {
-  return async (call: ClusterToolContext, args: readonly string[]): Promise<number> => {
+  return async (context: ClusterToolContext, args: readonly string[]): Promise<number> => {
     const [target = '', address = ''] = args;
     const status = await request(
-      call,
+      context,
       'MemberRequest',
       (correlationId) => memberRequestFields({ action, target, address }, correlationId),
       (correlationId) => memberRequestFields({ action: 'withdraw', target: '', address: '' }, correlationId),
     );
-    if (status === EXIT_SUCCESS && ['add', 'addStandby', 'move'].includes(action) && !call.signal.aborted) {
-      await warnIfUnresolved(call, action === 'move' ? address : target);
+    if (status === EXIT_SUCCESS && ['add', 'addStandby', 'move'].includes(action) && !context.signal.aborted) {
+      await warnIfUnresolved(context, action === 'move' ? address : target);
     }
     return status;
   };
 }
 
 /** Warns if the host name does not resolve. It is not an error, because a pod's name resolves only while it runs. */
-async function warnIfUnresolved(call: ClusterToolContext, address: string): Promise<void> {
+async function warnIfUnresolved(context: ClusterToolContext, address: string): Promise<void> {
   const host = memberFromAddress(0, address)
     .consensusEndpoint.replace(/:\d+$/, '')
     .replace(/^\[|\]$/g, '');
-  const lookup = call.platform.dns.lookup(host);
-  await waitFor(call, LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
+  const lookup = context.platform.dns.lookup(host);
+  await waitFor(context, LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
   if (lookup.state !== 'resolved') {
-    call.print(
+    context.print(
       withFields`warning: the name does not resolve on this machine: host=${host}. If it is mistyped, remove or move that member`,
     );
   }
@@ -86,18 +89,18 @@ async function warnIfUnresolved(call: ClusterToolContext, address: string): Prom
 
 /** Sends a request to the member, and prints the outcome, also after an interrupt or a timeout. */
 async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   name: Name,
   fieldsOf: (correlationId: number) => ClusterMessageFields<Name>,
   cancellationOf?: (correlationId: number) => ClusterMessageFields<Name>,
 ): Promise<number> {
   let isSent = false;
-  const response = await withNode(call, (node) => {
+  const response = await withNode(context, (node) => {
     if (isJavaMember(node)) {
       return { isDone: false, text: 'Java members do not support this command' };
     }
     const correlationId = node.aeron.nextCorrelationId();
-    return requestFromModule<Name, Omit<OperatorResponseFields, 'correlationId'>>(call, node, {
+    return requestFromModule<Name, Omit<OperatorResponseFields, 'correlationId'>>(context, node, {
       name,
       fields: fieldsOf(correlationId),
       cancellation: cancellationOf?.(correlationId),
@@ -109,46 +112,46 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
         OperatorResponse: (response) => (response.correlationId === correlationId ? response.toObject() : undefined),
       },
     });
-  }).catch((error) => (call.signal.aborted ? undefined : Promise.reject(error)));
+  }).catch((error) => (context.signal.aborted ? undefined : Promise.reject(error)));
   if (response === undefined) {
-    const cause = call.signal.aborted ? 'interrupted' : 'timed out';
+    const cause = context.signal.aborted ? 'interrupted' : 'timed out';
     return fail(
-      call,
+      context,
       isSent
         ? `${cause}, but the change may still happen: the member received the request, but has not responded`
         : `${cause}. The member did not receive the request, so nothing changed`,
     );
   }
   if (!response.isDone) {
-    return fail(call, response.text);
+    return fail(context, response.text);
   }
   for (const line of response.text.split('\n')) {
-    call.print(line);
+    context.print(line);
   }
   return EXIT_SUCCESS;
 }
 
 /** `backup-query`: prints or sets when a running backup next queries for new snapshots. */
-export async function backupQuery(call: ClusterToolContext, [delay]: readonly string[]): Promise<number> {
+export async function backupQuery(context: ClusterToolContext, [delay]: readonly string[]): Promise<number> {
   const delayNs = parseDurationNs(delay ?? '0');
   if (delayNs === undefined) {
     throw new AeronError('INVALID_ARGUMENT', withFields`expected 0, or ${DURATION_FORMS}: delay=${delay}`);
   }
-  if (readMark(call).header.componentType !== ClusterComponentType.BACKUP) {
-    return fail(call, 'not a cluster backup node');
+  if (readMark(context).header.componentType !== ClusterComponentType.BACKUP) {
+    return fail(context, 'not a cluster backup node');
   }
-  return await withNode(call, (node) => {
+  return await withNode(context, (node) => {
     const deadline = nodeCounter(node, 'BACKUP_QUERY_DEADLINE');
-    const { clock } = call.platform;
+    const { clock } = context.platform;
     const nowMs = clock.epochMs();
     if (delay !== undefined) {
       deadline?.set(Math.floor(nowMs + delayNs / NS_PER_MS), clock.nanoTime());
     }
     const nextQueryMs = deadline?.get();
     if (nextQueryMs === undefined || deadline?.isOurs !== true) {
-      return fail(call, 'the backup is not running');
+      return fail(context, 'the backup is not running');
     }
-    call.print(`${localTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${localTime(nextQueryMs)}`, {
+    context.print(`${localTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${localTime(nextQueryMs)}`, {
       nextQueryMs,
     });
     return EXIT_SUCCESS;

@@ -20,18 +20,22 @@ const BYTES_PER_ITERATION = 4 * 1024 * 1024;
 const BUSY_ITERATIONS = 100;
 const IDLE_MS = 20;
 
-export function listPoints(call: ClusterToolContext): number {
-  const backup = existingBackup(call);
+export function listPoints(context: ClusterToolContext): number {
+  const backup = existingBackup(context);
   for (const point of backup.points) {
     const { id, incarnation, log, snapshots } = point;
-    const reach = backup.extended(point);
+    const extendedPoint = backup.withExtendedLog(point);
     const start = point.older ?? point;
-    const [time, fromTime, toTime] = [point.timeMs, start.startTimeMs, reach.timeMs].map(timeText);
+    const [time, fromTime, toTime] = [point.timeMs, start.startTimeMs, extendedPoint.timeMs].map(timeText);
     const isCorrupt = !partsOf(point).every((part) => backup.parts.quickCheck(part));
     const restoredBytes = restoredBytesOf(point);
-    const [fromPosition, logPosition, toPosition] = [start.log.startPosition, log.stopPosition, reach.log.stopPosition];
+    const [fromPosition, logPosition, toPosition] = [
+      start.log.startPosition,
+      log.stopPosition,
+      extendedPoint.log.stopPosition,
+    ];
     const head = `point=${id} time=${time} ${formatPositions(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
-    const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
+    const rangeText = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
     const info = {
       point: id,
       timeMs: point.timeMs,
@@ -40,21 +44,21 @@ export function listPoints(call: ClusterToolContext): number {
       restoredBytes,
       incarnation,
     };
-    const ranges = { fromTimeMs: start.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
-    call.print(`${head}${isCorrupt ? ' CORRUPT' : ''}\n${covers}`, { ...info, ...ranges, isCorrupt });
+    const ranges = { fromTimeMs: start.startTimeMs, toTimeMs: extendedPoint.timeMs, fromPosition, toPosition };
+    context.print(`${head}${isCorrupt ? ' CORRUPT' : ''}\n${rangeText}`, { ...info, ...ranges, isCorrupt });
   }
   for (const id of backup.corruptIds) {
-    call.print(`point=${id} CORRUPT: its manifest cannot be read`, { point: id, isCorrupt: true });
+    context.print(`point=${id} CORRUPT: its manifest cannot be read`, { point: id, isCorrupt: true });
   }
   return EXIT_SUCCESS;
 }
 
-export async function prunePoints(call: ClusterToolContext): Promise<number> {
-  const { print, settings } = call;
+export async function prunePoints(context: ClusterToolContext): Promise<number> {
+  const { print, settings } = context;
   if ((settings.keepLast ?? settings.keepWithinMs ?? settings.droppedIncarnation) === undefined) {
     throw new ConfigurationError('specify which restore points to keep, such as --keep-last 7 or --keep-within 14d');
   }
-  const backup = existingBackup(call);
+  const backup = existingBackup(context);
   try {
     const ids = expiredIds(settings.isDryRun ? backup : backup.lockToWrite(), settings);
     if (settings.isDryRun) {
@@ -63,27 +67,27 @@ export async function prunePoints(call: ClusterToolContext): Promise<number> {
     }
     const newest = backup.points.at(-1);
     const parts = newest === undefined || ids.length === 0 ? [] : partsOf(newest);
-    const progress = createProgress(call);
+    const progress = createProgress(context);
     progress.begin('checking the newest point', totalBytes(parts));
     backup.parts.onCorruption = print;
-    if ((await runPointTask(call, backup.parts.findCorrupt(parts, progress.advance), progress)).length > 0) {
+    if ((await runPointTask(context, backup.parts.findCorrupt(parts, progress.advance), progress)).length > 0) {
       return fail(
-        call,
+        context,
         `nothing was deleted, because the newest restore point is corrupt: point=${newest?.id}. Run backup first`,
       );
     }
-    await runPointTask(call, prune(call, backup));
+    await runPointTask(context, prune(context, backup));
     print(withFields`kept points: count=${backup.points.length}`);
-    return reportUnverified(call, backup);
+    return reportUnverified(context, backup);
   } finally {
     backup.close();
   }
 }
 
 /** Reports the points that the cluster is not proven to continue. @returns the exit code. */
-export function reportUnverified(call: ClusterToolContext, backup: BackupDirectory): number {
+export function reportUnverified(context: ClusterToolContext, backup: BackupDirectory): number {
   const problem = describeUnverified(backup);
-  return problem === undefined ? EXIT_SUCCESS : fail(call, problem);
+  return problem === undefined ? EXIT_SUCCESS : fail(context, problem);
 }
 
 /** Deletes the points that the settings don't keep, and the parts that nothing needs. */
@@ -100,10 +104,10 @@ export function* prune(
       withFields`deleted points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`,
     );
   }
-  const earlier = earlierIncarnations(backup.points);
-  if (earlier.length > 0 && (settings.keepLast ?? settings.keepWithinMs) !== undefined) {
+  const oldIncarnations = earlierIncarnations(backup.points);
+  if (oldIncarnations.length > 0 && (settings.keepLast ?? settings.keepWithinMs) !== undefined) {
     print(
-      `restore points of earlier incarnations are kept until prune-points --drop-incarnation deletes them: incarnations=[${earlier}]`,
+      `restore points of earlier incarnations are kept until prune-points --drop-incarnation deletes them: incarnations=[${oldIncarnations}]`,
     );
   }
   if (typeof freed === 'string') {
@@ -121,13 +125,13 @@ function existingBackup({ directory, platform }: ClusterToolContext): BackupDire
 
 /** Opens the backup for reading. A `ClusterBackup` mirror is first converted to a temporary restore point. */
 export async function withBackup<Result>(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   target: RestoreTarget,
-  act: (backup: BackupDirectory) => Promise<Result>,
+  action: (backup: BackupDirectory) => Promise<Result>,
 ): Promise<Result> {
-  const { directory, platform, settings } = call;
+  const { directory, platform, settings } = context;
   const { files } = platform;
-  const scratch = isMirror(files, directory) ? `${scratchDirectoryOf(call)}-point` : undefined;
+  const scratch = isMirror(files, directory) ? `${scratchDirectoryOf(context)}-point` : undefined;
   const backup = new BackupDirectory(files, scratch ?? directory);
   try {
     if (scratch !== undefined) {
@@ -137,14 +141,14 @@ export async function withBackup<Result>(
         directory,
         archiveDirectory,
         backup: backup.lockToWrite(),
-        progress: createProgress(call),
+        progress: createProgress(context),
       };
-      await whileStopped(call, () => runPointTask(call, importMirror(mirror, target), mirror.progress));
+      await whileStopped(context, () => runPointTask(context, importMirror(mirror, target), mirror.progress));
     } else {
       rejectArchiveDirectory(directory, settings);
       backup.lockToRead();
     }
-    return await act(backup);
+    return await action(backup);
   } finally {
     backup.close();
     if (scratch !== undefined) {

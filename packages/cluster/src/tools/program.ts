@@ -33,18 +33,18 @@ export const clusterToolProgram: Program<typeof clusterToolSettings> = {
     'cluster-tool /backups/votes backup a:9003,b:9003,c:9003 --keep-within 14d',
     'cluster-tool /backups/votes restore /data/cluster /data/archive --to 2030-01-31T14:05:00Z',
   ],
-  run: async (call) => {
-    const { directory, command, args, options } = readToolArguments(call, CLUSTER_COMMANDS);
+  run: async (context) => {
+    const { directory, command, args, options } = readToolArguments(context, CLUSTER_COMMANDS);
     return await new ClusterTool(directory, options).run(command, ...args);
   },
 };
 
 /** Parses `<cluster-dir> <command> [arguments...]` and options. @throws ConfigurationError; AeronError FILE_ACCESS. */
 export function readToolArguments<Table extends SettingsTable>(
-  call: ProgramContext<Table>,
+  context: ProgramContext<Table>,
   commands: Readonly<Record<string, CommandInfo>>,
 ) {
-  const [directory = '', command = '', ...args] = call.arguments;
+  const [directory = '', command = '', ...args] = context.arguments;
   findCommand(commands, command, args);
   const { files } = nodePlatform();
   const path = files.canonical(directory);
@@ -52,10 +52,10 @@ export function readToolArguments<Table extends SettingsTable>(
     throw new AeronError('FILE_ACCESS', withFields`cluster directory not found: path=${path}`);
   }
   const options = {
-    ...call.resolve(),
-    isJson: call.has('--json'),
-    properties: call.sources.properties,
-    signal: call.signal,
+    ...context.resolve(),
+    isJson: context.has('--json'),
+    properties: context.sources.properties,
+    signal: context.signal,
   };
   return { directory, command, args, options };
 }

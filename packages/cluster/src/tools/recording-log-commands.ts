@@ -27,33 +27,33 @@ export function printRecordingLog({ platform, directory, print }: ClusterToolCon
 }
 
 /** Sorts the entries of recording.log. As in Java Aeron, the command fails if there is nothing to sort. */
-export async function sortRecordingLog(call: ClusterToolContext): Promise<number> {
+export async function sortRecordingLog(context: ClusterToolContext): Promise<number> {
   const {
     directory,
     platform: { files },
-  } = call;
+  } = context;
   const read = (): IndexedEntry[] => readRecordingLog(files, directory);
   if (
     files.kind(`${directory}/${RECORDING_LOG_NAME}`) === 'none' ||
     read().every(({ entryIndex }, index) => entryIndex === index)
   ) {
-    call.print('', { isDone: false });
+    context.print('', { isDone: false });
     return EXIT_FAILURE;
   }
-  await whileStopped(call, () => replaceRecordingLog(files, directory, read()));
-  call.print('', { isDone: true });
+  await whileStopped(context, () => replaceRecordingLog(files, directory, read()));
+  context.print('', { isDone: true });
   return EXIT_SUCCESS;
 }
 
 /** Keeps only the newest snapshots, and moves them to position 0. The member then starts a new log. */
-export function seedRecordingLog(call: ClusterToolContext): Promise<number> {
+export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
   const {
     directory,
     platform: { files },
-  } = call;
+  } = context;
   const path = `${directory}/${RECORDING_LOG_NAME}`;
-  return whileStopped(call, async () => {
-    const root = await servicesDirectory(call);
+  return whileStopped(context, async () => {
+    const root = await servicesDirectory(context);
     const snapshots = latestSnapshots(readRecordingLog(files, directory));
     files.write(`${path}.bak`, files.read(path));
     syncFile(files, `${path}.bak`);
@@ -76,7 +76,7 @@ export function seedRecordingLog(call: ClusterToolContext): Promise<number> {
       logPosition === undefined
         ? 'there is no snapshot, so the member will start without any state'
         : `the member will start from its snapshot, without the log after it: logPosition=${logPosition}`;
-    call.print(effect, { logPosition: logPosition ?? null });
+    context.print(effect, { logPosition: logPosition ?? null });
     return EXIT_SUCCESS;
   });
 }
@@ -92,17 +92,17 @@ export function invalidateLatestSnapshot({ platform, directory, print }: Cluster
 }
 
 export async function printRecoveryPlan(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   [serviceCount = '']: readonly string[],
 ): Promise<number> {
   if (!/^\d{1,3}$/.test(serviceCount)) {
     throw new AeronError('INVALID_ARGUMENT', withFields`expected the number of services: serviceCount=${serviceCount}`);
   }
-  const entries = readRecordingLog(call.platform.files, call.directory);
+  const entries = readRecordingLog(context.platform.files, context.directory);
   const snapshots: readonly RecordingLogEntry[] = snapshotSets(entries, Number(serviceCount)).at(-1) ?? [];
   const [snapshot] = snapshots;
   const term = entries.findLast(isValidTerm);
-  const log = term === undefined ? undefined : await describeLog(call, term, snapshot);
+  const log = term === undefined ? undefined : await describeLog(context, term, snapshot);
   const snapshotPosition = snapshot?.logPosition ?? 0;
   const plan = {
     lastLeadershipTermId: (term ?? snapshot)?.leadershipTermId ?? -1,
@@ -112,7 +112,7 @@ export async function printRecoveryPlan(
     snapshots: snapshots.map((entry) => `Snapshot[${fieldsText(commonFields(entry))}]`),
     log: log === undefined ? null : `Log[${fieldsText(log)}]`,
   };
-  call.print(`RecoveryPlan[${fieldsText(plan)}]`, {
+  context.print(`RecoveryPlan[${fieldsText(plan)}]`, {
     ...plan,
     snapshots: snapshots.map(commonFields),
     log: log ?? null,
@@ -120,8 +120,12 @@ export async function printRecoveryPlan(
   return EXIT_SUCCESS;
 }
 
-async function describeLog(call: ClusterToolContext, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
-  const recording = await withNodeArchive(call, (archive) => archive.listRecording(term.recordingId));
+async function describeLog(
+  context: ClusterToolContext,
+  term: RecordingLogEntry,
+  snapshot: RecordingLogEntry | undefined,
+) {
+  const recording = await withNodeArchive(context, (archive) => archive.listRecording(term.recordingId));
   if (recording === undefined) {
     throw new AeronError(
       'ARCHIVE',
@@ -154,15 +158,15 @@ function isValidTerm({ type, isValid }: RecordingLogEntry): boolean {
 
 const SHUTDOWN_TIMEOUT_MS = 60_000;
 
-export async function reconfigure(call: ClusterToolContext): Promise<number> {
-  if (!isStopped(call) && (await shutDown(call)) !== EXIT_SUCCESS) {
+export async function reconfigure(context: ClusterToolContext): Promise<number> {
+  if (!isStopped(context) && (await shutDown(context)) !== EXIT_SUCCESS) {
     return EXIT_FAILURE;
   }
-  const entries = readRecordingLog(call.platform.files, call.directory);
+  const entries = readRecordingLog(context.platform.files, context.directory);
   const [snapshot] = latestSnapshots(entries) ?? [];
   const term = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid);
   if (snapshot?.logPosition === 0 && term === undefined) {
-    call.print('the member is already prepared for a new log');
+    context.print('the member is already prepared for a new log');
     return EXIT_SUCCESS;
   }
   // The log must end at the snapshot. A member stores its last term's end only in a cluster-wide shutdown.
@@ -171,25 +175,25 @@ export async function reconfigure(call: ClusterToolContext): Promise<number> {
     const advice =
       'If no member is prepared yet, start the cluster and retry. Otherwise restore this member from a copy of a prepared one.';
     return fail(
-      call,
+      context,
       `nothing was changed, because the log does not end with a shutdown snapshot: ${details}. ${advice}`,
     );
   }
-  await seedRecordingLog(call);
-  call.print(withFields`the member is prepared for a new log: snapshotPosition=${snapshot.logPosition}`);
-  call.print('When all members have printed this position, start them with the new aeron.cluster.log.channel.');
+  await seedRecordingLog(context);
+  context.print(withFields`the member is prepared for a new log: snapshotPosition=${snapshot.logPosition}`);
+  context.print('When all members have printed this position, start them with the new aeron.cluster.log.channel.');
   return EXIT_SUCCESS;
 }
 
-async function shutDown(call: ClusterToolContext): Promise<number> {
-  if (!(await withNode(call, isLeader))) {
-    call.print('waiting for the shutdown: run this command on the leader, too');
-  } else if ((await applyToggle(call, { action: 'SHUTDOWN' })) !== EXIT_SUCCESS) {
+async function shutDown(context: ClusterToolContext): Promise<number> {
+  if (!(await withNode(context, isLeader))) {
+    context.print('waiting for the shutdown: run this command on the leader, too');
+  } else if ((await applyToggle(context, { action: 'SHUTDOWN' })) !== EXIT_SUCCESS) {
     return EXIT_FAILURE;
   }
-  const timeoutMs = limitMs(call, SHUTDOWN_TIMEOUT_MS);
-  const hasStopped = await waitFor(call, timeoutMs, () => isStopped(call) || undefined);
+  const timeoutMs = limitMs(context, SHUTDOWN_TIMEOUT_MS);
+  const hasStopped = await waitFor(context, timeoutMs, () => isStopped(context) || undefined);
   return hasStopped
     ? EXIT_SUCCESS
-    : fail(call, `nothing was changed, because the member is still running: timeoutMs=${timeoutMs}`);
+    : fail(context, `nothing was changed, because the member is still running: timeoutMs=${timeoutMs}`);
 }

@@ -31,7 +31,7 @@ import { servicesDirectory } from './mark-files.ts';
 import { recordingsOf } from './stored-log.ts';
 import { type ClusterToolContext, fail, fieldsText, runDiskTask } from './tool-context.ts';
 
-const SHOWN_SOURCE_COUNT = 3;
+const MAX_LISTED_SOURCES = 3;
 
 interface Target {
   readonly serviceId: number;
@@ -44,12 +44,12 @@ interface SourceGroup {
   readonly needsVerification: boolean;
 }
 
-export async function repair(call: ClusterToolContext, [backup = '']: readonly string[]): Promise<number> {
-  const lists = newestFileLists(call);
-  const groups = sourceGroups(call, call.platform.files.canonical(backup));
-  const root = await servicesDirectory(call);
+export async function repair(context: ClusterToolContext, [backup = '']: readonly string[]): Promise<number> {
+  const lists = newestFileLists(context);
+  const groups = sourceGroups(context, context.platform.files.canonical(backup));
+  const root = await servicesDirectory(context);
   const total = { fileCount: 0, repairedBytes: 0, corruptBytes: 0 };
-  const progress = new Progress(call.platform.clock, call.printProgress);
+  const progress = new Progress(context.platform.clock, context.printProgress);
   progress.begin(
     'checking files',
     lists.flat().reduce((sum, { length }) => sum + length, 0),
@@ -58,7 +58,7 @@ export async function repair(call: ClusterToolContext, [backup = '']: readonly s
   for (const [serviceId, list] of lists.entries()) {
     for (const file of list) {
       const target = { serviceId, directory: serviceFilesDirectory(root, serviceId), file };
-      const { repaired, left } = await runDiskTask(call, repairFile(call, target, groups));
+      const { repaired, left } = await runDiskTask(context, repairFile(context, target, groups));
       progress.advance(file.length);
       isTopicCorrupt ||= left.length > 0 && listsTopicFile(file.name);
       total.fileCount++;
@@ -66,9 +66,9 @@ export async function repair(call: ClusterToolContext, [backup = '']: readonly s
       total.corruptBytes += lengthOfRanges(left);
     }
   }
-  call.print(`checked the files of the newest snapshot: ${fieldsText(total, ' ')}`, total);
+  context.print(`checked the files of the newest snapshot: ${fieldsText(total, ' ')}`, total);
   if (total.repairedBytes > 0) {
-    call.print(
+    context.print(
       'While this member is running, other members that found the same corruption fetch the blocks within about 15 s.',
     );
   }
@@ -77,7 +77,7 @@ export async function repair(call: ClusterToolContext, [backup = '']: readonly s
     : '';
   return total.corruptBytes === 0
     ? EXIT_SUCCESS
-    : fail(call, `Some corruption remains. Start the members that are down, or try another backup.${lastResort}`);
+    : fail(context, `Some corruption remains. Start the members that are down, or try another backup.${lastResort}`);
 }
 
 function* repairFile(
@@ -103,7 +103,7 @@ function* repairFile(
   }
   if (left.length > 0) {
     const problem =
-      problemsText(new Map(responses.slice(0, SHOWN_SOURCE_COUNT))) ||
+      problemsText(new Map(responses.slice(0, MAX_LISTED_SOURCES))) ||
       'the backup has no copy that is known to be from this incarnation';
     const info = { path, corrupt: left.map(({ from, to }) => ({ from, to })), problem };
     print(`still corrupt: path=${path} ${rangesText(left)}; ${problem}`, info);
@@ -120,13 +120,13 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
   // Uses only the newest incarnation suffix, because points from before a loss of entries may have different bytes.
-  const newest = sources.find(
+  const currentId = sources.find(
     ({ incarnation }) => incarnation?.split('.')[0] === incarnationText(incarnationId),
   )?.incarnation;
-  const own = sources.filter(({ incarnation }) => newest !== undefined && incarnation === newest);
+  const ownSources = sources.filter(({ incarnation }) => currentId !== undefined && incarnation === currentId);
   return [
-    ...(own.length > 0 ? [{ pool: new SourcePool(clock, own), needsVerification: false }] : []),
-    ...(own.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsVerification: true }] : []),
+    ...(ownSources.length > 0 ? [{ pool: new SourcePool(clock, ownSources), needsVerification: false }] : []),
+    ...(ownSources.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsVerification: true }] : []),
   ];
 }
 

@@ -31,14 +31,14 @@ export interface OpenPoint {
   readonly reader: PointReader;
 }
 
-export async function restore(call: ClusterToolContext, args: readonly string[]): Promise<number> {
+export async function restore(context: ClusterToolContext, args: readonly string[]): Promise<number> {
   const {
     platform: { files },
     settings,
-  } = call;
+  } = context;
   const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
   const target = { files, clusterDirectory, archiveDirectory };
-  const wanted = { pointId: settings.pointId, ...parseTarget(settings.to) };
+  const goal = { pointId: settings.pointId, ...parseTarget(settings.to) };
   const [existing] = listContents(target);
   if (existing !== undefined) {
     // Leftovers of an interrupted restore are not deleted, because it may have used another archive directory.
@@ -50,12 +50,12 @@ export async function restore(call: ClusterToolContext, args: readonly string[])
         : withFields`restore requires empty directories: found=${existing}; move the old files away`,
     );
   }
-  await withBackup(call, wanted, async (backup) => {
-    const open = await openPoint(call, backup, wanted);
+  await withBackup(context, goal, async (backup) => {
+    const open = await openPoint(context, backup, goal);
     const { point, reader } = open;
-    const configuration = membersToRestore(call, point, args.slice(2));
-    const old = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
-    const hasNewAddresses = !configuration.members.some(({ endpoints }) => old.includes(endpoints));
+    const configuration = membersToRestore(context, point, args.slice(2));
+    const oldEndpoints = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
+    const hasNewAddresses = !configuration.members.some(({ endpoints }) => oldEndpoints.includes(endpoints));
     const incarnation = {
       sourceId: sourceIdOf(reader, configuration),
       configuration,
@@ -63,7 +63,7 @@ export async function restore(call: ClusterToolContext, args: readonly string[])
       logPosition: reader.logPosition,
     };
     checkFreeSpace(point, target);
-    await writeMember(call, open, target, incarnation);
+    await writeMember(context, open, target, incarnation);
   }).catch((error) => {
     const advice = 'verify-backup lists the intact restore points. Choose one with --point';
     throw error instanceof CorruptPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
@@ -72,54 +72,51 @@ export async function restore(call: ClusterToolContext, args: readonly string[])
 }
 
 export async function openPoint(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   backup: BackupDirectory,
-  wanted: RestoreTarget,
+  goal: RestoreTarget,
 ): Promise<OpenPoint> {
-  const chosen = choosePoint(backup, wanted);
-  const reader = new PointReader(backup.parts, chosen.snapshots);
-  await runPointTask(call, reader.readLog(chosen.log, wanted.timeMs));
+  const basePoint = choosePoint(backup, goal);
+  const reader = new PointReader(backup.parts, basePoint.snapshots);
+  await runPointTask(context, reader.readLog(basePoint.log, goal.timeMs));
   if (reader.terms.length === 0) {
-    throw new AeronError(
-      'INVALID_ARGUMENT',
-      `the log has no entry at or before this position: --to=${wanted.position}`,
-    );
+    throw new AeronError('INVALID_ARGUMENT', `the log has no entry at or before this position: --to=${goal.position}`);
   }
-  const point = { ...endingAt(chosen, reader.logPosition), timeMs: reader.timeMs };
-  checkNoGap(backup.points, point, wanted);
+  const point = { ...endingAt(basePoint, reader.logPosition), timeMs: reader.timeMs };
+  checkNoGap(backup.points, point, goal);
   const warning =
-    wanted.timeMs === undefined
+    goal.timeMs === undefined
       ? undefined
       : checkClusterTime(
           backup.points,
           point,
-          wanted.timeMs,
+          goal.timeMs,
           reader.nextTimeMs,
-          Math.floor(call.platform.clock.epochMs()),
+          Math.floor(context.platform.clock.epochMs()),
         );
   if (warning !== undefined) {
-    call.print(warning);
+    context.print(warning);
   }
   return { backup, reader, point };
 }
 
 async function writeMember(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   { backup, point, reader }: OpenPoint,
   target: PointTarget,
   incarnation: NewIncarnation,
 ): Promise<void> {
   const { files, clusterDirectory } = target;
-  const progress = createProgress(call);
+  const progress = createProgress(context);
   files.createDirectories(clusterDirectory);
-  const onError = (error: Error): void => call.print(error.message);
-  const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
+  const onError = (error: Error): void => context.print(error.message);
+  const memberFiles = new MemberFiles(context.platform, clusterDirectory, { canRepair: false, onError });
   try {
     // Marks the directory as incomplete first, so that an interrupted restore cannot bootstrap a new cluster.
     memberFiles.change({ origin: { sourceId: 1, initialDiskIds: [] } });
-    await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
+    await runPointTask(context, writePoint(backup.parts, point, target, progress), progress);
     const recordingIds = [point.log, ...point.snapshots].map((_, index) => LOG_RECORDING_ID + index);
-    prepareIncarnation(call, memberFiles, incarnation, () =>
+    prepareIncarnation(context, memberFiles, incarnation, () =>
       replaceEntries(memberFiles, point.snapshots, reader.terms, recordingIds),
     );
   } catch (error) {
@@ -130,11 +127,11 @@ async function writeMember(
   } finally {
     memberFiles.close();
   }
-  const details = withFields`point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
-  call.print(withFields`member restored: ${formatPositions(point)} ${details}`);
-  describeIncarnation(call, incarnation, reader.isTyped);
+  const details = withFields`point=${context.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
+  context.print(withFields`member restored: ${formatPositions(point)} ${details}`);
+  describeIncarnation(context, incarnation, reader.isTyped);
   if (reader.isTyped) {
-    call.print(
+    context.print(
       'Grants and limits were also rolled back to that time: rerun each later revoke, remove-caller and set-limit.',
     );
   }
@@ -150,16 +147,16 @@ async function writeMember(
 function membersToRestore(
   { directory }: ClusterToolContext,
   { configuration }: RestorePoint,
-  named: readonly string[],
+  addresses: readonly string[],
 ): MemberConfiguration {
-  if (named.length > 0) {
-    const members = named.flatMap((text, id): readonly ClusterMember[] =>
-      named.length === 1 && /^\d+,/.test(text) ? parseClusterMembers(text) : [memberFromAddress(id, text)],
+  if (addresses.length > 0) {
+    const members = addresses.flatMap((text, id): readonly ClusterMember[] =>
+      addresses.length === 1 && /^\d+,/.test(text) ? parseClusterMembers(text) : [memberFromAddress(id, text)],
     );
     const endpoints = members.flatMap(boundEndpoints);
-    const shared = endpoints.find((endpoint, index) => endpoints.indexOf(endpoint) < index);
-    if (shared !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', withFields`two members have the same endpoint: endpoint=${shared}`);
+    const duplicate = endpoints.find((endpoint, index) => endpoints.indexOf(endpoint) < index);
+    if (duplicate !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', withFields`two members have the same endpoint: endpoint=${duplicate}`);
     }
     return initialMembersOf(members);
   }

@@ -52,16 +52,16 @@ class SalvageSource {
     { directory, platform: { clock, files }, printProgress, settings }: ClusterToolContext,
     { recordingLog, logOrigin }: MemberRecord,
   ) {
-    const elsewhere = 'If its archive is elsewhere, specify it with --archive-dir';
+    const archiveHint = 'If its archive is elsewhere, specify it with --archive-dir';
     this.archiveDirectory =
       archiveDirectoryOf(files, directory, settings.archiveDirectoryName) ??
-      reject(withFields`the member's archive was not found: path=${directory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`);
+      reject(withFields`the member's archive was not found: path=${directory}. ${archiveHint}. ${NOTHING_TO_SALVAGE}`);
     this.#recordings = storedRecordings(files, this.archiveDirectory) ?? new Map();
     this.entries = validEntries(recordingLog) ?? [];
     const log = ownLogOf(this.#recordings, this.entries, logOrigin);
     if (log === undefined) {
       reject(
-        withFields`the archive does not contain this member's log: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_TO_SALVAGE}`,
+        withFields`the archive does not contain this member's log: path=${this.archiveDirectory}. ${archiveHint}. ${NOTHING_TO_SALVAGE}`,
       );
     }
     // Rejects recordings without a commit file, because a copy would give valid checksums to unverified data.
@@ -81,10 +81,10 @@ class SalvageSource {
 
   /** The recording ids in the member's record, plus those of copies left by an interrupted salvage. */
   get oldRecordingIds(): number[] {
-    const named = this.entries.flatMap((each) =>
+    const listed = this.entries.flatMap((each) =>
       each.type === 'STANDBY_SNAPSHOT' ? [] : (this.#recordings.get(each.recordingId) ?? []),
     );
-    const origins = new Set(named.map(recordingIdentity));
+    const origins = new Set(listed.map(recordingIdentity));
     return [...this.#recordings.values()]
       .filter((each) => origins.has(recordingIdentity(each)))
       .map((each) => each.recordingId);
@@ -131,33 +131,33 @@ interface SalvagedData {
   readonly reader: SnapshotAndLogReader;
 }
 
-export function salvage(call: ClusterToolContext): Promise<number> {
-  return whileStopped(call, async () => {
-    const { directory, platform, print, settings } = call;
+export function salvage(context: ClusterToolContext): Promise<number> {
+  return whileStopped(context, async () => {
+    const { directory, platform, print, settings } = context;
     const record = readNewestCopy(platform.files, directory);
     const { configuration, memberId = -1 } = record ?? {};
     if (record === undefined || !configuration?.members.some(({ id }) => id === memberId)) {
       reject(withFields`the directory has no intact member record: path=${directory}`);
     }
-    const source = new SalvageSource(call, record);
-    const salvaged = await runDiskTask(call, findSalvageable(source));
+    const source = new SalvageSource(context, record);
+    const salvaged = await runDiskTask(context, findSalvageable(source));
     const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
     const { logPosition } = salvaged.reader;
     // Snapshots outside the log are not a valid starting point, so `force-new-cluster` may reject such a member.
     const isInLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
-    const isWhole = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
-    if (hasOthers && isWhole && record.repairCause === undefined) {
+    const isIntact = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
+    if (hasOthers && isIntact && record.repairCause === undefined) {
       const advice = `Start it as it is, unless a majority of the voters is permanently lost. ${FIXES.FORCE}`;
-      return fail(call, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
+      return fail(context, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
     }
-    const incarnation = singleMemberIncarnation(call, { ...record, configuration }, logPosition);
-    describeSalvaged(call, source, salvaged, record.commitPosition);
-    describeIncarnation(call, incarnation, salvaged.reader.isTyped);
+    const incarnation = singleMemberIncarnation(context, { ...record, configuration }, logPosition);
+    describeSalvaged(context, source, salvaged, record.commitPosition);
+    describeIncarnation(context, incarnation, salvaged.reader.isTyped);
     if (settings.isDryRun) {
       print('This was a dry run: nothing was changed.');
       return EXIT_SUCCESS;
     }
-    store(call, source, salvaged, incarnation, await runDiskTask(call, copySalvaged(call, source, salvaged)));
+    store(context, source, salvaged, incarnation, await runDiskTask(context, copySalvaged(context, source, salvaged)));
     print(`The member is salvaged. Start it${hasOthers ? `, and then each other member in turn. ${FIXES.JOIN}` : '.'}`);
     print('Starting the member deletes the discarded data. To keep it for analysis, copy the directories first.');
     return EXIT_SUCCESS;
@@ -259,13 +259,13 @@ function copySalvaged(
 }
 
 function store(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   source: SalvageSource,
   salvaged: SalvagedData,
   incarnation: NewIncarnation,
   recordingIds: readonly number[],
 ): void {
-  const { directory, platform, print } = call;
+  const { directory, platform, print } = context;
   const files = new MemberFiles(platform, directory, { canRepair: true, onError: (error) => print(error.message) });
   const changes = {
     commitPosition: incarnation.logPosition,
@@ -278,7 +278,7 @@ function store(
   try {
     clearRemovalMarker(platform.files, directory);
     prepareIncarnation(
-      call,
+      context,
       files,
       incarnation,
       () => replaceEntries(files, salvaged.snapshots, salvaged.reader.terms, recordingIds),

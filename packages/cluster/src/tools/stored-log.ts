@@ -45,28 +45,28 @@ export class StoredLog {
   readonly #endPosition: number;
 
   /** @throws AeronError INVALID_ARGUMENT if the directory has no log; FILE_ACCESS. */
-  constructor({ platform: { files }, directory: given, settings }: ClusterToolContext) {
-    if (settings.pointId !== undefined || files.kind(`${given}/points`) === 'directory') {
-      rejectArchiveDirectory(given, settings);
-      const { starts, log } = logOfPoints(new BackupDirectory(files, given).load(), settings.pointId);
+  constructor({ platform: { files }, directory: path, settings }: ClusterToolContext) {
+    if (settings.pointId !== undefined || files.kind(`${path}/points`) === 'directory') {
+      rejectArchiveDirectory(path, settings);
+      const { starts, log } = logOfPoints(new BackupDirectory(files, path).load(), settings.pointId);
       this.starts = starts;
       this.#log = log;
       this.#endPosition = log.stopPosition;
       return;
     }
-    const directory = clusterDirectoryCandidates(given).find(
+    const directory = clusterDirectoryCandidates(path).find(
       (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
     );
     if (directory === undefined) {
       const problem = `expected the directory of a backup, or of a member, which contains the file ${RECORDING_LOG_NAME}`;
-      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${given}`);
+      throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${path}`);
     }
     this.clusterDirectory = directory;
     // Ignores the record of a backup, which has no member id.
     const records = readCopies(files, directory).filter(
       (record) => record === undefined || record.memberId !== undefined,
     );
-    const committed = records.map((record) => record?.commitPosition ?? 0);
+    const commitPositions = records.map((record) => record?.commitPosition ?? 0);
     const entries = readRecordingLog(files, directory);
     const recordings = recordingsOf(files, directory, settings.archiveDirectoryName);
     const log = recordings?.get(entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1);
@@ -91,9 +91,11 @@ export class StoredLog {
         withFields`neither the start of the log nor a snapshot in it was found: directory=${directory}`,
       );
     }
-    const applied = this.starts.map(({ logPosition }) => logPosition);
+    const startPositions = this.starts.map(({ logPosition }) => logPosition);
     this.#endPosition =
-      committed.length === 0 ? stopPosition : Math.min(stopPosition, Math.max(...committed, ...applied));
+      commitPositions.length === 0
+        ? stopPosition
+        : Math.min(stopPosition, Math.max(...commitPositions, ...startPositions));
     this.#log = log;
   }
 
@@ -118,8 +120,8 @@ export function recordingsOf(
   directory: string,
   archiveDirectory: string | undefined,
 ): ReadonlyMap<number, ArchivedRecording> | undefined {
-  const place = archiveDirectoryOf(files, directory, archiveDirectory);
-  return place === undefined ? undefined : storedRecordings(files, place);
+  const location = archiveDirectoryOf(files, directory, archiveDirectory);
+  return location === undefined ? undefined : storedRecordings(files, location);
 }
 
 /** The position up to which to read a recording. It is Infinity if the catalog does not have the end. */
@@ -150,13 +152,24 @@ export function corruptionMessage(thrown: unknown): string {
 }
 
 /** Returns the possible archive locations for a cluster directory. */
-export function archiveDirectoryCandidates(files: Files, directory: string, named: string | undefined): string[] {
-  const places = named ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
-  return [places].flat().map((place) => files.canonical(place));
+export function archiveDirectoryCandidates(
+  files: Files,
+  directory: string,
+  configuredDir: string | undefined,
+): string[] {
+  const locations =
+    configuredDir ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
+  return [locations].flat().map((location) => files.canonical(location));
 }
 
-export function archiveDirectoryOf(files: Files, directory: string, named: string | undefined): string | undefined {
-  return archiveDirectoryCandidates(files, directory, named).find((place) => storedRecordings(files, place));
+export function archiveDirectoryOf(
+  files: Files,
+  directory: string,
+  configuredDir: string | undefined,
+): string | undefined {
+  return archiveDirectoryCandidates(files, directory, configuredDir).find((location) =>
+    storedRecordings(files, location),
+  );
 }
 
 /** Returns a restore point's log and replay starts, including earlier points as far back as the log is contiguous. */
@@ -165,7 +178,7 @@ function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   const chain = [last];
   for (const point of backup.points.toReversed()) {
     if (point.id === chain[0]?.bridge?.afterId) {
-      chain.unshift(backup.extended(point));
+      chain.unshift(backup.withExtendedLog(point));
     }
   }
   chain.unshift(...olderRestorePoint(chain[0] ?? last));

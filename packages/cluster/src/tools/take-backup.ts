@@ -32,7 +32,7 @@ import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /** Maximum number of attempts. A failed attempt that added parts counts as a quarter, because it made progress. */
 const MAX_ATTEMPTS = 3;
-const USEFUL_ATTEMPT = 0.25;
+const PROGRESS_WEIGHT = 0.25;
 /** With `--follow`, the minimum interval between log stores. Each adds a part, so it grows with the part count. */
 const MIN_STORE_INTERVAL_NS = 1e9;
 const STORE_INTERVAL_PER_PART_NS = 10e6;
@@ -45,9 +45,9 @@ const DEFAULTS = {
   'aeron.cluster.backup.source.type': 'LEADER',
 };
 
-export async function takeBackup(call: ClusterToolContext, [endpoints = '']: readonly string[]): Promise<number> {
-  const { directory, platform, print, settings } = call;
-  const plan = await planFromArguments(call, endpoints);
+export async function takeBackup(context: ClusterToolContext, [endpoints = '']: readonly string[]): Promise<number> {
+  const { directory, platform, print, settings } = context;
+  const plan = await planFromArguments(context, endpoints);
   const backup = new BackupDirectory(platform.files, directory);
   backup.parts.isQuick = settings.isQuick;
   backup.parts.onCorruption = (problem) => print(`${problem}. The new restore point does not rely on that copy`);
@@ -55,10 +55,10 @@ export async function takeBackup(call: ClusterToolContext, [endpoints = '']: rea
   addresses.watch(plan.logger);
   try {
     backup.lockToWrite();
-    return await withToolDriver({ ...embeddedDriverOptions(call), logger: toolLogger(print) }, async (aeron) => {
+    return await withToolDriver({ ...embeddedDriverOptions(context), logger: toolLogger(print) }, async (aeron) => {
       const subscription = await aeron.addSubscription(plan.config.consensusChannel, plan.config.consensusStreamId);
       const choices = { follows: settings.follow, readsLocalFiles: settings.readsLocalFiles };
-      return new BackupRun(call, {
+      return new BackupRun(context, {
         ...plan,
         ...choices,
         acceptedIncarnation: settings.acceptedIncarnation,
@@ -66,7 +66,7 @@ export async function takeBackup(call: ClusterToolContext, [endpoints = '']: rea
         aeron,
         subscription,
         backup,
-        progress: createProgress(call),
+        progress: createProgress(context),
       }).run();
     });
   } catch (error) {
@@ -78,8 +78,8 @@ export async function takeBackup(call: ClusterToolContext, [endpoints = '']: rea
   }
 }
 
-async function planFromArguments(call: ClusterToolContext, endpoints: string): Promise<BackupPlan> {
-  const { credentials, platform, print, properties, settings, signal } = call;
+async function planFromArguments(context: ClusterToolContext, endpoints: string): Promise<BackupPlan> {
+  const { credentials, platform, print, properties, settings, signal } = context;
   let catchupEndpoint = settings.catchupEndpoint ?? properties['aeron.cluster.backup.catchup.endpoint'];
   for (const endpoint of endpoints.split(',').filter((each) => !isLoopbackEndpoint(each))) {
     // Ignores failed lookups, because a member may be down. `planBackup` fails if no address is found at all.
@@ -93,79 +93,79 @@ async function planFromArguments(call: ClusterToolContext, endpoints: string): P
     catchupEndpoint,
     clusterConsensusEndpoints: endpoints,
     logger: toolLogger(print),
-    errorHandler: embeddedDriverOptions(call).errorHandler,
+    errorHandler: embeddedDriverOptions(context).errorHandler,
   };
   return planBackup({ ...options, ...credentials, properties: { ...DEFAULTS, ...properties } });
 }
 
 class BackupRun {
-  readonly #call: ClusterToolContext;
+  readonly #context: ClusterToolContext;
   readonly #dependencies: TakerDependencies;
   /** The failures since the last point. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
-  readonly #memory: RetryState = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
+  readonly #retryState: RetryState = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
   #hasPoint = false;
   /** The member endpoint of the last attempt. The next attempt tries it last, because it may be down. */
   #lastEndpoint: string | undefined;
 
-  constructor(call: ClusterToolContext, dependencies: TakerDependencies) {
-    this.#call = call;
+  constructor(context: ClusterToolContext, dependencies: TakerDependencies) {
+    this.#context = context;
     this.#dependencies = dependencies;
   }
 
   async run(): Promise<number> {
-    const call = this.#call;
+    const context = this.#context;
     const { backup, config, follows, platform } = this.#dependencies;
-    for (let count = 0; !call.signal.aborted; count++) {
+    for (let count = 0; !context.signal.aborted; count++) {
       const { addedBytes } = backup.parts;
       try {
         await this.#attempt(count);
-        return reportUnverified(call, backup);
+        return reportUnverified(context, backup);
       } catch (error) {
         // No retry once the point exists, because a second point would evict an older one.
-        if (this.#hasPoint && !follows && !call.signal.aborted) {
-          return fail(call, `the restore point is complete, but pruning failed: ${toError(error).message}`);
+        if (this.#hasPoint && !follows && !context.signal.aborted) {
+          return fail(context, `the restore point is complete, but pruning failed: ${toError(error).message}`);
         }
         if (error instanceof BackupDiskError || error instanceof OtherIncarnationError) {
-          return fail(call, `backup is incomplete: ${error.message}. Earlier restore points are unaffected`);
+          return fail(context, `backup is incomplete: ${error.message}. Earlier restore points are unaffected`);
         }
-        this.#memory.hasFailed = true;
-        await runPointTask(withoutSignal(call), backup.parts.flush());
+        this.#retryState.hasFailed = true;
+        await runPointTask(withoutSignal(context), backup.parts.flush());
         backup.storeUnfinished(backup.unfinished);
-        if (call.signal.aborted) {
+        if (context.signal.aborted) {
           break;
         }
         if (this.#isOutOfRetries(backup.parts.addedBytes > addedBytes)) {
-          return fail(call, `backup is incomplete: ${toError(error).message}. ${adviceFor(error)}`);
+          return fail(context, `backup is incomplete: ${toError(error).message}. ${adviceFor(error)}`);
         }
-        call.print(`retrying the backup: ${toError(error).message}`);
-        await delay(platform.scheduler, config.coolDownIntervalNs / NS_PER_MS, call.signal);
+        context.print(`retrying the backup: ${toError(error).message}`);
+        await delay(platform.scheduler, config.coolDownIntervalNs / NS_PER_MS, context.signal);
       }
     }
     return this.#hasPoint && this.#outage === undefined
-      ? reportUnverified(call, backup)
-      : fail(call, 'backup is incomplete: run the command again to continue it');
+      ? reportUnverified(context, backup)
+      : fail(context, 'backup is incomplete: run the command again to continue it');
   }
 
-  #isOutOfRetries(wasUseful: boolean): boolean {
+  #isOutOfRetries(madeProgress: boolean): boolean {
     const { aeron, follows, platform } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
     this.#outage ??= { sinceNs: nowNs, attempts: 0 };
-    this.#outage.attempts += wasUseful ? USEFUL_ATTEMPT : 1;
-    const mayWait = follows && nowNs - this.#outage.sinceNs < this.#call.settings.followTimeoutMs * NS_PER_MS;
+    this.#outage.attempts += madeProgress ? PROGRESS_WEIGHT : 1;
+    const mayWait = follows && nowNs - this.#outage.sinceNs < this.#context.settings.followTimeoutMs * NS_PER_MS;
     return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !mayWait);
   }
 
   /** Attempts to take a point. Attempts rotate through the members, so that a faulty one cannot block the backup. */
   async #attempt(count: number): Promise<void> {
-    const call = this.#call;
+    const context = this.#context;
     const { backup, config, follows } = this.#dependencies;
     const endpoints = config.clusterConsensusEndpoints;
     const first = count % endpoints.length;
     const order = [...endpoints.slice(first), ...endpoints.slice(0, first)].sort(
       (a, b) => Number(a === this.#lastEndpoint) - Number(b === this.#lastEndpoint),
     );
-    const taker = new RestorePointTaker(this.#dependencies, this.#memory);
+    const taker = new RestorePointTaker(this.#dependencies, this.#retryState);
     try {
       const point = await this.#run(taker, taker.takeFirst(order));
       [this.#hasPoint, this.#outage] = [true, undefined];
@@ -173,53 +173,53 @@ class BackupRun {
         return await this.#follow(taker, point);
       }
       const lengths = withFields`restoredBytes=${restoredBytesOf(point)} addedBytes=${backup.parts.addedBytes}`;
-      call.print(withFields`backup is complete: ${formatPositions(point)} point=${point.id} ${lengths}`);
+      context.print(withFields`backup is complete: ${formatPositions(point)} point=${point.id} ${lengths}`);
     } finally {
       this.#lastEndpoint = taker.endpoint;
       taker.close();
     }
-    await runPointTask(call, prune(call, backup));
+    await runPointTask(context, prune(context, backup));
   }
 
   /** Keeps the backup up to date. Checks for new snapshots after each interval, or each segment of log. */
   async #follow(taker: RestorePointTaker, first: RestorePoint): Promise<void> {
-    const call = this.#call;
+    const context = this.#context;
     const { backup, config, platform } = this.#dependencies;
     const { clock } = platform;
     for (let point = first; ; point = await this.#run(taker, taker.takeNext(true))) {
-      call.print(withFields`backup is up to date: logPosition=${point.log.stopPosition} point=${point.id}`);
-      await this.#run(taker, prune(call, backup, taker.isInUse));
-      reportUnverified(call, backup);
-      const askAtNs = clock.nanoTime() + config.intervalNs;
+      context.print(withFields`backup is up to date: logPosition=${point.log.stopPosition} point=${point.id}`);
+      await this.#run(taker, prune(context, backup, taker.isInUse));
+      reportUnverified(context, backup);
+      const queryAtNs = clock.nanoTime() + config.intervalNs;
       const queryAtPosition = point.log.stopPosition + point.log.stream.segmentFileLength;
-      while (clock.nanoTime() < askAtNs && point.log.stopPosition < queryAtPosition) {
+      while (clock.nanoTime() < queryAtNs && point.log.stopPosition < queryAtPosition) {
         const waitNs = Math.max(MIN_STORE_INTERVAL_NS, STORE_INTERVAL_PER_PART_NS * point.log.parts.length);
-        const dueNs = Math.min(askAtNs, clock.nanoTime() + waitNs);
-        const waiting = until('IDLE', () => clock.nanoTime() >= dueNs || call.signal.aborted || undefined);
-        await this.#run(taker, waiting, withoutSignal(call));
-        if (call.signal.aborted) {
+        const dueNs = Math.min(queryAtNs, clock.nanoTime() + waitNs);
+        const waiting = until('IDLE', () => clock.nanoTime() >= dueNs || context.signal.aborted || undefined);
+        await this.#run(taker, waiting, withoutSignal(context));
+        if (context.signal.aborted) {
           const storing = withTimeout(
             clock,
             LAST_STORE_LIMIT_NS,
             'no response from the member:',
             taker.takeNext(false),
           );
-          point = await this.#run(taker, storing, withoutSignal(call));
-          return call.print(withFields`backup stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
+          point = await this.#run(taker, storing, withoutSignal(context));
+          return context.print(withFields`backup stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
         }
         point = await this.#run(taker, taker.takeNext(false));
       }
     }
   }
 
-  #run<Result>(taker: RestorePointTaker, task: Task<Result>, call = this.#call): Promise<Result> {
-    return runPointTask(call, withPolling(taker, task), this.#dependencies.progress);
+  #run<Result>(taker: RestorePointTaker, task: Task<Result>, context = this.#context): Promise<Result> {
+    return runPointTask(context, withPolling(taker, task), this.#dependencies.progress);
   }
 }
 
 /** Returns a context that cannot be aborted, for the short steps that save progress after an interrupt. */
-function withoutSignal(call: ClusterToolContext): ClusterToolContext {
-  return { ...call, signal: new AbortController().signal };
+function withoutSignal(context: ClusterToolContext): ClusterToolContext {
+  return { ...context, signal: new AbortController().signal };
 }
 
 function adviceFor(error: unknown): string {

@@ -28,51 +28,51 @@ export interface ToggleRow {
   readonly during?: ModuleState;
 }
 
-export function applyToggle(call: ClusterToolContext, row: ToggleRow): Promise<number> {
-  return withNode(call, async (node) => {
-    const deadlineMs = call.platform.clock.nanoTime() / NS_PER_MS + limitMs(call, COMPLETION_TIMEOUT_MS);
-    await awaitStableState(call, node, row, deadlineMs);
-    const membership = await queryMembers(call, node);
+export function applyToggle(context: ClusterToolContext, row: ToggleRow): Promise<number> {
+  return withNode(context, async (node) => {
+    const deadlineMs = context.platform.clock.nanoTime() / NS_PER_MS + limitMs(context, COMPLETION_TIMEOUT_MS);
+    await awaitStableState(context, node, row, deadlineMs);
+    const membership = await queryMembers(context, node);
     if (membership === undefined) {
-      return fail(call, 'Timed out querying cluster.');
+      return fail(context, 'Timed out querying cluster.');
     }
     const { memberId, leaderMemberId } = membership;
     // A snapshot may have started during the query.
-    await awaitStableState(call, node, row, deadlineMs);
+    await awaitStableState(context, node, row, deadlineMs);
     const problem =
       row.action in CLUSTER_TOGGLE && memberId !== leaderMemberId
         ? `Current node is not the leader (leaderMemberId = ${leaderMemberId}), unable to ${row.action}`
-        : (versionProblem(node, row) ?? stateProblem(node, row) ?? (await toggle(call, node, row)));
+        : (versionProblem(node, row) ?? stateProblem(node, row) ?? (await toggle(context, node, row)));
     if (problem !== undefined) {
-      return fail(call, `Member [${memberId}]: ${problem}`);
+      return fail(context, `Member [${memberId}]: ${problem}`);
     }
     // Reports only the start, because the member does not signal when this replication ends.
     const result =
       row.action === 'REPLICATE_STANDBY_SNAPSHOT'
         ? 'started. The recording-log and errors commands show the result.'
         : 'applied successfully';
-    call.print(`Member [${memberId}]: ${row.action} ${result}`, { memberId, action: row.action });
+    context.print(`Member [${memberId}]: ${row.action} ${result}`, { memberId, action: row.action });
     return EXIT_SUCCESS;
   });
 }
 
 /** Waits until the member is not in a transient state. After a timeout, the caller's checks report the state. */
 async function awaitStableState(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   node: LiveNode,
   { action }: ToggleRow,
   deadlineMs: number,
 ): Promise<void> {
-  let shown: string | undefined;
-  await waitFor(call, deadlineMs - call.platform.clock.nanoTime() / NS_PER_MS, () => {
+  let lastState: string | undefined;
+  await waitFor(context, deadlineMs - context.platform.clock.nanoTime() / NS_PER_MS, () => {
     if (node.aeron.isClosed) {
-      throw unknownOutcome(call);
+      throw unknownOutcome(context);
     }
     const state = transientState(node, action in CLUSTER_TOGGLE);
-    if (state !== undefined && state !== shown) {
-      call.printProgress(`${action} is waiting for ${state} to finish`);
+    if (state !== undefined && state !== lastState) {
+      context.printProgress(`${action} is waiting for ${state} to finish`);
     }
-    shown = state;
+    lastState = state;
     return state === undefined || undefined;
   });
 }
@@ -81,18 +81,18 @@ async function awaitStableState(
 function transientState(node: LiveNode, isForCluster: boolean): string | undefined {
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get();
   const election = nodeCounter(node, 'ELECTION_STATE')?.get() ?? ELECTION_STATES.CLOSED;
-  const requested = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE')?.get();
+  const toggleValue = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE')?.get();
   if (state === MODULE_STATES.INIT || election !== ELECTION_STATES.CLOSED) {
     return state === MODULE_STATES.INIT ? 'startup' : 'an election';
   }
-  if (isForCluster && requested === VALUES.INACTIVE) {
+  if (isForCluster && toggleValue === VALUES.INACTIVE) {
     return undefined; // waiting does not make a follower the leader
   }
-  if (state === MODULE_STATES.SNAPSHOT || (isForCluster && requested === VALUES.SNAPSHOT)) {
+  if (state === MODULE_STATES.SNAPSHOT || (isForCluster && toggleValue === VALUES.SNAPSHOT)) {
     return 'a snapshot';
   }
   const isBusy =
-    state === MODULE_STATES.ACTIVE ? requested !== VALUES.NEUTRAL : isForCluster && requested === VALUES.RESUME;
+    state === MODULE_STATES.ACTIVE ? toggleValue !== VALUES.NEUTRAL : isForCluster && toggleValue === VALUES.RESUME;
   return isBusy ? 'another request' : undefined;
 }
 
@@ -114,7 +114,7 @@ function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow):
 }
 
 /** Sets the toggle, and waits for the action to complete. @returns the reason if it failed. */
-async function toggle(call: ClusterToolContext, node: LiveNode, { action }: ToggleRow): Promise<string | undefined> {
+async function toggle(context: ClusterToolContext, node: LiveNode, { action }: ToggleRow): Promise<string | undefined> {
   const isForCluster = action in CLUSTER_TOGGLE;
   const counter = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');
   if (counter === undefined) {
@@ -122,30 +122,34 @@ async function toggle(call: ClusterToolContext, node: LiveNode, { action }: Togg
   }
   const snapshotCounter = action === 'SNAPSHOT' ? nodeCounter(node, 'SNAPSHOT_COUNT') : undefined;
   const snapshotCount = snapshotCounter?.get();
-  const snapshotId = action === 'SHUTDOWN' ? latestSnapshotId(call) : undefined;
+  const snapshotId = action === 'SHUTDOWN' ? latestSnapshotId(context) : undefined;
   // SUSPEND stays in the counter for as long as the cluster is suspended.
   const replaceable = action === 'RESUME' ? [VALUES.NEUTRAL, VALUES.SUSPEND] : [VALUES.NEUTRAL];
   if (!replaceable.some((value) => counter.compareAndSet(value, VALUES[action]))) {
     return `Failed to apply ${action}, current toggle value = ${enumNames(isForCluster ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get() ?? -1)}`;
   }
-  const timeoutMs = limitMs(call, COMPLETION_TIMEOUT_MS);
+  const timeoutMs = limitMs(context, COMPLETION_TIMEOUT_MS);
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE');
   const isEnding = action === 'SHUTDOWN' || action === 'ABORT';
   const outcomeNow = (): 'done' | 'gone' | undefined => {
-    if (hasExited(call, node.header)) {
+    if (hasExited(context, node.header)) {
       return 'gone';
     }
     const isDone =
       action === 'SUSPEND' ? () => state?.get() === MODULE_STATES.SUSPENDED : () => counter.get() === VALUES.NEUTRAL;
     return !isEnding && !node.aeron.isClosed && isDone() ? 'done' : undefined;
   };
-  const outcome = await waitFor(call, timeoutMs, () => outcomeNow() ?? (call.signal.aborted ? 'aborted' : undefined));
+  const outcome = await waitFor(
+    context,
+    timeoutMs,
+    () => outcomeNow() ?? (context.signal.aborted ? 'aborted' : undefined),
+  );
   if (outcome === 'done') {
     const hasFailed = snapshotCounter !== undefined && snapshotCounter.get() === snapshotCount;
     return hasFailed ? 'SNAPSHOT failed. Run the errors command for the cause.' : undefined;
   }
   if (outcome === 'gone') {
-    const isDone = action === 'ABORT' || (action === 'SHUTDOWN' && latestSnapshotId(call) !== snapshotId);
+    const isDone = action === 'ABORT' || (action === 'SHUTDOWN' && latestSnapshotId(context) !== snapshotId);
     const detail = action === 'SHUTDOWN' ? ' It stored no snapshot. Run the errors command for the cause.' : '';
     return isDone
       ? undefined

@@ -39,8 +39,8 @@ export interface ClusterToolContext {
 }
 
 /** Prints why a command failed. @returns its exit code. */
-export function fail(call: ClusterToolContext, line: string): number {
-  call.printRejection(line);
+export function fail(context: ClusterToolContext, line: string): number {
+  context.printRejection(line);
   return EXIT_FAILURE;
 }
 
@@ -68,13 +68,13 @@ export async function waitFor<Result>(
 
 /** Runs a task that uses the archive, until it completes or the command is aborted. */
 export async function runTask<Result>(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   archive: AeronArchive,
   task: Task<Result>,
 ): Promise<Result> {
   const steps = withPolling(archive.session, task);
   try {
-    const end = await waitFor(call, Number.POSITIVE_INFINITY, () => {
+    const end = await waitFor(context, Number.POSITIVE_INFINITY, () => {
       const step = steps.next();
       return step.done === true ? step : undefined;
     });

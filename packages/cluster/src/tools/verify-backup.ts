@@ -19,47 +19,47 @@ import { createProgress, runPointTask, withBackup } from './point-commands.ts';
 import { type OpenPoint, openPoint } from './restore.ts';
 import { type ClusterToolContext, fail, serviceModuleOf, waitFor } from './tool-context.ts';
 
-export async function verifyBackup(call: ClusterToolContext, serviceModules: readonly string[]): Promise<number> {
-  const { pointId } = call.settings;
+export async function verifyBackup(context: ClusterToolContext, serviceModules: readonly string[]): Promise<number> {
+  const { pointId } = context.settings;
   try {
-    return await withBackup(call, {}, async (backup) => {
-      const pointCount = await readParts(call, backup);
-      const open = await openPoint(call, backup, { pointId });
+    return await withBackup(context, {}, async (backup) => {
+      const pointCount = await readParts(context, backup);
+      const open = await openPoint(context, backup, { pointId });
       const details = withFields`${formatPositions(open.point)} points=${pointCount}`;
       if (serviceModules.length === 0) {
-        call.print(withFields`backup is readable: ${details}`);
+        context.print(withFields`backup is readable: ${details}`);
       } else {
-        await replayPoint(call, open, serviceModules);
-        call.print(withFields`backup is verified: ${details} services=${serviceModules.length}`);
+        await replayPoint(context, open, serviceModules);
+        context.print(withFields`backup is verified: ${details} services=${serviceModules.length}`);
       }
       return EXIT_SUCCESS;
     });
   } catch (error) {
     if (isAeronError(error)) {
-      return fail(call, `backup is not verified: ${error.message}`);
+      return fail(context, `backup is not verified: ${error.message}`);
     }
     throw error;
   }
 }
 
 /** Reads each part once. @returns the number of points. @throws AeronError if a part or a manifest is corrupt. */
-async function readParts(call: ClusterToolContext, backup: BackupDirectory): Promise<number> {
-  const { pointId } = call.settings;
+async function readParts(context: ClusterToolContext, backup: BackupDirectory): Promise<number> {
+  const { pointId } = context.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];
   const unreadableIds = pointId === undefined ? backup.corruptIds : [];
-  const reach = (point: RestorePoint) =>
-    [pointId === undefined ? backup.extended(point) : point, ...olderRestorePoint(point)].flatMap(partsOf);
-  const parts = [...new Map(points.flatMap(reach).map((part) => [part.name, part])).values()];
-  const progress = createProgress(call);
+  const allPartsOf = (point: RestorePoint) =>
+    [pointId === undefined ? backup.withExtendedLog(point) : point, ...olderRestorePoint(point)].flatMap(partsOf);
+  const parts = [...new Map(points.flatMap(allPartsOf).map((part) => [part.name, part])).values()];
+  const progress = createProgress(context);
   progress.begin('verifying', totalBytes(parts));
-  backup.parts.onCorruption = call.print;
-  const found = await runPointTask(call, backup.parts.findCorrupt(parts, progress.advance), progress);
-  const corrupt = new Set(found.map(({ name }) => name));
+  backup.parts.onCorruption = context.print;
+  const corruptParts = await runPointTask(context, backup.parts.findCorrupt(parts, progress.advance), progress);
+  const corrupt = new Set(corruptParts.map(({ name }) => name));
   for (const part of parts) {
     backup.parts.mark(part, corrupt.has(part.name));
   }
   for (const id of unreadableIds) {
-    call.print(withFields`a manifest is corrupt: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
+    context.print(withFields`a manifest is corrupt: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
   }
   if (corrupt.size + unreadableIds.length === 0) {
     return points.length;
@@ -77,24 +77,24 @@ async function readParts(call: ClusterToolContext, backup: BackupDirectory): Pro
 }
 
 async function replayPoint(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   open: OpenPoint,
   serviceModules: readonly string[],
 ): Promise<void> {
-  const { files } = call.platform;
+  const { files } = context.platform;
   const { backup, point } = open;
   if (point.snapshots.length > 0 && point.snapshots.length - 1 !== serviceModules.length) {
     const details = withFields`serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
     throw new AeronError('INVALID_ARGUMENT', withFields`specify one module for each service: ${details}`);
   }
-  const scratch = scratchDirectoryOf(call);
+  const scratch = scratchDirectoryOf(context);
   const target = { files, clusterDirectory: scratch, archiveDirectory: `${scratch}/archive` };
-  const progress = createProgress(call);
+  const progress = createProgress(context);
   try {
     checkFreeSpace(point, target);
-    await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
-    await withEmbeddedArchive(call, target.archiveDirectory, (archive, aeronDirectoryName) =>
-      runServices(call, { archive, aeronDirectoryName, scratch }, open, serviceModules),
+    await runPointTask(context, writePoint(backup.parts, point, target, progress), progress);
+    await withEmbeddedArchive(context, target.archiveDirectory, (archive, aeronDirectoryName) =>
+      runServices(context, { archive, aeronDirectoryName, scratch }, open, serviceModules),
     );
   } finally {
     files.deleteTree(scratch);
@@ -111,13 +111,13 @@ function versionToVerify({ platform, properties }: ClusterToolContext, writerVer
 }
 
 async function runServices(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   node: { readonly archive: AeronArchive; readonly aeronDirectoryName: string; readonly scratch: string },
   { point, reader }: OpenPoint,
   serviceModules: readonly string[],
 ): Promise<void> {
-  const { platform, properties } = call;
-  const appVersion = versionToVerify(call, reader.appVersion);
+  const { platform, properties } = context;
+  const appVersion = versionToVerify(context, reader.appVersion);
   const failure = new AbortController();
   const containers: ClusteredServiceContainer[] = [];
   try {
@@ -127,20 +127,20 @@ async function runServices(
         properties,
         serviceId,
         environment: {},
-        serviceModule: serviceModuleOf(call, path),
+        serviceModule: serviceModuleOf(context, path),
         appVersion,
         aeronDirectoryName: node.aeronDirectoryName,
         clusterDirectoryName: node.scratch,
         markFileDirectoryName: node.scratch,
         errorHandler: (error) =>
-          isAeronError(error) && error.category === 'WARN' ? call.print(error.message) : failure.abort(error),
-        logger: toolLogger(call.print),
+          isAeronError(error) && error.category === 'WARN' ? context.print(error.message) : failure.abort(error),
+        logger: toolLogger(context.print),
       });
       container.closed.catch((error) => failure.abort(error));
       containers.push(container);
     }
-    const signal = AbortSignal.any([call.signal, failure.signal]);
-    await replayToServices({ ...call, signal }, node.archive, point, containers);
+    const signal = AbortSignal.any([context.signal, failure.signal]);
+    await replayToServices({ ...context, signal }, node.archive, point, containers);
     signal.throwIfAborted();
   } finally {
     await Promise.allSettled(containers.map((container) => container.close()));
@@ -152,7 +152,7 @@ async function runServices(
 
 /** Resolves when all services have reached the end of the log, and have stopped. */
 async function replayToServices(
-  call: ClusterToolContext,
+  context: ClusterToolContext,
   archive: AeronArchive,
   point: RestorePoint,
   containers: readonly ClusteredServiceContainer[],
@@ -166,7 +166,7 @@ async function replayToServices(
     onServiceMessage: () => undefined,
   });
   const wait = (probe: () => unknown): Promise<unknown> =>
-    waitFor(call, Number.POSITIVE_INFINITY, () => {
+    waitFor(context, Number.POSITIVE_INFINITY, () => {
       while (link.poll(router) > 0) {
         // Ignore the timers and messages that the services request, because they are in the log already.
       }

@@ -31,10 +31,10 @@ export type FieldTypes = Readonly<Record<string, FieldType>>;
  * @param skippedNames the fields that the client fills in, and that are therefore skipped.
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function checkFields(types: FieldTypes, fields: object, ownNames: readonly string[] = []): void {
+export function checkFields(types: FieldTypes, fields: object, skippedNames: readonly string[] = []): void {
   checkArgument('fields', fields, Expect.record);
   for (const name in types) {
-    if (!ownNames.includes(name)) {
+    if (!skippedNames.includes(name)) {
       checkArgument(name, (fields as Record<string, unknown>)[name], FIELD_KINDS[types[name] as FieldType]);
     }
   }

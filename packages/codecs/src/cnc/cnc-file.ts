@@ -60,14 +60,14 @@ export class CncFile {
    * @throws AeronError CNC_CORRUPT.
    */
   constructor(mapped: MappedFile) {
-    const start = startOf(mapped);
+    const start = wrapMetadata(mapped);
     const metadata = readCncMetadata(start);
     const sections = cncSections(metadata);
     if (sections.minFileLength > mapped.length) {
       const lengths = withFields`length=${mapped.length} required=${sections.minFileLength}`;
       throw new AeronError('CNC_CORRUPT', withFields`CnC file is truncated: ${lengths} path=${mapped.path}`);
     }
-    const cut = ({ offset, length }: CncSection) =>
+    const wrapSection = ({ offset, length }: CncSection) =>
       new AtomicBuffer(mapped.memory, mapped.memoryOffset + offset, length);
     this.#mapped = mapped;
     this.#start = start;
@@ -77,11 +77,11 @@ export class CncFile {
     this.startTimestampMs = metadata.startTimestampMs;
     this.clientLivenessTimeoutNs = metadata.clientLivenessTimeoutNs;
     this.filePageSize = metadata.filePageSize;
-    this.toDriver = cut(sections.toDriver);
-    this.toClients = cut(sections.toClients);
-    this.countersMetadata = cut(sections.countersMetadata);
-    this.countersValues = cut(sections.countersValues);
-    this.errorLog = cut(sections.errorLog);
+    this.toDriver = wrapSection(sections.toDriver);
+    this.toClients = wrapSection(sections.toClients);
+    this.countersMetadata = wrapSection(sections.countersMetadata);
+    this.countersValues = wrapSection(sections.countersValues);
+    this.errorLog = wrapSection(sections.errorLog);
   }
 
   /**
@@ -90,7 +90,7 @@ export class CncFile {
    * @throws AeronError CNC_CORRUPT when the lengths are invalid or exceed the mapping.
    */
   static create(mapped: MappedFile, metadata: CncMetadata): CncFile {
-    writeCncMetadata(startOf(mapped), metadata);
+    writeCncMetadata(wrapMetadata(mapped), metadata);
     return new CncFile(mapped);
   }
 
@@ -169,7 +169,7 @@ export function mapCncFile(
   }
   const mapped = platform.mapper.map(path, { access });
   try {
-    const version = cncVersionVolatile(startOf(mapped));
+    const version = cncVersionVolatile(wrapMetadata(mapped));
     if (version === 0) {
       throw new AeronError('CNC_NOT_READY', withFields`CnC file is created but not initialised: path=${path}`);
     }
@@ -195,7 +195,7 @@ export function readCncCreator(
 ): Pick<CncFile, 'pid' | 'pidNamespace' | 'startTimestampMs'> {
   const mapped = mapper.map(path, { access: 'read-only' });
   try {
-    const start = startOf(mapped);
+    const start = wrapMetadata(mapped);
     return {
       pid: start.getInt64(CNC_PID_OFFSET),
       pidNamespace: start.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0,
@@ -224,6 +224,6 @@ function withPathInError(error: unknown, path: string): unknown {
     : error;
 }
 
-function startOf(mapped: MappedFile): AtomicBuffer {
+function wrapMetadata(mapped: MappedFile): AtomicBuffer {
   return new AtomicBuffer(mapped.memory, mapped.memoryOffset, Math.min(mapped.length, CNC_BLOCK_LENGTH));
 }

@@ -113,15 +113,15 @@ export function checkCncVersionForClient(fileVersion: number): void {
 /** Computes the sections of the file. */
 export function cncSections(lengths: CncBufferLengths): CncSections {
   const toDriver = { offset: CNC_BLOCK_LENGTH, length: lengths.toDriverBufferLength };
-  const toClients = following(toDriver, lengths.toClientsBufferLength);
-  const countersMetadata = following(toClients, lengths.countersMetadataBufferLength);
-  const countersValues = following(countersMetadata, lengths.countersValuesBufferLength);
-  const errorLog = following(countersValues, lengths.errorLogBufferLength);
+  const toClients = nextSection(toDriver, lengths.toClientsBufferLength);
+  const countersMetadata = nextSection(toClients, lengths.countersMetadataBufferLength);
+  const countersValues = nextSection(countersMetadata, lengths.countersValuesBufferLength);
+  const errorLog = nextSection(countersValues, lengths.errorLogBufferLength);
   const minFileLength = errorLog.offset + errorLog.length;
   return { toDriver, toClients, countersMetadata, countersValues, errorLog, minFileLength };
 }
 
-function following(section: CncSection, length: number): CncSection {
+function nextSection(section: CncSection, length: number): CncSection {
   return { offset: section.offset + section.length, length };
 }
 

@@ -72,7 +72,7 @@ export async function mapExistingCncFile(
   { log, signal }: DriverCheckOptions = {},
 ): Promise<CncFile | undefined> {
   const path = cncFilePath(aeronDirectory);
-  let awaited: { readonly startTimestampMs: number; readonly deadlineNs: number } | undefined;
+  let pendingStart: { readonly startTimestampMs: number; readonly deadlineNs: number } | undefined;
   for (let attempt = 0; ; attempt++) {
     signal?.throwIfAborted();
     if (platform.files.kind(path) !== 'file' || (existingLength(platform.files, path) ?? 0) <= CNC_BLOCK_LENGTH) {
@@ -90,10 +90,10 @@ export async function mapExistingCncFile(
     }
     const { pid, startTimestampMs, state } = findCreator(platform, path);
     // Another driver may have replaced the file in the meantime. The timeout then restarts for the new driver.
-    if (awaited?.startTimestampMs !== startTimestampMs) {
-      awaited = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
+    if (pendingStart?.startTimestampMs !== startTimestampMs) {
+      pendingStart = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
     }
-    const isOverdue = platform.clock.nanoTime() > awaited.deadlineNs;
+    const isOverdue = platform.clock.nanoTime() > pendingStart.deadlineNs;
     // After the timeout, a creator process in an unknown state counts as exited, like a driver with a stale heartbeat.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;

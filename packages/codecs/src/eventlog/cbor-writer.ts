@@ -93,14 +93,14 @@ export class CborWriter {
   }
 
   number(field: CompiledField, value: number | bigint): void {
-    if (this.#hasRoom(field.key.length + lengthOfNumber(value))) {
+    if (this.#hasSpace(field.key.length + lengthOfNumber(value))) {
       this.#putBytes(field.key);
       this.#putNumber(value);
     }
   }
 
   bool(field: CompiledField, value: boolean): void {
-    if (this.#hasRoom(field.key.length + 1)) {
+    if (this.#hasSpace(field.key.length + 1)) {
       this.#putBytes(field.key);
       this.#putByte(value ? CborSimple.TRUE : CborSimple.FALSE);
     }
@@ -143,27 +143,27 @@ export class CborWriter {
 
   message(field: CompiledField, source: AtomicBuffer, offset: number, length: number): void {
     const tag = BYTE_TAGS[field.kind] ?? NO_TAG;
-    const kept = this.#fit(field, tag, length, 0);
+    const keptLength = this.#fit(field, tag, length, 0);
     this.messageLength = 0;
-    if (kept >= 0) {
+    if (keptLength >= 0) {
       this.#putBytes(field.key);
       this.#putTag(tag);
-      this.#putHead(CborMajor.BYTES, kept, lengthOfHead(length));
+      this.#putHead(CborMajor.BYTES, keptLength, lengthOfHead(length));
       this.messageOffset = this.#position;
-      this.messageLength = kept;
-      this.buffer.putBytes(this.#position, source, offset, kept);
-      this.#position += kept;
+      this.messageLength = keptLength;
+      this.buffer.putBytes(this.#position, source, offset, keptLength);
+      this.#position += keptLength;
     }
   }
 
   #null(field: CompiledField): void {
-    if (this.#hasRoom(field.key.length + 1)) {
+    if (this.#hasSpace(field.key.length + 1)) {
       this.#putBytes(field.key);
       this.#putByte(CborSimple.NULL);
     }
   }
 
-  #hasRoom(length: number): boolean {
+  #hasSpace(length: number): boolean {
     this.#isFull ||= length > MAX_EVENT_RECORD_LENGTH - FOOTER_LENGTH - this.#position;
     return !this.#isFull;
   }
@@ -171,15 +171,15 @@ export class CborWriter {
   /** Returns how many of a field's `length` bytes fit into the record, or -1 if the field must be omitted. */
   #fit({ key, mayTruncate }: CompiledField, tag: number, length: number, minLength: number): number {
     const head = key.length + (tag === NO_TAG ? 0 : lengthOfNumber(tag)) + lengthOfHead(length);
-    const room = MAX_EVENT_RECORD_LENGTH - FOOTER_LENGTH - this.#position - head;
-    if (this.#isFull || (room < length && (!mayTruncate || room < minLength))) {
+    const freeBytes = MAX_EVENT_RECORD_LENGTH - FOOTER_LENGTH - this.#position - head;
+    if (this.#isFull || (freeBytes < length && (!mayTruncate || freeBytes < minLength))) {
       this.#isFull = true;
       return -1;
     }
-    if (room < length) {
+    if (freeBytes < length) {
       this.#isFull = true;
     }
-    return Math.min(length, room);
+    return Math.min(length, freeBytes);
   }
 
   #putTag(tag: number): void {

@@ -188,7 +188,7 @@ export class EventMemory {
 
   /** The directories of all drivers in this process. */
   directories(): EventDirectory[] {
-    const found: EventDirectory[] = [];
+    const directories: EventDirectory[] = [];
     for (let index = 0; index < MAX_EVENT_DIRECTORIES; index++) {
       const at = DIRECTORIES_OFFSET + index * DIRECTORY_LENGTH;
       if (this.#words.getInt32Volatile(at) === DirectoryState.OPEN) {
@@ -196,11 +196,11 @@ export class EventMemory {
         const id = this.#words.getInt32(at + 8);
         const path = Buffer.from(this.#words.subarray(at + DIRECTORY_PATH_OFFSET, length)).toString('utf8');
         if (this.#words.getInt32Volatile(at) === DirectoryState.OPEN) {
-          found.push({ id, path });
+          directories.push({ id, path });
         }
       }
     }
-    return found;
+    return directories;
   }
 
   /** Wakes up the reader. */

@@ -38,7 +38,7 @@ export class EventSource<R extends EventRows> {
   readonly #table: EventTable<R>;
   readonly #memory: EventMemory | undefined;
   readonly #clock: Pick<Clock, 'nanoTime'> | undefined;
-  readonly #switches: Record<string, boolean>;
+  readonly #enabledByName: Record<string, boolean>;
   readonly #compiled = new Map<string, CompiledEvent>();
   #writer: CborWriter | undefined = undefined;
   #generation = -1;
@@ -54,14 +54,14 @@ export class EventSource<R extends EventRows> {
     this.#clock = clock;
     // Create the object in one step. Adding computed properties one by one would put it into V8's dictionary mode,
     // which is ten times slower to read.
-    this.#switches = Object.fromEntries(Object.keys(table.rows).map((name) => [name, false]));
-    this.isOn = this.#switches as EventFlags<R>;
+    this.#enabledByName = Object.fromEntries(Object.keys(table.rows).map((name) => [name, false]));
+    this.isOn = this.#enabledByName as EventFlags<R>;
     this.refresh();
   }
 
   /** Whether any event is enabled. */
   get isAnyOn(): boolean {
-    return Object.values(this.#switches).includes(true);
+    return Object.values(this.#enabledByName).includes(true);
   }
 
   /** Updates `isOn`. Call this once per duty cycle. */
@@ -95,8 +95,8 @@ export class EventSource<R extends EventRows> {
     length: number,
   ): void {
     const isContentKept = (this.#flags & EventFlag.RENDER_DATA) !== 0 || !isData(buffer, offset, length);
-    const kept = isContentKept ? length : Math.min(length, DATA_HEADER_BLOCK_LENGTH);
-    this.#write(name, { dstAddress, dstPort }, { buffer, offset, length: kept });
+    const keptLength = isContentKept ? length : Math.min(length, DATA_HEADER_BLOCK_LENGTH);
+    this.#write(name, { dstAddress, dstPort }, { buffer, offset, length: keptLength });
   }
 
   #update(memory: EventMemory): void {
@@ -104,7 +104,7 @@ export class EventSource<R extends EventRows> {
     this.#flags = memory.flags;
     const mask = memory.enabled(this.#table.typeCode);
     for (const [name, { id }] of Object.entries(this.#table.rows)) {
-      this.#switches[name] = hasEvent(mask, id);
+      this.#enabledByName[name] = hasEvent(mask, id);
     }
   }
 

@@ -136,16 +136,16 @@ export function eventTable<const R extends EventRows>(
   if (!(Number.isInteger(typeCode) && typeCode >= 0 && typeCode <= MAX_EVENT_TYPE_CODE)) {
     throw new RangeError(`event type code out of range: context=${context} typeCode=${typeCode}`);
   }
-  const taken = new Map<number, string>();
+  const namesById = new Map<number, string>();
   for (const [name, { id }] of Object.entries(rows)) {
     if (!(Number.isInteger(id) && id >= 1 && id <= MAX_EVENT_ID)) {
       throw new RangeError(`event id out of range: context=${context} event=${name} id=${id} max=${MAX_EVENT_ID}`);
     }
-    const other = taken.get(id);
+    const other = namesById.get(id);
     if (other !== undefined) {
       throw new RangeError(`duplicate event id: context=${context} id=${id} events=${other}, ${name}`);
     }
-    taken.set(id, name);
+    namesById.set(id, name);
   }
   return Object.freeze({ ...info, rows: Object.freeze(rows), groups, formerNames });
 }

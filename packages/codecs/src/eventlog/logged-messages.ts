@@ -10,8 +10,8 @@ import { driverEvents } from './driver-events.ts';
 /** Maps the name of a log event to the table row of the message that it logs. */
 export const LOGGED_MESSAGES: ReadonlyMap<string, CommandRow | EventRow> = new Map(
   Object.keys(driverEvents.rows).flatMap((event) => {
-    const wanted = messageName(event);
-    const row = [...COMMANDS, ...EVENTS].find(({ name }) => name === wanted);
+    const messageType = messageName(event);
+    const row = [...COMMANDS, ...EVENTS].find(({ name }) => name === messageType);
     return row === undefined ? [] : [[event, row] as const];
   }),
 );

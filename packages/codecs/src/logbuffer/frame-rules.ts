@@ -99,7 +99,7 @@ function isTermOffsetValid(termOffset: number, termLength: number): boolean {
 
 // The minimum length reported for an unsupported frame type. No datagram is this long, so the frame is rejected.
 
-const NOT_PROCESSED = 0x7fffffff;
+const UNSUPPORTED_LENGTH = 0x7fffffff;
 
 /**
  * Whether the first frame of a datagram may be read. Call it before reading any field. It must not allocate. Invalid
@@ -146,6 +146,6 @@ function minimumFrameLength(type: number): number {
     case FrameType.RSP_SETUP:
       return RESPONSE_SETUP_BLOCK_LENGTH;
     default:
-      return NOT_PROCESSED;
+      return UNSUPPORTED_LENGTH;
   }
 }

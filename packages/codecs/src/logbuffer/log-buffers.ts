@@ -68,7 +68,7 @@ export class LogBuffers {
   constructor(file: MappedFile, isReadOnly = false) {
     const { path, length } = file;
     if (!(length >= LOG_META_DATA_LENGTH + PARTITION_COUNT * TERM_MIN_LENGTH)) {
-      throw corrupt(path, withFields`message too short: length=${length}`);
+      throw corruptLogError(path, withFields`message too short: length=${length}`);
     }
     const metadata = wrapMetadata(file);
     checkMetadata(path, length, metadata);
@@ -169,25 +169,25 @@ function checkMetadata(path: string, length: number, metadata: AtomicBuffer): vo
   const headerLength = metadata.getInt32(LOG_METADATA_DEFAULT_FRAME_HEADER_LENGTH_OFFSET);
   const type = metadata.getUint8(LOG_METADATA_TYPE_OFFSET);
   if (!isTermLength(term)) {
-    throw corrupt(path, withFields`invalid term length: termLength=${term}`);
+    throw corruptLogError(path, withFields`invalid term length: termLength=${term}`);
   }
   if (!isPageSize(page)) {
-    throw corrupt(path, withFields`invalid page size: pageSize=${page}`);
+    throw corruptLogError(path, withFields`invalid page size: pageSize=${page}`);
   }
   if (length !== computeLogLength(term, page)) {
-    throw corrupt(
+    throw corruptLogError(
       path,
       withFields`unexpected file length: length=${length} expected=${computeLogLength(term, page)} termLength=${term} pageSize=${page}`,
     );
   }
   if (!(mtu >= DATA_HEADER_LENGTH && mtu <= MAX_UDP_PAYLOAD_LENGTH && mtu % FRAME_ALIGNMENT === 0)) {
-    throw corrupt(path, withFields`invalid MTU: mtuLength=${mtu}`);
+    throw corruptLogError(path, withFields`invalid MTU: mtuLength=${mtu}`);
   }
   if (headerLength !== DATA_HEADER_LENGTH) {
-    throw corrupt(path, withFields`invalid default frame header: length=${headerLength}`);
+    throw corruptLogError(path, withFields`invalid default frame header: length=${headerLength}`);
   }
   if (type > LogBufferType.PUBLICATION_IMAGE) {
-    throw corrupt(path, withFields`unknown log type: type=${type}`);
+    throw corruptLogError(path, withFields`unknown log type: type=${type}`);
   }
   checkActiveTerm(path, metadata);
 }
@@ -197,7 +197,7 @@ function checkMetadata(path: string, length: number, metadata: AtomicBuffer): vo
 function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   const termCount = activeTermCount(metadata);
   if (termCount < 0) {
-    throw corrupt(path, withFields`invalid active term count: activeTermCount=${termCount}`);
+    throw corruptLogError(path, withFields`invalid active term count: activeTermCount=${termCount}`);
   }
   if (isImageLog(metadata)) {
     return;
@@ -207,10 +207,13 @@ function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   // The term id may differ from the expected one by a multiple of three, because another client may be rotating the log
   // at this moment.
   if (((termId - expected) | 0) % PARTITION_COUNT !== 0) {
-    throw corrupt(path, withFields`tail does not match the active term count: termId=${termId} expected=${expected}`);
+    throw corruptLogError(
+      path,
+      withFields`tail does not match the active term count: termId=${termId} expected=${expected}`,
+    );
   }
 }
 
-function corrupt(path: string, problem: MessageText): AeronError {
+function corruptLogError(path: string, problem: MessageText): AeronError {
   return new AeronError('LOG_BUFFER_CORRUPT', withFields`invalid log buffer file: path=${path} ${problem}`);
 }

@@ -30,11 +30,11 @@ export function tryAppendPacked(
   const words = log.metadataWords;
   const { tailWord } = log;
   const tail = words[tailWord] as number;
-  const fitting = tail < 0 || words[tailWord + 1] !== log.windowTermId ? 0 : fittingCount(log, tail, length, count);
-  if (fitting === 0) {
+  const batchSize = tail < 0 || words[tailWord + 1] !== log.windowTermId ? 0 : fittingCount(log, tail, length, count);
+  if (batchSize === 0) {
     return USE_SLOW_PATH;
   }
-  const claimLength = fitting * alignFrame(length + DATA_HEADER_LENGTH);
+  const claimLength = batchSize * alignFrame(length + DATA_HEADER_LENGTH);
   const startOffset = Atomics.add(words, tailWord, claimLength) | 0;
   const termId = words[tailWord + 1] as number; // must be read after the addition, which is a full barrier
   if (startOffset < 0 || startOffset > log.termLength - claimLength) {
@@ -44,7 +44,7 @@ export function tryAppendPacked(
   log.endTermId = termId;
   writePacked(log, startOffset, source, offset, length);
   storeInt32Release(log.termBuffer.int32, startOffset >> 2, length + DATA_HEADER_LENGTH);
-  return fitting;
+  return batchSize;
 }
 
 /**
@@ -58,17 +58,17 @@ export function tryAppendPackedExclusive(
   count: number,
 ): number {
   const startOffset = log.termOffset;
-  const fitting = fittingCount(log, startOffset, length, count);
-  if (fitting === 0) {
+  const batchSize = fittingCount(log, startOffset, length, count);
+  if (batchSize === 0) {
     return USE_SLOW_PATH;
   }
-  log.endOffset = startOffset + fitting * alignFrame(length + DATA_HEADER_LENGTH);
+  log.endOffset = startOffset + batchSize * alignFrame(length + DATA_HEADER_LENGTH);
   log.endTermId = log.termId;
   writePacked(log, startOffset, source, offset, length);
   log.metadataWords[log.tailWord] = log.endOffset;
   log.termOffset = log.endOffset;
   storeInt32Release(log.termBuffer.int32, startOffset >> 2, length + DATA_HEADER_LENGTH);
-  return fitting;
+  return batchSize;
 }
 
 /** Returns how many messages start within the flow-control window and end within the term. */
@@ -77,8 +77,8 @@ function fittingCount(log: PublicationLog, startOffset: number, length: number, 
     return 0;
   }
   const stride = alignFrame(length + DATA_HEADER_LENGTH);
-  const allowed = Math.ceil(Math.min(log.windowOffset - startOffset, MAX_BATCH_LENGTH) / stride);
-  return Math.min(count, allowed, (log.termLength - startOffset) / stride) | 0;
+  const maxCount = Math.ceil(Math.min(log.windowOffset - startOffset, MAX_BATCH_LENGTH) / stride);
+  return Math.min(count, maxCount, (log.termLength - startOffset) / stride) | 0;
 }
 
 /**

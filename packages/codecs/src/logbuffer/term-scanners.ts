@@ -127,7 +127,7 @@ export class TermGapScanner {
    */
   scan(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
     const limit = Math.min(limitOffset, termBuffer.capacity);
-    const gapOffset = completeOffset(termBuffer, termOffset, limit);
+    const gapOffset = contiguousEnd(termBuffer, termOffset, limit);
     let offset = gapOffset;
     if (offset < limit) {
       do {
@@ -148,7 +148,7 @@ export class TermGapScanner {
  * @param limitOffset at most the term length.
  * @returns the offset of the first missing frame, or `limitOffset` or more if there is none.
  */
-export function completeOffset(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
+export function contiguousEnd(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
   const { capacity } = termBuffer;
   let offset = termOffset;
   while (offset < limitOffset) {

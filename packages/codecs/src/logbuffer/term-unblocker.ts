@@ -89,8 +89,8 @@ function unblockClaimOnly(
     return UnblockStatus.NO_ACTION;
   }
   // Checked again backwards: a frame that was committed during the scan must not be overwritten.
-  for (let back = offset - FRAME_ALIGNMENT; back >= blockedOffset; back -= FRAME_ALIGNMENT) {
-    if (frameLengthVolatile(termBuffer, back) !== 0) {
+  for (let checkOffset = offset - FRAME_ALIGNMENT; checkOffset >= blockedOffset; checkOffset -= FRAME_ALIGNMENT) {
+    if (frameLengthVolatile(termBuffer, checkOffset) !== 0) {
       return UnblockStatus.NO_ACTION;
     }
   }
@@ -111,7 +111,7 @@ export function unblockLog(
   blockedPosition: number,
   termLength: number,
 ): boolean {
-  if (!isPossible(blockedPosition, termLength)) {
+  if (!isValidPosition(blockedPosition, termLength)) {
     return false;
   }
   const blockedTermCount = Math.floor(blockedPosition / termLength);
@@ -147,7 +147,7 @@ export function unblockAbandonedLog(
   if (unblockLog(terms, metadata, blockedPosition, termLength)) {
     return true;
   }
-  if (!isPossible(blockedPosition, termLength)) {
+  if (!isValidPosition(blockedPosition, termLength)) {
     return false;
   }
   const termCount = Math.floor(blockedPosition / termLength);
@@ -172,7 +172,7 @@ export function unblockAbandonedLog(
 }
 
 // Whether a position is valid. It must be checked, because it comes from a counter that another process writes.
-function isPossible(position: number, termLength: number): boolean {
+function isValidPosition(position: number, termLength: number): boolean {
   return position >= 0 && position < computeMaxPossiblePosition(termLength) && position % FRAME_ALIGNMENT === 0;
 }
 

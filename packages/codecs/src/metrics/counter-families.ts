@@ -163,8 +163,8 @@ export interface FoundFamily {
 }
 
 /** The family of a counter. @param label distinguishes rows with the same type id. */
-export function findFamily(typeId: number, counterId: number, label: string, own: CustomFamilies): FoundFamily {
-  const family = own.get(typeId) ?? (typeId === SYSTEM_COUNTER_TYPE_ID ? SYSTEM_FAMILIES[counterId] : undefined);
+export function findFamily(typeId: number, counterId: number, label: string, custom: CustomFamilies): FoundFamily {
+  const family = custom.get(typeId) ?? (typeId === SYSTEM_COUNTER_TYPE_ID ? SYSTEM_FAMILIES[counterId] : undefined);
   if (family !== undefined) {
     return { family, row: undefined };
   }

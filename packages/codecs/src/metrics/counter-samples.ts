@@ -67,27 +67,27 @@ export interface CounterSample {
 /** Selects counters. @returns whether the counter is exported. */
 export type CounterFilter = (sample: CounterSample) => boolean;
 
-const NO_DRIVER = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS']);
+const NO_DRIVER_CODES = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS']);
 
 /**
  * Reads the counters of a driver. If the driver is not running, there are no counters, only `up` with the value 0.
  *
  * @throws AeronError CNC_VERSION for an incompatible driver.
  */
-export function readSamples(source: CountersSource, own: CustomFamilies, filter?: CounterFilter): CounterSample[] {
+export function readSamples(source: CountersSource, custom: CustomFamilies, filter?: CounterFilter): CounterSample[] {
   try {
     const { driverHeartbeatAgeMs: ageMs } = source;
     const age = ageMs === undefined || ageMs === Infinity ? [] : [statusSample(HEARTBEAT_AGE_FAMILY, ageMs)];
     if (ageMs !== undefined && ageMs > DRIVER_TIMEOUT_MS) {
       return [statusSample(UP_FAMILY, 0), ...age];
     }
-    const read = (counters: CountersReader): CounterSample[] => samplesOf(counters, own);
+    const read = (counters: CountersReader): CounterSample[] => samplesOf(counters, custom);
     const samples = 'countersReader' in source ? read(source.countersReader) : source.readCounters(read);
-    const kept =
+    const filtered =
       filter === undefined ? samples : samples.filter((sample) => requireSyncResult('filter', filter(sample)));
-    return [statusSample(UP_FAMILY, 1), ...age, ...kept];
+    return [statusSample(UP_FAMILY, 1), ...age, ...filtered];
   } catch (error) {
-    if (isAeronError(error) && NO_DRIVER.has(error.code)) {
+    if (isAeronError(error) && NO_DRIVER_CODES.has(error.code)) {
       return [statusSample(UP_FAMILY, 0)];
     }
     throw error;
@@ -105,23 +105,23 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
   };
 }
 
-function samplesOf(counters: CountersReader, own: CustomFamilies): CounterSample[] {
+function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
   // The counters of a killed server remain for a few seconds next to those of its successor. Both have the same labels,
   // so only the newer counter is kept.
   const serverSamples = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const found = readCounter(counters, id, () => ({
-      sample: createSample(counters, id, own),
+    const entry = readCounter(counters, id, () => ({
+      sample: createSample(counters, id, custom),
       registrationId: counters.getCounterRegistrationId(id),
     }));
-    if (found !== undefined && ownerOf(found.sample) !== undefined) {
-      const key = `${found.sample.typeId} ${Object.values(found.sample.labels)}`;
-      if (found.registrationId >= (serverSamples.get(key) ?? found).registrationId) {
-        serverSamples.set(key, found);
+    if (entry !== undefined && ownerOf(entry.sample) !== undefined) {
+      const key = `${entry.sample.typeId} ${Object.values(entry.sample.labels)}`;
+      if (entry.registrationId >= (serverSamples.get(key) ?? entry).registrationId) {
+        serverSamples.set(key, entry);
       }
-    } else if (found !== undefined) {
-      samples.push(found.sample);
+    } else if (entry !== undefined) {
+      samples.push(entry.sample);
     }
   }
   const newest = Array.from(serverSamples.values(), ({ sample }) => sample);
@@ -144,10 +144,10 @@ function withHistograms(sample: CounterSample, _index: number, all: readonly Cou
   if (labels['le'] !== undefined) {
     return [];
   }
-  const counted = all.filter((each) => each.family === family && ownerOf(each) === ownerOf(sample));
+  const related = all.filter((each) => each.family === family && ownerOf(each) === ownerOf(sample));
   let count = 0;
   const buckets = BUCKET_BOUNDS.map((le): CounterSample => {
-    count += counted.find((each) => each.labels['le'] === le)?.value ?? 0;
+    count += related.find((each) => each.labels['le'] === le)?.value ?? 0;
     return { ...sample, suffix: 'bucket', value: count, labels: { ...labels, le } };
   });
   return [...buckets, { ...sample, suffix: 'sum' }, { ...sample, suffix: 'count', value: count }];
@@ -182,13 +182,13 @@ function withDerivedSamples(sample: CounterSample, _index: number, all: readonly
   ];
 }
 
-function createSample(counters: CountersReader, id: number, own: CustomFamilies): CounterSample {
+function createSample(counters: CountersReader, id: number, custom: CustomFamilies): CounterSample {
   const label = counters.getCounterLabel(id);
   const typeId = counters.getCounterTypeId(id);
-  const { family, row } = findFamily(typeId, id, label, own);
+  const { family, row } = findFamily(typeId, id, label, custom);
   const le = family.isHistogram ? boundInLabel(label) : undefined;
   const value = counters.getCounterValue(id) * (le === undefined ? family.factor : 1);
-  const labels = own.has(typeId)
+  const labels = custom.has(typeId)
     ? { counter_id: String(id), label }
     : isSystemFamily(family)
       ? {}

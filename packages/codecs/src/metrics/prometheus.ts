@@ -98,9 +98,11 @@ export function registerPrometheusMetrics(
   const { prefix = 'aeron', labels = {}, filter, counters } = options;
   const metrics = registries.get(registry) ?? new Map<string, SharedMetric>();
   registries.set(registry, metrics);
-  const own = customFamilies(counters);
-  const driver: Driver = { labels, samplesOf: sharedSnapshot(() => readSamples(source, own, filter)) };
-  const families = new Map([...COUNTER_FAMILIES, ...own.values()].map((each) => [prometheusName(each, prefix), each]));
+  const custom = customFamilies(counters);
+  const driver: Driver = { labels, samplesOf: sharedSnapshot(() => readSamples(source, custom, filter)) };
+  const families = new Map(
+    [...COUNTER_FAMILIES, ...custom.values()].map((each) => [prometheusName(each, prefix), each]),
+  );
   checkLabels(metrics, families, labels);
   for (const [name, family] of families) {
     let shared = metrics.get(name);

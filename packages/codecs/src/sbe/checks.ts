@@ -16,8 +16,8 @@ const VALID_VALUES = new WeakMap<object, ReadonlySet<unknown>>();
 /** Throws the error for an invalid value. */
 export function throwInvalidField(owner: string, field: string, value: unknown, expected: string): never {
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
-  const shown = text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
-  throw new RangeError(`invalid ${owner}.${field}: value=${shown}, expected ${expected}`);
+  const valueText = text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
+  throw new RangeError(`invalid ${owner}.${field}: value=${valueText}, expected ${expected}`);
 }
 
 function throwNullValue(owner: string, field: string, value: unknown): never {
@@ -177,11 +177,11 @@ export function checkText(
       ? checkBytes(owner, field, value, maxLength)
       : throwInvalidField(owner, field, value, 'a string');
   }
-  const isPlain = hasCodesUpTo(value, encoding === 'latin1' ? MAX_BYTE : MAX_ASCII);
-  if (!isPlain && (encoding !== 'utf8' || LONE_SURROGATE.test(value))) {
+  const isSingleByte = hasCodesUpTo(value, encoding === 'latin1' ? MAX_BYTE : MAX_ASCII);
+  if (!isSingleByte && (encoding !== 'utf8' || LONE_SURROGATE.test(value))) {
     throwInvalidField(owner, field, value, `text in ${encoding}`);
   }
-  const bytes = isPlain ? value : TEXT_ENCODER.encode(value);
+  const bytes = isSingleByte ? value : TEXT_ENCODER.encode(value);
   return bytes.length > maxLength ? throwInvalidField(owner, field, value, `at most ${maxLength} bytes`) : bytes;
 }
 
@@ -231,10 +231,10 @@ export function hasFlag(flags: number | bigint, mask: bigint): boolean {
  */
 export function checkWritableVersion(message: string, version: number, newest: number, oldest = 0, reason = ''): void {
   if (!(Number.isInteger(version) && version >= oldest && version <= newest)) {
-    const shown = typeof version === 'string' ? JSON.stringify(version) : String(version);
+    const valueText = typeof version === 'string' ? JSON.stringify(version) : String(version);
     const why = version >= 0 && version < oldest ? `; before version ${oldest}, ${reason}` : '';
     throw new RangeError(
-      `${message} cannot be written in this schema version: version=${shown}, expected an integer from ${oldest} to ${newest}${why}`,
+      `${message} cannot be written in this schema version: version=${valueText}, expected an integer from ${oldest} to ${newest}${why}`,
     );
   }
 }

@@ -142,8 +142,8 @@ export class SbeJsonReader {
     }
     if (flags !== undefined) {
       const [bits = 0] = this.#values(field, start);
-      const absent = newerFlags.reduce((all, flag) => (this.#has(flag) ? all : all | flag.mask), 0n);
-      return flagNames(flags, BigInt(bits) & ~absent);
+      const absentBits = newerFlags.reduce((all, flag) => (this.#has(flag) ? all : all | flag.mask), 0n);
+      return flagNames(flags, BigInt(bits) & ~absentBits);
     }
     const values = this.#values(field, start).map((value) => singleJson(field, value));
     if (count === undefined || as === 'boolean') {
@@ -192,8 +192,8 @@ function flagNames(flags: NonNullable<SbeFieldLayout['flags']>, bits: bigint): S
 
 /** Returns the shortest decimal that rounds to the same float32, such as 0.1 for 0.10000000149011612. */
 function shortestFloat(value: number, digits = 1): number {
-  const short = Number(value.toPrecision(digits));
-  return Math.fround(short) === value ? short : shortestFloat(value, digits + 1);
+  const rounded = Number(value.toPrecision(digits));
+  return Math.fround(rounded) === value ? rounded : shortestFloat(value, digits + 1);
 }
 
 function decimalText(mantissa: string, exponent: number): string {

@@ -73,8 +73,8 @@ function asRecord(owner: string, field: string, value: unknown): Readonly<Record
  * Returns an upper bound for the encoded length of a message's groups and variable-length data. It also rejects
  * properties that the layout does not have, at any depth. `set` checks the values later.
  */
-function measure(owner: string, field: string, path: string, layout: SbeLayout, given: unknown): number {
-  const values = asRecord(owner, field, given);
+function measure(owner: string, field: string, path: string, layout: SbeLayout, input: unknown): number {
+  const values = asRecord(owner, field, input);
   const names = fieldNamesOf(layout);
   for (const name of Object.keys(values)) {
     if (!names.has(name)) {
@@ -129,9 +129,9 @@ export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessa
     throw invalid(`the message is shorter than its header: length=${bytes.length}`);
   }
   const header = new SbeJsonReader(buffer, 0, isLittleEndian);
-  for (const [id, [place, expected]] of Object.entries(ids)) {
-    if (header.peek(place) !== expected) {
-      throw invalid(`expected ${id}=${expected}, actual=${header.peek(place)}`);
+  for (const [id, [layoutOfId, expected]] of Object.entries(ids)) {
+    if (header.peek(layoutOfId) !== expected) {
+      throw invalid(`expected ${id}=${expected}, actual=${header.peek(layoutOfId)}`);
     }
   }
   const problem = message.wrap(buffer, 0).validate(bytes.length);

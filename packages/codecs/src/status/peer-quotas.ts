@@ -54,15 +54,15 @@ export class PeerQuotas {
   readonly #row: LimitRow;
   readonly #exemptsLoopback: boolean;
   readonly #counter: { increment(): unknown };
-  readonly #held = new Map<string, number>();
+  readonly #usage = new Map<string, number>();
   #total = 0;
   #periodEndMs = Number.NEGATIVE_INFINITY;
 
   /** @param counter counts the rejections. */
   constructor(name: LimitName, counter: { increment(): unknown }, bounds: PeerQuotaBounds = {}) {
     const row: LimitRow = LIMITS[name];
-    this.perPeer = bounds.perPeer ?? fixed(row.perPeer);
-    this.allPeers = bounds.allPeers ?? fixed(row.allPeers);
+    this.perPeer = bounds.perPeer ?? fixedLimit(row.perPeer);
+    this.allPeers = bounds.allPeers ?? fixedLimit(row.allPeers);
     this.#row = row;
     this.#exemptsLoopback = bounds.exemptsLoopback ?? false;
     this.#counter = counter;
@@ -73,7 +73,7 @@ export class PeerQuotas {
   }
 
   usedBy(identity: string): number {
-    return this.#held.get(identity) ?? 0;
+    return this.#usage.get(identity) ?? 0;
   }
 
   /** Acquires an amount for a peer. @returns undefined on success, or the rejection message. */
@@ -99,7 +99,7 @@ export class PeerQuotas {
   tryConsume(identity: string, nowMs: number): MessageText | undefined {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
-      this.#held.clear();
+      this.#usage.clear();
       this.#total = 0;
     }
     return isTrusted(identity) ? undefined : this.tryAcquire(identity);
@@ -112,19 +112,19 @@ export class PeerQuotas {
    * @param peerTotal the total amount that the identity would hold afterwards.
    * @returns the rejection message; undefined if the limit allows the amounts.
    */
-  rejection(identity: string, wanted: number, requestedTotal = wanted): MessageText | undefined {
+  rejection(identity: string, peerTotal: number, requestedTotal = peerTotal): MessageText | undefined {
     const isExempt = this.#exemptsLoopback && QUOTA_EXEMPT_ADDRESS.test(identity);
     const scope =
-      wanted > this.perPeer && !isExempt ? 'perPeer' : requestedTotal > this.allPeers ? 'allPeers' : undefined;
+      peerTotal > this.perPeer && !isExempt ? 'perPeer' : requestedTotal > this.allPeers ? 'allPeers' : undefined;
     if (scope === undefined || isTrusted(identity)) {
       return undefined;
     }
     this.countRejection();
     const value = this.#row[scope];
-    const whose = scope === 'perPeer' ? 'one peer' : 'all peers';
+    const scopeText = scope === 'perPeer' ? 'one peer' : 'all peers';
     const advice =
       typeof value === 'object' ? `: reduce usage, or raise ${value.setting ?? 'the memory'} on the remote side` : '';
-    return withFields`limit on ${this.#row.resource} reached for ${whose}: limit=${this[scope]} identity=${identity}${advice}`;
+    return withFields`limit on ${this.#row.resource} reached for ${scopeText}: limit=${this[scope]} identity=${identity}${advice}`;
   }
 
   /**
@@ -132,12 +132,12 @@ export class PeerQuotas {
    * release what was acquired.
    */
   forceAcquire(identity: string, amount = 1): void {
-    const held = this.usedBy(identity) + amount;
+    const usage = this.usedBy(identity) + amount;
     this.#total += amount;
-    if (held === 0) {
-      this.#held.delete(identity);
+    if (usage === 0) {
+      this.#usage.delete(identity);
     } else {
-      this.#held.set(identity, held);
+      this.#usage.set(identity, usage);
     }
   }
 
@@ -151,6 +151,6 @@ export class PeerQuotas {
   }
 }
 
-function fixed(value: LimitValue | undefined): number {
+function fixedLimit(value: LimitValue | undefined): number {
   return typeof value === 'number' ? value : Number.POSITIVE_INFINITY;
 }

@@ -71,13 +71,13 @@ function append(
     return -1;
   }
   if (form === 0 && length <= log.maxPayloadLength) {
-    return claimed(log, isExclusive ? claimFrameExclusive(log, length) : claimFrame(log, length), source, length);
+    return commitClaim(log, isExclusive ? claimFrameExclusive(log, length) : claimFrame(log, length), source, length);
   }
   if (form === 1) {
-    const cut = length >> 1;
+    const splitAt = length >> 1;
     const parts = [
-      { buffer: source, offset: 0, length: cut },
-      { buffer: source.bytes, offset: cut, length: length - cut },
+      { buffer: source, offset: 0, length: splitAt },
+      { buffer: source.bytes, offset: splitAt, length: length - splitAt },
     ];
     const total = checkedPartsLength(parts);
     return isExclusive ? appendPartsExclusive(log, parts, total, undefined) : appendParts(log, parts, total, undefined);
@@ -88,7 +88,7 @@ function append(
     : appendMessage(log, bytes, 0, length, undefined);
 }
 
-function claimed(log: PublicationLog, position: number, source: AtomicBuffer, length: number): number {
+function commitClaim(log: PublicationLog, position: number, source: AtomicBuffer, length: number): number {
   if (position > 0) {
     log.termBuffer.putBytes(log.frameOffset + 32, source, 0, length);
     log.termBuffer.putInt32Release(log.frameOffset, length + 32);

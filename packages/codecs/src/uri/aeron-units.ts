@@ -34,9 +34,9 @@ function inAeronUnits(duration: string): string {
 export function channelsWithAeronUnits<Fields extends object>(fields: Fields): Fields {
   let result = fields;
   for (const name in fields) {
-    const given = fields[name];
-    const channel = typeof given === 'string' && CHANNEL_FIELD.test(name) ? withAeronUnits(given) : given;
-    if (channel !== given) {
+    const value = fields[name];
+    const channel = typeof value === 'string' && CHANNEL_FIELD.test(name) ? withAeronUnits(value) : value;
+    if (channel !== value) {
       result = { ...result, [name]: channel };
     }
   }

@@ -85,8 +85,8 @@ export function unknownParameters(channel: string): string[] {
 /** One line for each unknown parameter that differs from a known one by only a letter or two. */
 export function misspeltParameterNotices(channel: string): string[] {
   return unknownParameters(channel).flatMap((name) => {
-    const known = name.length < MIN_MISSPELT_LENGTH ? undefined : nearestName(name, KNOWN_NAMES);
-    return known === undefined ? [] : `unknown channel parameter ${name} is ignored, did you mean ${known}?`;
+    const suggestion = name.length < MIN_MISSPELT_LENGTH ? undefined : nearestName(name, KNOWN_NAMES);
+    return suggestion === undefined ? [] : `unknown channel parameter ${name} is ignored, did you mean ${suggestion}?`;
   });
 }
 

@@ -45,14 +45,14 @@ export type ChannelUriOptions = {
 export function channelUri(options: ChannelUriOptions): string {
   checkArgument('options', options, Expect.record);
   const values = new Map<UriParameterKey, unknown>();
-  for (const [key, given] of Object.entries(options)) {
-    if (key === 'media' || key === 'prefix' || given === undefined) {
+  for (const [key, rawInput] of Object.entries(options)) {
+    if (key === 'media' || key === 'prefix' || rawInput === undefined) {
       continue;
     }
     if (!Object.hasOwn(URI_PARAMETERS, key)) {
-      throw invalidArgument(unknownOption(key, given, ['media', 'prefix', ...URI_PARAMETER_KEYS]));
+      throw invalidArgument(unknownOption(key, rawInput, ['media', 'prefix', ...URI_PARAMETER_KEYS]));
     }
-    values.set(key as UriParameterKey, accepted(key as UriParameterKey, given as never));
+    values.set(key as UriParameterKey, accepted(key as UriParameterKey, rawInput as never));
   }
   checkPosition(Object.fromEntries(values) as ChannelParams);
   return write(checkedPrefix(options.prefix === undefined ? '' : options.prefix), checkedMedia(options.media), values);
@@ -96,31 +96,31 @@ class Builder {
     }
   }
 
-  prefix(...given: [] | [prefix: string | ChannelUri | null]): string | this {
-    if (given.length === 0) {
+  prefix(...rawInput: [] | [prefix: string | ChannelUri | null]): string | this {
+    if (rawInput.length === 0) {
       return this.#prefix;
     }
-    const [prefix] = given;
+    const [prefix] = rawInput;
     checkDuplicatePackage(prefix, ChannelUri);
     this.#prefix = checkedPrefix(prefix instanceof ChannelUri ? prefix.prefix : prefix === null ? '' : prefix);
     return this;
   }
 
-  media(...given: [] | [media: string | ChannelUri]): string | undefined | this {
-    if (given.length === 0) {
+  media(...rawInput: [] | [media: string | ChannelUri]): string | undefined | this {
+    if (rawInput.length === 0) {
       return this.#media;
     }
-    const [media] = given;
+    const [media] = rawInput;
     checkDuplicatePackage(media, ChannelUri);
     this.#media = checkedMedia(media instanceof ChannelUri ? media.media : media);
     return this;
   }
 
-  parameter(key: UriParameterKey, given: readonly unknown[]): unknown {
-    if (given.length === 0) {
+  parameter(key: UriParameterKey, rawInput: readonly unknown[]): unknown {
+    if (rawInput.length === 0) {
       return this.#values.get(key);
     }
-    const [input] = given;
+    const [input] = rawInput;
     checkDuplicatePackage(input, ChannelUri);
     const value =
       input instanceof ChannelUri ? parseParams(input)[key] : input == null ? undefined : accepted(key, input as never);
@@ -132,15 +132,15 @@ class Builder {
     return this;
   }
 
-  tags(...given: readonly unknown[]): unknown {
-    const [channelTag, entityTag] = given;
-    if (given.length >= 2) {
+  tags(...rawInput: readonly unknown[]): unknown {
+    const [channelTag, entityTag] = rawInput;
+    if (rawInput.length >= 2) {
       checkArgument('channelTag', channelTag, TAG_OR_NULL);
       checkArgument('entityTag', entityTag, TAG_OR_NULL);
     }
-    if (given.length < 2 || entityTag === null) {
+    if (rawInput.length < 2 || entityTag === null) {
       const single = Expect.int64.accepts(channelTag) ? String(channelTag) : channelTag;
-      return this.parameter('tags', given.length === 0 ? [] : [single]);
+      return this.parameter('tags', rawInput.length === 0 ? [] : [single]);
     }
     if (channelTag == null) {
       throw invalidArgument(withFields`an entity tag requires a channel tag: entityTag=${String(entityTag)}`);
@@ -148,13 +148,13 @@ class Builder {
     return this.parameter('tags', [`${String(channelTag)},${String(entityTag)}`]);
   }
 
-  sessionId(...given: readonly unknown[]): unknown {
-    const [input] = given;
+  sessionId(...rawInput: readonly unknown[]): unknown {
+    const [input] = rawInput;
     if (typeof input === 'string') {
       this.#isSessionIdTagged = ChannelUri.isTagged(input);
     }
-    this.parameter('sessionId', typeof input === 'number' && this.#isSessionIdTagged ? [`tag:${input}`] : given);
-    return given.length === 0 ? this.#values.get('sessionId') : this;
+    this.parameter('sessionId', typeof input === 'number' && this.#isSessionIdTagged ? [`tag:${input}`] : rawInput);
+    return rawInput.length === 0 ? this.#values.get('sessionId') : this;
   }
 
   taggedSessionId(tag: bigint | number | null): this {
@@ -164,16 +164,16 @@ class Builder {
     return this;
   }
 
-  isSessionIdTagged(...given: [] | [isTagged: boolean]): boolean | this {
-    if (given.length === 0) {
+  isSessionIdTagged(...rawInput: [] | [isTagged: boolean]): boolean | this {
+    if (rawInput.length === 0) {
       return this.#isSessionIdTagged;
     }
-    checkArgument('isTagged', given[0], Expect.boolean);
-    this.#isSessionIdTagged = given[0];
+    checkArgument('isTagged', rawInput[0], Expect.boolean);
+    this.#isSessionIdTagged = rawInput[0];
     const value = this.#values.get('sessionId') as SessionIdValue | undefined;
     if (value !== undefined) {
       const digits = String(value).replace('tag:', '');
-      this.parameter('sessionId', [given[0] ? `tag:${digits}` : digits]);
+      this.parameter('sessionId', [rawInput[0] ? `tag:${digits}` : digits]);
     }
     return this;
   }
@@ -238,8 +238,8 @@ class Builder {
 for (const key of URI_PARAMETER_KEYS) {
   if (!(key in Builder.prototype)) {
     Object.defineProperty(Builder.prototype, key, {
-      value(this: Builder, ...given: unknown[]) {
-        return this.parameter(key, given);
+      value(this: Builder, ...rawInput: unknown[]) {
+        return this.parameter(key, rawInput);
       },
     });
   }
@@ -312,12 +312,12 @@ export const ChannelUriStringBuilder = Builder as unknown as {
   new (initial?: string | ChannelUri): ChannelUriStringBuilder;
 };
 
-function accepted<K extends UriParameterKey>(key: K, given: UriParameterInput<K>): UriParameterValue<K> {
-  const problem = parameterProblem(key, given);
+function accepted<K extends UriParameterKey>(key: K, rawInput: UriParameterInput<K>): UriParameterValue<K> {
+  const problem = parameterProblem(key, rawInput);
   if (problem !== undefined) {
     throw invalidArgument(problem);
   }
-  return parameterKind(key).accept(given) as UriParameterValue<K>;
+  return parameterKind(key).accept(rawInput) as UriParameterValue<K>;
 }
 
 function write(prefix: string, media: string, values: ReadonlyMap<UriParameterKey, unknown>): string {
@@ -367,7 +367,7 @@ export type ChannelParams = { readonly [K in UriParameterKey]?: UriParameterValu
 export function uriParameter<K extends UriParameterKey>(uri: ChannelUri, key: K): UriParameterValue<K> | undefined {
   const { name } = URI_PARAMETERS[key];
   const text = uri.get(name);
-  return text === undefined ? undefined : valid(uri, name, text, parameterKind(key).parse(text));
+  return text === undefined ? undefined : requireValid(uri, name, text, parameterKind(key).parse(text));
 }
 
 /** Keys of the parameters that are `true` or `false`. */
@@ -389,7 +389,7 @@ const TAG = int64();
  */
 export function uriTag(uri: ChannelUri, owner: 'channel' | 'entity'): bigint | undefined {
   const text = owner === 'channel' ? uri.channelTag : uri.entityTag;
-  return text === undefined ? undefined : valid(uri, `${owner} tag`, text, TAG.parse(text));
+  return text === undefined ? undefined : requireValid(uri, `${owner} tag`, text, TAG.parse(text));
 }
 
 /**
@@ -443,7 +443,7 @@ export function startPositionProblem(start: StartParams): MessageText | undefine
     : undefined;
 }
 
-function valid<V>(uri: ChannelUri, name: string, text: string, value: V | ParameterProblem): V {
+function requireValid<V>(uri: ChannelUri, name: string, text: string, value: V | ParameterProblem): V {
   if (value instanceof ParameterProblem) {
     throw invalidUri(uri.toString(), problemText(name, text, value));
   }

@@ -141,10 +141,10 @@ describe('ChannelUri', () => {
     expect(problemOf(() => uri.put('a=', 'x'))).toContain('key=a=');
     expect(problemOf(() => uri.put('a', 'x|y'))).toContain('value=x|y');
     uri.put('alias', '');
-    const room = 4095 - uri.toString().length;
-    uri.put('alias', 'a'.repeat(room));
+    const capacity = 4095 - uri.toString().length;
+    uri.put('alias', 'a'.repeat(capacity));
     const longest = uri.toString();
-    expect(problemOf(() => uri.put('alias', 'a'.repeat(room + 1)))).toContain('key=alias length=4096');
+    expect(problemOf(() => uri.put('alias', 'a'.repeat(capacity + 1)))).toContain('key=alias length=4096');
     expect(problemOf(() => uri.put('a', ''))).toContain('key=a length=4098');
     expect(uri.toString()).toBe(longest);
     expect(

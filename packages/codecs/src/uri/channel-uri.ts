@@ -67,9 +67,9 @@ export class ChannelUri {
     const mediaStart = start + AERON_PREFIX.length;
     const queryStart = uri.indexOf('?', mediaStart);
     const media = uri.slice(mediaStart, queryStart < 0 ? undefined : queryStart);
-    const illegal = media.search(/[:|=]/);
-    if (illegal >= 0) {
-      throw invalidUri(uri, `unexpected '${media[illegal]}' in media at index ${mediaStart + illegal}`);
+    const illegalIndex = media.search(/[:|=]/);
+    if (illegalIndex >= 0) {
+      throw invalidUri(uri, `unexpected '${media[illegalIndex]}' in media at index ${mediaStart + illegalIndex}`);
     }
     if (queryStart < 0) {
       checkMedia(uri, media);

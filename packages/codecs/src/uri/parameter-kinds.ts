@@ -32,7 +32,7 @@ export interface ParameterKind<V, G = V> {
   /** Parses the text from a URI. */
   parse(text: string): V | ParameterProblem;
   /** Checks a value from an application. */
-  accept(given: G): V | ParameterProblem;
+  accept(input: G): V | ParameterProblem;
   format(value: V): string;
 }
 
@@ -67,15 +67,15 @@ function boundsProblem(value: number, bounds: Bounds, format: (value: number) =>
 
 /** Any string without `|`, which separates parameters. */
 export function text(): ParameterKind<string> {
-  const accept = (given: string) =>
-    typeof given === 'string' && !given.includes('|') ? given : new ParameterProblem("must be a string without '|'");
+  const accept = (input: string) =>
+    typeof input === 'string' && !input.includes('|') ? input : new ParameterProblem("must be a string without '|'");
   return { name: 'text', parse: accept, accept, format: (value) => value };
 }
 
 /** One of the given words. */
 export function choice<const W extends string>(...words: W[]): ParameterKind<W> {
-  const accept = (given: string) =>
-    words.find((word) => word === given) ?? new ParameterProblem(`must be one of ${words.join(', ')}`);
+  const accept = (input: string) =>
+    words.find((word) => word === input) ?? new ParameterProblem(`must be one of ${words.join(', ')}`);
   return { name: words.join(' | '), parse: accept, accept, format: (value) => value };
 }
 
@@ -83,8 +83,8 @@ export function choice<const W extends string>(...words: W[]): ParameterKind<W> 
 export function boolean(): ParameterKind<boolean> {
   return {
     name: 'boolean',
-    parse: (given) => given.toLowerCase() === 'true',
-    accept: (given) => (typeof given === 'boolean' ? given : new ParameterProblem('must be a boolean')),
+    parse: (input) => input.toLowerCase() === 'true',
+    accept: (input) => (typeof input === 'boolean' ? input : new ParameterProblem('must be a boolean')),
     format: String,
   };
 }
@@ -93,36 +93,36 @@ export function boolean(): ParameterKind<boolean> {
 export function inferableBoolean(): ParameterKind<boolean | 'infer'> {
   return {
     name: 'boolean | infer',
-    parse: (given) => (given === 'infer' ? given : given.toLowerCase() === 'true'),
-    accept: (given) =>
-      typeof given === 'boolean' || given === 'infer' ? given : new ParameterProblem("must be a boolean or 'infer'"),
+    parse: (input) => (input === 'infer' ? input : input.toLowerCase() === 'true'),
+    accept: (input) =>
+      typeof input === 'boolean' || input === 'infer' ? input : new ParameterProblem("must be a boolean or 'infer'"),
     format: String,
   };
 }
 
 /** A signed 32-bit number. */
 export function int32(bounds: Bounds = {}): ParameterKind<number> {
-  const accept = (given: number) =>
-    (given | 0) === given
-      ? (boundsProblem(given, bounds, String) ?? given)
+  const accept = (input: number) =>
+    (input | 0) === input
+      ? (boundsProblem(input, bounds, String) ?? input)
       : new ParameterProblem('must be a 32-bit number');
-  return { name: 'int32', bounds, parse: (given) => accept(wholeNumber(given)), accept, format: String };
+  return { name: 'int32', bounds, parse: (input) => accept(wholeNumber(input)), accept, format: String };
 }
 
 /** A signed 64-bit number. */
 export function int64(): ParameterKind<bigint, bigint | number> {
-  const accept = (given: bigint | number) => {
-    if (typeof given !== 'bigint' && !Number.isSafeInteger(given)) {
+  const accept = (input: bigint | number) => {
+    if (typeof input !== 'bigint' && !Number.isSafeInteger(input)) {
       return new ParameterProblem('must be an integer; pass a bigint above 2^53');
     }
-    const value = BigInt(given);
+    const value = BigInt(input);
     return value >= INT64_MIN && value <= INT64_MAX ? value : new ParameterProblem('must be a 64-bit number');
   };
   return {
     name: 'int64',
-    parse: (given) =>
-      WHOLE_NUMBER.test(given)
-        ? accept(BigInt(given.replace('+', '')))
+    parse: (input) =>
+      WHOLE_NUMBER.test(input)
+        ? accept(BigInt(input.replace('+', '')))
         : new ParameterProblem('must be a 64-bit number'),
     accept,
     format: String,
@@ -133,19 +133,19 @@ export function int64(): ParameterKind<bigint, bigint | number> {
 export function size(limits: Bounds = {}): ParameterKind<number, number | string> {
   const bounds = { min: 0, max: INT32_MAX, ...limits };
   const check = (value: number) => boundsProblem(value, bounds, formatSize) ?? value;
-  const parse = (given: string) => {
-    const value = parseSize(given);
+  const parse = (input: string) => {
+    const value = parseSize(input);
     return value === undefined ? new ParameterProblem('must be a size such as 64k') : check(value);
   };
   return {
     name: 'size',
     bounds,
     parse,
-    accept: (given) => {
-      if (typeof given === 'string') {
-        return parse(given);
+    accept: (input) => {
+      if (typeof input === 'string') {
+        return parse(input);
       }
-      return Number.isInteger(given) ? check(given) : new ParameterProblem('must be a whole number of bytes');
+      return Number.isInteger(input) ? check(input) : new ParameterProblem('must be a whole number of bytes');
     },
     format: formatSize,
   };
@@ -153,16 +153,16 @@ export function size(limits: Bounds = {}): ParameterKind<number, number | string
 
 /** Nanoseconds, as a number or as a string with a unit, from `ns` to `d`. */
 export function duration(): ParameterKind<number, number | string> {
-  const parse = (given: string) => parseDurationNs(given) ?? new ParameterProblem('must be a duration such as 5s');
+  const parse = (input: string) => parseDurationNs(input) ?? new ParameterProblem('must be a duration such as 5s');
   return {
     name: 'duration',
     parse,
-    accept: (given) => {
-      if (typeof given === 'string') {
-        return parse(given);
+    accept: (input) => {
+      if (typeof input === 'string') {
+        return parse(input);
       }
-      return Number.isSafeInteger(given) && given >= 0
-        ? given
+      return Number.isSafeInteger(input) && input >= 0
+        ? input
         : new ParameterProblem('must be a whole number of nanoseconds');
     },
     format: formatDurationNs,
@@ -174,8 +174,8 @@ export function int32Or<const W extends string>(word: W): ParameterKind<number |
   const number = int32();
   return {
     name: `int32 | ${word}`,
-    parse: (given) => (given === word ? word : number.parse(given)),
-    accept: (given) => (given === word ? word : number.accept(given as number)),
+    parse: (input) => (input === word ? word : number.parse(input)),
+    accept: (input) => (input === word ? word : number.accept(input as number)),
     format: String,
   };
 }
@@ -185,17 +185,17 @@ export function int32Or<const W extends string>(word: W): ParameterKind<number |
  * at least `min`.
  */
 export function idOr<const W extends string>(word: W, min: number): ParameterKind<number | W> {
-  const accept = (given: number | W) => {
-    if (given === word) {
+  const accept = (input: number | W) => {
+    if (input === word) {
       return word;
     }
-    return Number.isSafeInteger(given) && (given as number) >= min
-      ? given
+    return Number.isSafeInteger(input) && (input as number) >= min
+      ? input
       : new ParameterProblem(`must be a number of at least ${min} or '${word}'`);
   };
   return {
     name: `id | ${word}`,
-    parse: (given) => accept(given === word ? word : (wholeNumber(given) as never)),
+    parse: (input) => accept(input === word ? word : (wholeNumber(input) as never)),
     accept,
     format: String,
   };
@@ -207,17 +207,17 @@ export type SessionIdValue = number | `tag:${bigint}`;
 export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | string> {
   const number = int32();
   const tag = int64();
-  const parse = (given: string): SessionIdValue | ParameterProblem => {
-    if (!given.startsWith('tag:')) {
-      return number.parse(given);
+  const parse = (input: string): SessionIdValue | ParameterProblem => {
+    if (!input.startsWith('tag:')) {
+      return number.parse(input);
     }
-    const value = tag.parse(given.slice(4));
+    const value = tag.parse(input.slice(4));
     return value instanceof ParameterProblem ? value : `tag:${value}`;
   };
   return {
     name: 'int32 | tag:<int64>',
     parse,
-    accept: (given) => (typeof given === 'string' ? parse(given) : number.accept(given)),
+    accept: (input) => (typeof input === 'string' ? parse(input) : number.accept(input)),
     format: String,
   };
 }
@@ -227,8 +227,8 @@ export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | stri
  *
  * @returns NaN unless the text is an integer.
  */
-function wholeNumber(given: string): number {
-  const value = WHOLE_NUMBER.test(given) ? Number(given) : Number.NaN;
+function wholeNumber(input: string): number {
+  const value = WHOLE_NUMBER.test(input) ? Number(input) : Number.NaN;
   return value === 0 ? 0 : value; // turns -0 into 0
 }
 

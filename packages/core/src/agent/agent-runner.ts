@@ -132,7 +132,7 @@ export class AgentRunner {
 
   #runSlice(): void {
     this.#handle = undefined;
-    let response = IDLE_YIELD;
+    let decision = IDLE_YIELD;
     this.#isInSlice = true;
     try {
       this.#sleeper?.takeSignals();
@@ -141,12 +141,12 @@ export class AgentRunner {
         schedule.hasParked = true;
       }
       this.#isParkLong = false;
-      response = this.#runPasses();
+      decision = this.#runPasses();
     } catch (error) {
       this.#fail(error);
     }
     this.#isInSlice = false;
-    this.#next(response);
+    this.#next(decision);
   }
 
   #runPasses(): number {
@@ -157,9 +157,9 @@ export class AgentRunner {
       if (workCount > 0) {
         this.#shortParks = 0;
       }
-      const response = this.#idleStrategy.idle(workCount);
-      if (response !== IDLE_CONTINUE || this.#isStopping || !this.#invoker.isRunning) {
-        return response;
+      const decision = this.#idleStrategy.idle(workCount);
+      if (decision !== IDLE_CONTINUE || this.#isStopping || !this.#invoker.isRunning) {
+        return decision;
       }
       if (pass === 1) {
         // The clock is first read after the first duty cycle. The slice of an idle agent ends before this line, and so
@@ -173,22 +173,22 @@ export class AgentRunner {
   }
 
   /** Schedules the next slice after the idle time, or closes the agent. */
-  #next(response: number): void {
+  #next(decision: number): void {
     if (this.#isStopping || !this.#invoker.isRunning) {
       this.#guarded(() => this.#invoker.close());
       this.#closed(undefined);
       return;
     }
     const { scheduler } = this.#loop as EventLoopOptions;
-    this.#isParked = response > 0 && (response >= TIMER_RESOLUTION_NS || ++this.#shortParks > SHORT_PARKS_AS_YIELDS);
+    this.#isParked = decision > 0 && (decision >= TIMER_RESOLUTION_NS || ++this.#shortParks > SHORT_PARKS_AS_YIELDS);
     if (this.#isParked && this.#sleeper !== undefined) {
       this.#sleeper.listen(this.#onWake);
       this.#isParked = this.#sleeper.prepareSleep();
-      this.#isParkLong = response > TIMER_RESOLUTION_NS;
+      this.#isParkLong = decision > TIMER_RESOLUTION_NS;
     }
     if (this.#isParked) {
       this.#handle = scheduler.after(
-        Math.max(1, Math.round(response / TIMER_RESOLUTION_NS)),
+        Math.max(1, Math.round(decision / TIMER_RESOLUTION_NS)),
         this.#slice,
         this.#keepAlive,
       );

@@ -74,12 +74,12 @@ export class CountedErrorHandler {
       return true;
     }
     const length = ERROR_TEXT_OFFSET + Buffer.byteLength(text);
-    const ownLength = (this.#lengthByCaller.get(caller) ?? 0) + length;
-    if (ownLength > errorLog.buffer.capacity - this.#callersLength - length) {
+    const callerLength = (this.#lengthByCaller.get(caller) ?? 0) + length;
+    if (callerLength > errorLog.buffer.capacity - this.#callersLength - length) {
       return false;
     }
     this.#callerMessages.add(text);
-    this.#lengthByCaller.set(caller, ownLength);
+    this.#lengthByCaller.set(caller, callerLength);
     this.#callersLength += length;
     return true;
   }

@@ -20,7 +20,7 @@ import {
 const MS = 1e6;
 const SECOND = 1e9;
 
-function scene(isWoken = true, options: ScheduleOptions = {}) {
+function fixture(isWoken = true, options: ScheduleOptions = {}) {
   const world = new SimulatedWorld(1);
   const waitQueue = namedWaitQueue(WakeFile.create(world.platform('host'), '/dev/shm/aeron'), 'sender');
   const clock = { nowNs: 0, nanoTime: () => clock.nowNs };
@@ -47,7 +47,7 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
 
 describe('a schedule', () => {
   it('neither runs nor arms a job for its wait queues while the job does not watch', () => {
-    const { add, pass, waitQueue, schedule } = scene();
+    const { add, pass, waitQueue, schedule } = fixture();
     const job = add('a', undefined, { startsIdle: true });
     job.isWatching = false;
     job.watch(waitQueue);
@@ -62,7 +62,7 @@ describe('a schedule', () => {
   });
 
   it('runs new and woken jobs once, in the order of their stages, and no others', () => {
-    const { add, pass, schedule } = scene();
+    const { add, pass, schedule } = fixture();
     const late = add('c', undefined, { stage: 2 });
     const early = add('a');
     add('b', undefined, { stage: 1 });
@@ -74,7 +74,7 @@ describe('a schedule', () => {
   });
 
   it('runs a job of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {
-    const { add, pass } = scene();
+    const { add, pass } = fixture();
     const jobs = [add('a'), add('c', undefined, { stage: 2 })];
     pass();
     add('b', () => jobs.map((job) => job.wake()), { stage: 1 });
@@ -82,7 +82,7 @@ describe('a schedule', () => {
   });
 
   it('lets busy jobs run first in rotation, and repeats only those that request it', () => {
-    const { add, pass } = scene();
+    const { add, pass } = fixture();
     for (const name of 'abc') {
       add(name, () => 1);
     }
@@ -91,13 +91,13 @@ describe('a schedule', () => {
   });
 
   it('runs each job at its earliest deadline, and never after it has closed', () => {
-    const { world, add, pass, schedule } = scene();
+    const { world, add, pass, schedule } = fixture();
     const jobs = Array.from({ length: 200 }, (_, i) => add(`${i},`));
     pass();
     const times = jobs.map((job) => {
-      const asked = [0, 1].map(() => 1 + ((world.random.nextInt32() >>> 0) % 50));
-      asked.map((time) => job.wakeAt(time));
-      return Math.min(...asked);
+      const requested = [0, 1].map(() => 1 + ((world.random.nextInt32() >>> 0) % 50));
+      requested.map((time) => job.wakeAt(time));
+      return Math.min(...requested);
     });
     for (let i = 0; i < jobs.length; i += 3) {
       jobs[i]?.wake();
@@ -117,7 +117,7 @@ describe('a schedule', () => {
     [true, 20 * MS],
     [false, 3 * MS],
   ])('uses the slack of a deadline only in a thread that is woken: %s', (isWoken, restNs) => {
-    const { add, pass, schedule } = scene(isWoken);
+    const { add, pass, schedule } = fixture(isWoken);
     const job = add('a');
     pass();
     job.wakeAt(3 * MS, 20 * MS);
@@ -125,7 +125,7 @@ describe('a schedule', () => {
   });
 
   it('passes wake-ups, polls and deadlines of an inner schedule outwards', () => {
-    const { add, pass, schedule, platform } = scene();
+    const { add, pass, schedule, platform } = fixture();
     const inner = new Schedule(platform);
     add('(', () => inner.doWork(), { inner });
     const second = add('b', () => 1, { stage: 1, repeats: false }, inner);
@@ -141,7 +141,7 @@ describe('a schedule', () => {
   });
 
   it('arms a wait queue before the run, so that one run per signal is enough', () => {
-    const { add, pass, waitQueue } = scene();
+    const { add, pass, waitQueue } = fixture();
     let signalCount = 0;
     add('a', () => signalCount-- > 0 && waitQueue.signal()).watch(waitQueue);
     expect([pass(), pass(MS), pass(MS)]).toEqual(['a', 'a', '']);
@@ -153,7 +153,7 @@ describe('a schedule', () => {
   });
 
   it('arms a watch on demand for one signal', () => {
-    const { add, pass, waitQueue } = scene();
+    const { add, pass, waitQueue } = fixture();
     const watch = add('a').watch(waitQueue, 'on-demand');
     const afterSignal = (): string => {
       waitQueue.signal();
@@ -165,7 +165,7 @@ describe('a schedule', () => {
   });
 
   it('polls for a producer that does not signal, as long as that is there', () => {
-    const { add, pass, waitQueue, schedule } = scene();
+    const { add, pass, waitQueue, schedule } = fixture();
     add('a').watch(waitQueue);
     add('b').watch(waitQueue, 'optional');
     pass();
@@ -176,7 +176,7 @@ describe('a schedule', () => {
   });
 
   it('polls wait queues and sockets in a thread that is never woken', () => {
-    const { add, pass, waitQueue } = scene(false);
+    const { add, pass, waitQueue } = fixture(false);
     add('a').watch(waitQueue);
     add('b', undefined, { needsWakeUps: true });
     add('c');
@@ -184,7 +184,7 @@ describe('a schedule', () => {
   });
 
   it('scans the sockets once in a pass: first, or after the first stage if that is due', () => {
-    const { add, pass, platform } = scene();
+    const { add, pass, platform } = fixture();
     const [first, second] = [add('a'), add('b', undefined, { stage: 1 })];
     pass();
     const scan = jest.fn(() => first.wake());
@@ -196,7 +196,7 @@ describe('a schedule', () => {
   });
 
   it('idles in the steps of a probe, without a pass until the probe or a deadline asks for one', () => {
-    const { add, pass, platform, schedule, clock } = scene();
+    const { add, pass, platform, schedule, clock } = fixture();
     const job = add('a');
     let hasWork = false;
     const look = (): boolean => {
@@ -224,7 +224,7 @@ describe('a schedule', () => {
   });
 
   it('finds and counts missed work once a second', () => {
-    const { add, pass, schedule } = scene();
+    const { add, pass, schedule } = fixture();
     let workCount = 0;
     add('a', () => workCount, { repeats: false });
     add('b');
@@ -234,7 +234,7 @@ describe('a schedule', () => {
   });
 
   it('continues with the later stages after a job has thrown', () => {
-    const { add, pass } = scene();
+    const { add, pass } = fixture();
     add('a', () => {
       throw new Error('broken');
     });
@@ -247,7 +247,7 @@ describe('a schedule', () => {
   it('reports the time of a pass, but not that of the long park after it', () => {
     const tracker = new DutyCycleTracker();
     const report = jest.spyOn(tracker, 'reportMeasurement');
-    const { add, pass, schedule, clock } = scene(true, { tracker });
+    const { add, pass, schedule, clock } = fixture(true, { tracker });
     add('a', () => {
       clock.nowNs += 5;
     });
@@ -260,7 +260,7 @@ describe('a schedule', () => {
   });
 
   it('makes its runner sleep until a deadline, a signal, or a wake-up from the event loop', () => {
-    const { world, waitQueue } = scene();
+    const { world, waitQueue } = fixture();
     const platform = threadPlatform(world.platform('host'));
     platform.wakePipes && Object.assign(platform.wakePipes, { fallbackIntervalMs: Number.POSITIVE_INFINITY });
     const schedule = new Schedule(platform);

@@ -524,7 +524,7 @@ export class Schedule implements JobWork {
     const { counts, watches, now } = this;
     const { first } = stage;
     let total = 0;
-    for (let left = stage.length; left > 0 && stage.length > 0; left--) {
+    for (let remaining = stage.length; remaining > 0 && stage.length > 0; remaining--) {
       const job = stage.first as Job;
       stage.first = job.next;
       stage.length--;

@@ -75,15 +75,19 @@ export function formatTooNewError(details: MessageText): AeronError {
  *
  * @param location where the version was found, as `name=value`.
  */
-export function newerVersionError({ magic, version }: Format, found: number, place = ''): AeronError | undefined {
-  return found > version
-    ? formatTooNewError(`format=${magic} version=${found} supportedVersion=${version} ${place}`.trimEnd())
+export function newerVersionError(
+  { magic, version }: Format,
+  foundVersion: number,
+  location = '',
+): AeronError | undefined {
+  return foundVersion > version
+    ? formatTooNewError(`format=${magic} version=${foundVersion} supportedVersion=${version} ${location}`.trimEnd())
     : undefined;
 }
 
 /** Checks that this release can read a format version. @throws AeronError FORMAT_TOO_NEW. */
-export function checkFormatVersion(format: Format, found: number, place?: string): void {
-  const error = newerVersionError(format, found, place);
+export function checkFormatVersion(format: Format, foundVersion: number, location?: string): void {
+  const error = newerVersionError(format, foundVersion, location);
   if (error !== undefined) {
     throw error;
   }

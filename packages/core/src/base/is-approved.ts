@@ -8,19 +8,19 @@ import { AeronError, toError, withFields } from '@aeron/base/internal';
  *
  * @param callbackName the name of the user code in that report.
  */
-export function isApproved(who: string, ask: () => unknown, onError: (error: Error) => void): boolean {
+export function isApproved(callbackName: string, check: () => unknown, onError: (error: Error) => void): boolean {
   try {
-    const response = ask();
-    if (typeof response === 'boolean') {
-      return response;
+    const result = check();
+    if (typeof result === 'boolean') {
+      return result;
     }
     // An unhandled rejection would crash the process.
-    Promise.resolve(response).catch((error) => onError(toError(error)));
-    const type = Object.prototype.toString.call(response);
+    Promise.resolve(result).catch((error) => onError(toError(error)));
+    const type = Object.prototype.toString.call(result);
     onError(
       new AeronError(
         'INVALID_ARGUMENT',
-        withFields`request rejected: ${who} must return true or false: result=${type}`,
+        withFields`request rejected: ${callbackName} must return true or false: result=${type}`,
       ),
     );
   } catch (error) {

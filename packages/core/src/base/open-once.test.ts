@@ -4,7 +4,7 @@ import { openOnce } from './open-once.ts';
 let nameCount = 0;
 
 /** A module with a driver and a client. Each call of `evaluate` stands for a reload. */
-function scene(beforeReturn: () => Promise<void> | void = () => undefined) {
+function fixture(beforeReturn: () => Promise<void> | void = () => undefined) {
   const name = `open-once.test ${nameCount++} ${Math.random()}`;
   const log: string[] = [];
   const resource = (text: string) => {
@@ -32,7 +32,7 @@ const CLOSED = ['close client', 'close driver'];
 
 describe('openOnce', () => {
   it('opens at the first get, and once for all evaluations and concurrent calls', async () => {
-    const { log, evaluate } = scene();
+    const { log, evaluate } = fixture();
     const modules = [evaluate(), evaluate(), evaluate()];
     expect(log).toEqual([]);
     const clients = await Promise.all(modules.map((each) => each.get()));
@@ -41,12 +41,12 @@ describe('openOnce', () => {
   });
 
   it('keeps different names apart', async () => {
-    expect(await scene().evaluate().get()).not.toBe(await scene().evaluate().get());
+    expect(await fixture().evaluate().get()).not.toBe(await fixture().evaluate().get());
   });
 
   it('closes what a failed attempt has opened, and retries at the next get', async () => {
     const failures = [new Error('no server')];
-    const { log, evaluate } = scene(() => (failures.length > 0 ? Promise.reject(failures.pop()) : undefined));
+    const { log, evaluate } = fixture(() => (failures.length > 0 ? Promise.reject(failures.pop()) : undefined));
     await expect(evaluate().get()).rejects.toThrow('no server');
     expect(log).toEqual([...OPENED, ...CLOSED]);
     await evaluate().get();
@@ -54,7 +54,7 @@ describe('openOnce', () => {
   });
 
   it('closes the rest before it opens again, once, when a resource has closed', async () => {
-    const { log, evaluate } = scene();
+    const { log, evaluate } = fixture();
     const first = await evaluate().get();
     first.isClosed = true;
     const [second, third] = await Promise.all([evaluate().get(), evaluate().get()]);
@@ -63,7 +63,7 @@ describe('openOnce', () => {
   });
 
   it('closes what is still opening, and lets a later get wait for that', async () => {
-    const { log, evaluate } = scene();
+    const { log, evaluate } = fixture();
     await evaluate().close();
     await Promise.all([evaluate().get(), evaluate().close(), evaluate().close(), evaluate().get()]);
     expect(log).toEqual([...OPENED, ...CLOSED, ...OPENED]);

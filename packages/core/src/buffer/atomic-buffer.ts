@@ -434,9 +434,9 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** @cold Makes `console.log` show the first bytes of the buffer instead of all its views. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
-    const shown = Array.from(this.bytes.subarray(0, INSPECTED_BYTES), (byte) => byte.toString(16).padStart(2, '0'));
+    const hexBytes = Array.from(this.bytes.subarray(0, INSPECTED_BYTES), (byte) => byte.toString(16).padStart(2, '0'));
     const more = this.capacity > INSPECTED_BYTES ? ' …' : '';
-    return `AtomicBuffer{capacity=${this.capacity} ${shown.join(' ')}${more}}`;
+    return `AtomicBuffer{capacity=${this.capacity} ${hexBytes.join(' ')}${more}}`;
   }
 }
 

@@ -137,7 +137,7 @@ export function copyLongs(
   let toIndex = targetOffset >> 3;
   let fromIndex = sourceOffset >> 3;
   // Copying four words per iteration is twice as fast as copying one word per iteration.
-  for (let turns = length >> 5; turns > 0; turns--) {
+  for (let iterations = length >> 5; iterations > 0; iterations--) {
     to[toIndex] = from[fromIndex] as bigint;
     to[toIndex + 1] = from[fromIndex + 1] as bigint;
     to[toIndex + 2] = from[fromIndex + 2] as bigint;

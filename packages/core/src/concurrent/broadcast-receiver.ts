@@ -76,7 +76,7 @@ export class BroadcastReceiver {
     if (!(tail > position)) {
       return false;
     }
-    if (!this.isWhole(position)) {
+    if (!this.isIntact(position)) {
       this.lappedCount++;
       position = this.buffer.getInt64Volatile(this.latestOffset);
     }
@@ -96,7 +96,7 @@ export class BroadcastReceiver {
   /** Returns whether the current message has not been overwritten since `receiveNext`. */
   validate(): boolean {
     fullFence(); // the message must be read before the tail intent is read
-    return this.isWhole(this.cursor);
+    return this.isIntact(this.cursor);
   }
 
   /**
@@ -128,7 +128,7 @@ export class BroadcastReceiver {
     return true;
   }
 
-  private isWhole(position: number): boolean {
+  private isIntact(position: number): boolean {
     return position + this.capacity > this.buffer.getInt64Volatile(this.tailIntentOffset);
   }
 }

@@ -25,7 +25,7 @@ import {
 const CAPACITY = 4096;
 /** Start position of the rings. They cross 2^32 during the test, where a carry changes both words of a position. */
 const START = 2 ** 32 - 1024 * 1024;
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 const DEAD_AFTER_MS = 5;
 const BOOTSTRAP = join(__dirname, '..', 'platform', 'node', 'fixtures', 'typescript-thread.mjs');
 
@@ -100,7 +100,7 @@ async function pollUntil(poll: () => number, isDone: () => boolean): Promise<voi
   while (!isDone()) {
     if (poll() > 0) {
       idleSince = Date.now();
-    } else if (Date.now() - idleSince > PATIENCE_MS) {
+    } else if (Date.now() - idleSince > TIMEOUT_MS) {
       throw new Error('nothing has come for long');
     } else {
       await nextTurn();

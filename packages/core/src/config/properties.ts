@@ -48,7 +48,7 @@ interface LogicalLine {
 
 function logicalLines(text: string): LogicalLine[] {
   const result: LogicalLine[] = [];
-  let open: LogicalLine | undefined;
+  let current: LogicalLine | undefined;
   for (const [index, physical] of text.split(/\r\n|\n|\r/).entries()) {
     const content = physical.trimStart();
     const isComment = content.startsWith('#') || content.startsWith('!');
@@ -59,22 +59,22 @@ function logicalLines(text: string): LogicalLine[] {
     }
     const isContinued = endsWithOddBackslashes(content);
     const part = isContinued ? content.slice(0, -1) : content;
-    if (open === undefined) {
-      open = { line: part, number: index + 1 };
-      result.push(open);
+    if (current === undefined) {
+      current = { line: part, number: index + 1 };
+      result.push(current);
     } else {
-      open.line += part;
+      current.line += part;
     }
     if (!isContinued) {
-      open = undefined;
+      current = undefined;
     }
   }
   return result;
 }
 
 function endsWithOddBackslashes(content: string): boolean {
-  const run = /(?<!\\)\\*$/.exec(content);
-  return run !== null && run[0].length % 2 === 1;
+  const backslashes = /(?<!\\)\\*$/.exec(content);
+  return backslashes !== null && backslashes[0].length % 2 === 1;
 }
 
 function unescapeValue(text: string): string {

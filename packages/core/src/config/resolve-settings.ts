@@ -71,15 +71,17 @@ export function resolveSettings<T extends SettingsTable>(
   const values: Record<string, unknown> = {};
   const problems = unknownOptions(Object.keys(table.rows), options);
   for (const [key, row] of Object.entries(table.rows)) {
-    const found = find(key, row, options, sources);
-    const parsed = found === undefined ? undefined : read(row, found.input);
-    if (found === undefined || parsed?.problem === undefined) {
+    const supplied = find(key, row, options, sources);
+    const parsed = supplied === undefined ? undefined : read(row, supplied.input);
+    if (supplied === undefined || parsed?.problem === undefined) {
       values[key] = parsed === undefined ? row.defaultValue : parsed.value;
     } else if (parsed.bound !== undefined && options[key] === undefined) {
-      sources.warn?.(`${found.name}=${String(found.input)} is ${parsed.problem}: using ${row.format(parsed.bound)}`);
+      sources.warn?.(
+        `${supplied.name}=${String(supplied.input)} is ${parsed.problem}: using ${row.format(parsed.bound)}`,
+      );
       values[key] = parsed.bound;
     } else {
-      problems.push(describeProblem(found, parsed.problem));
+      problems.push(describeProblem(supplied, parsed.problem));
       defineUnknown(values, key);
     }
   }
@@ -124,9 +126,9 @@ export function splitOptions<Options extends object, Key extends keyof Options>(
 
 function invalidOptions({ rows }: SettingsTable, options: Readonly<Record<string, unknown>>): string[] {
   return Object.entries(rows).flatMap(([key, row]) => {
-    const found = find(key, row, options, {});
-    const problem = found && read(row, found.input).problem;
-    return found === undefined || problem === undefined ? [] : describeProblem(found, problem);
+    const supplied = find(key, row, options, {});
+    const problem = supplied && read(row, supplied.input).problem;
+    return supplied === undefined || problem === undefined ? [] : describeProblem(supplied, problem);
   });
 }
 
@@ -177,10 +179,10 @@ function read(row: Setting<unknown, unknown>, input: unknown): Parsed<unknown> {
   return row.accept(input);
 }
 
-function unknownOptions(known: readonly string[], options: object): string[] {
+function unknownOptions(validNames: readonly string[], options: object): string[] {
   return Object.entries(options)
-    .filter(([key]) => !known.includes(key))
-    .map(([key, value]) => unknownOption(key, value, known));
+    .filter(([key]) => !validNames.includes(key))
+    .map(([key, value]) => unknownOption(key, value, validNames));
 }
 
 /** Thrown when a rule reads a setting without a valid value. */

@@ -330,10 +330,10 @@ interface Behaviour<V> {
 
 function define<const S extends Info<unknown>, V, I>(info: S, behaviour: Behaviour<V>): Setting<Unless<S, V>, I> {
   const { property, environment, uriParameter, debugFactor, isBasic, doc } = info;
-  const given: unknown = info.default;
-  const initial = given === undefined ? undefined : parseStringOrValue(behaviour, given);
+  const defaultInput: unknown = info.default;
+  const initial = defaultInput === undefined ? undefined : parseStringOrValue(behaviour, defaultInput);
   if (initial?.problem !== undefined) {
-    throw new TypeError(`invalid default for setting: ${property}=${String(given)}: ${initial.problem}`);
+    throw new TypeError(`invalid default for setting: ${property}=${String(defaultInput)}: ${initial.problem}`);
   }
   const setting: Setting<V | undefined, I> = {
     doc,

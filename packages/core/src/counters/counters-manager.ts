@@ -147,12 +147,12 @@ export class CountersManager extends CountersReader {
   appendToLabel(counterId: number, suffix: string): void {
     const offset = this.metadataOffsetOf(counterId);
     const buffer = this.metaDataBuffer;
-    const found = buffer.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
-    const length = Math.min(Math.max(found, 0), MAX_COUNTER_LABEL_LENGTH);
+    const storedLength = buffer.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
+    const length = Math.min(Math.max(storedLength, 0), MAX_COUNTER_LABEL_LENGTH);
     const bytes = this.encodeLabel(suffix);
-    const added = utf8PrefixLength(bytes, MAX_COUNTER_LABEL_LENGTH - length);
-    buffer.putUint8Array(offset + COUNTER_LABEL_OFFSET + length, bytes, 0, added);
-    buffer.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length + added);
+    const addedLength = utf8PrefixLength(bytes, MAX_COUNTER_LABEL_LENGTH - length);
+    buffer.putUint8Array(offset + COUNTER_LABEL_OFFSET + length, bytes, 0, addedLength);
+    buffer.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length + addedLength);
   }
 
   setCounterKey(counterId: number, writeKey: CounterKeyWriter): void {

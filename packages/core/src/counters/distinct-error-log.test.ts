@@ -173,14 +173,14 @@ describe('CountedErrorHandler', () => {
   }
 
   it('counts and logs an error, and passes it to its delegate', () => {
-    const told: Error[] = [];
-    const { buffer, errorCounter, printed, handler } = handlerOver(AMPLE_LENGTH, (error) => told.push(error));
+    const notified: Error[] = [];
+    const { buffer, errorCounter, printed, handler } = handlerOver(AMPLE_LENGTH, (error) => notified.push(error));
     const error = failAt('x');
     const { onError } = handler;
     onError(error);
     expect(errorCounter.count).toBe(1);
     expect(entriesOf(buffer)).toHaveLength(1);
-    expect(told).toEqual([error]);
+    expect(notified).toEqual([error]);
     expect(printed).toEqual([]);
   });
 

@@ -86,8 +86,8 @@ export class DistinctErrorLog {
         this.#nextOffset = offset + alignErrorRecord(length);
         return offset;
       }
-      const taken = Math.abs(this.buffer.getInt32Volatile(offset)); // claimed by another thread
-      this.#nextOffset = offset + alignErrorRecord(Math.max(taken, ERROR_TEXT_OFFSET));
+      const claimedLength = Math.abs(this.buffer.getInt32Volatile(offset)); // claimed by another thread
+      this.#nextOffset = offset + alignErrorRecord(Math.max(claimedLength, ERROR_TEXT_OFFSET));
     }
   }
 }

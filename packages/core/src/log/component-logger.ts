@@ -99,11 +99,11 @@ export class ComponentLogger implements Logger {
   }
 
   /** Returns a server's error handler. It logs errors too, unless the user passed an `errorHandler` but no `logger`. */
-  errorHandlerFor(given: {
+  errorHandlerFor(options: {
     readonly logger?: Logger | undefined;
     readonly errorHandler?: ((error: Error) => void) | undefined;
   }): (error: Error) => void {
-    const { logger, errorHandler } = given;
+    const { logger, errorHandler } = options;
     return (error) => {
       if (logger !== undefined || errorHandler === undefined) {
         this.logError(error);
@@ -129,9 +129,9 @@ export class ComponentLogger implements Logger {
     const count = this.#droppedCount;
     if (count > 0) {
       this.#droppedCount = 0;
-      this.#pass(droppedLogMessage(count, record.timeMs), count);
+      this.#dispatch(droppedLogMessage(count, record.timeMs), count);
     }
-    this.#pass(record, 1);
+    this.#dispatch(record, 1);
   }
 
   /** Deduplicates only this logger's messages. Those of its parts were deduplicated by their own loggers. */
@@ -141,7 +141,7 @@ export class ComponentLogger implements Logger {
     }
   }
 
-  #pass(record: LogMessage, count: number): void {
+  #dispatch(record: LogMessage, count: number): void {
     const onLost = (): void => {
       this.#droppedCount += count;
     };
@@ -158,20 +158,20 @@ export class ComponentLogger implements Logger {
 
 /** Tracks the problems that were reported and are not yet resolved, by an arbitrary key. */
 export class ActiveProblems<Key> {
-  readonly #ends = new Map<Key, (message: MessageText) => void>();
+  readonly #resolutionLoggers = new Map<Key, (message: MessageText) => void>();
 
   has(key: Key): boolean {
-    return this.#ends.has(key);
+    return this.#resolutionLoggers.has(key);
   }
 
   /** Marks a problem as active. If it is already active, it keeps its start time. */
   begin(key: Key, logger: ComponentLogger, code: AeronErrorCode): void {
-    this.#ends.set(key, this.#ends.get(key) ?? logger.beginProblem(code));
+    this.#resolutionLoggers.set(key, this.#resolutionLoggers.get(key) ?? logger.beginProblem(code));
   }
 
   /** Logs the resolution, if the problem is active. */
   end(key: Key, message: MessageText): void {
-    this.#ends.get(key)?.(message);
-    this.#ends.delete(key);
+    this.#resolutionLoggers.get(key)?.(message);
+    this.#resolutionLoggers.delete(key);
   }
 }

@@ -86,10 +86,10 @@ export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFil
     mapped = platform.mapper.map(path, { access: 'read-write' });
     const buffer = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
     const oldLayout = isUsed(buffer) ? options.checkExisting?.(buffer) : undefined;
-    const last = new MarkFileHeader(buffer, oldLayout ?? options.layout);
+    const previousHeader = new MarkFileHeader(buffer, oldLayout ?? options.layout);
     const { livenessTimeoutMs = DEFAULT_LIVENESS_TIMEOUT_MS, logger, signal } = options;
-    await awaitClaim(platform, { header: last, path, isLocked, livenessTimeoutMs, logger, signal });
-    claimed = last;
+    await awaitClaim(platform, { header: previousHeader, path, isLocked, livenessTimeoutMs, logger, signal });
+    claimed = previousHeader;
     const errorLog = openErrorLog(platform, options, { buffer, oldLayout, isReserved });
     claimed = writeOwner(platform, options, { buffer, oldLayout, isLocked });
     return new MarkFile({

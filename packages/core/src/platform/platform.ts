@@ -447,7 +447,7 @@ export interface ThreadHandle {
   onMessage(listener: (message: unknown) => void): void;
   onError(listener: (error: Error) => void): void;
   /** Sets whether the running thread keeps the process alive; default true. */
-  setKeepAlive(isHeld: boolean): void;
+  setKeepAlive(keepAlive: boolean): void;
   terminate(): Promise<void>;
 }
 
@@ -615,7 +615,7 @@ export interface WakePipe {
    */
   listen(listener: () => void): void;
   /** Sets whether listening keeps the process alive; default false. */
-  setKeepAlive(isHeld: boolean): void;
+  setKeepAlive(keepAlive: boolean): void;
   /** Lets another thread claim the wake pipe. This also happens when the thread exits. Idempotent. */
   close(): void;
 }

@@ -112,7 +112,7 @@ export function parseCommandLine<T extends SettingsTable>(
       command.error(hint);
     }
     rejectExcessArguments(command);
-    rejectForeignOptions(definition, { command, options });
+    rejectUnusedOptions(definition, { command, options });
   } catch (error) {
     throw error instanceof CommanderError ? new ProgramExit(error.exitCode === 0 ? EXIT_SUCCESS : EXIT_USAGE) : error;
   }
@@ -124,15 +124,15 @@ export function parseCommandLine<T extends SettingsTable>(
       ),
     sources,
     resolve: () => {
-      const given: Record<string, unknown> = {};
+      const values: Record<string, unknown> = {};
       const optionNames: Record<string, string> = {};
       for (const [key, option] of options) {
-        given[key] = command.getOptionValue(option.attributeName());
+        values[key] = command.getOptionValue(option.attributeName());
         optionNames[key] = option.long ?? option.short ?? key;
       }
       return resolveSettings(definition.settings as T, {
         ...sources,
-        options: given as SettingsOptions<T>,
+        options: values as SettingsOptions<T>,
         optionNames,
       });
     },
@@ -156,10 +156,10 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
       formatHelp(self, helper) {
         const chosen = chosenCommand(definition, self.args);
         if (chosen !== undefined) {
-          const shown = { ...chosen.row, options: basicOptions() ?? chosen.row.options ?? [] };
-          const foreign = foreignOptions(shown, { command, options });
+          const helpRow = { ...chosen.row, options: basicOptions() ?? chosen.row.options ?? [] };
+          const hidden = unusedOptions(helpRow, { command, options });
           helper.visibleOptions = () =>
-            Help.prototype.visibleOptions.call(helper, self).filter((each) => !foreign.includes(each));
+            Help.prototype.visibleOptions.call(helper, self).filter((each) => !hidden.includes(each));
         }
         if (basicOptions() !== undefined) {
           helper.commandDescription = () => '';
@@ -229,8 +229,8 @@ function settingOption(
   if (!flags.includes('<')) {
     return new Option(flags, row.doc);
   }
-  const initial = defaults?.[row.property ?? ''] ?? row.defaultText;
-  const doc = initial === undefined || initial === '' ? row.doc : `${row.doc} (default: ${initial})`;
+  const defaultText = defaults?.[row.property ?? ''] ?? row.defaultText;
+  const doc = defaultText === undefined || defaultText === '' ? row.doc : `${row.doc} (default: ${defaultText})`;
   const option = new Option(flags, doc);
   return flags.endsWith('<duration>') ? option.argParser(requireUnit) : option;
 }
@@ -304,7 +304,7 @@ function orderHint(definition: CommandLineDefinition, args: readonly string[]): 
   return `the directory must come before the command. Did you mean: ${words.join(' ')}`;
 }
 
-function foreignOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {
+function unusedOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {
   return [
     ...[...options].flatMap(([key, option]) => (row.options?.includes(key) ? [] : option)),
     ...command.options.filter(({ flags }) => (row.onlyLogs ? flags === '--json' : flags in LOG_OPTIONS)),
@@ -315,10 +315,10 @@ function foreignOptions(row: CommandInfo, { command, options }: CreatedCommand):
  * Rejects options that the chosen command would ignore. Otherwise a user could think that `compact --dry-run` changes
  * nothing.
  */
-function rejectForeignOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
+function rejectUnusedOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
   const { command } = created;
   const chosen = chosenCommand(definition, command.args);
-  for (const option of chosen === undefined ? [] : foreignOptions(chosen.row, created)) {
+  for (const option of chosen === undefined ? [] : unusedOptions(chosen.row, created)) {
     if (command.getOptionValueSource(option.attributeName()) === 'cli') {
       command.error(`unknown option for command ${chosen?.name}: option=${option.long ?? option.short}`);
     }

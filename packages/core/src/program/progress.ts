@@ -46,10 +46,10 @@ export class Progress {
     if (stage.doneLength < stage.totalLength && this.#clock.nanoTime() >= this.#dueNs) {
       this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
       const [done, total] = [stage.doneLength / BYTES_PER_MIB, stage.totalLength / BYTES_PER_MIB];
-      const share = Number.isFinite(total)
+      const suffix = Number.isFinite(total)
         ? `of ${total.toFixed(1)} MiB (${Math.floor((100 * done) / total)}%)`
         : 'MiB';
-      this.#print(`${stage.name}: ${done.toFixed(1)} ${share}`);
+      this.#print(`${stage.name}: ${done.toFixed(1)} ${suffix}`);
     }
   };
 }

@@ -80,7 +80,7 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
    *
    * @returns text to print, or an exit code. Without a code the command succeeded, unless a signal interrupted it.
    */
-  run(call: ProgramContext<T>): ProgramText | Promise<number | undefined>;
+  run(context: ProgramContext<T>): ProgramText | Promise<number | undefined>;
 }
 
 /** Runs the program and sets the exit code of the process. Never rejects. */
@@ -90,10 +90,10 @@ export async function runProgram<T extends SettingsTable>(
 ): Promise<void> {
   const isServer = program.isServer === true;
   const stopping = new AbortController();
-  let call: ProgramContext<T> | undefined;
+  let context: ProgramContext<T> | undefined;
   let hasStarted = false;
   const report = (thrown: unknown): number =>
-    reportFatalError(program, toError(thrown), call, { hasStarted, wantsStack: args.includes('--stack-trace') });
+    reportFatalError(program, toError(thrown), context, { hasStarted, wantsStack: args.includes('--stack-trace') });
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
   process.stderr.on('error', () => undefined); // there is nowhere left to report it
   if (!isServer) {
@@ -104,13 +104,13 @@ export async function runProgram<T extends SettingsTable>(
   let interruptedExitCode: number | undefined;
   let status: number | undefined;
   try {
-    call = await prepare(program, args, stopping, () => {
+    context = await prepare(program, args, stopping, () => {
       hasStarted = isServer;
     });
     stopOnSignals(stopping, (signalExitCode) => {
       interruptedExitCode = isServer ? undefined : signalExitCode;
     });
-    const result = program.run(call);
+    const result = program.run(context);
     if (result instanceof Promise) {
       status = await result;
     } else {
@@ -141,15 +141,15 @@ export async function runProgram<T extends SettingsTable>(
 function reportFatalError(
   { name, advise }: Pick<Program, 'name' | 'advise'>,
   error: Error,
-  call: Pick<ProgramContext, 'logger' | 'programLogger'> | undefined,
+  context: Pick<ProgramContext, 'logger' | 'programLogger'> | undefined,
   { hasStarted, wantsStack }: { readonly hasStarted: boolean; readonly wantsStack: boolean },
 ): number {
   const text = errorLines(error, advise?.(error), wantsStack).join('\n');
   const record = { ...errorLogMessage(error, name, realTime.epochMs()), level: 'error', message: text } as const;
-  if (call?.logger.standardOptions.logFormat === 'json') {
-    call.programLogger.write(record);
-  } else if (call !== undefined && hasStarted) {
-    call.programLogger.write({ ...record, stack: wantsStack ? inspect(error) : undefined });
+  if (context?.logger.standardOptions.logFormat === 'json') {
+    context.programLogger.write(record);
+  } else if (context !== undefined && hasStarted) {
+    context.programLogger.write({ ...record, stack: wantsStack ? inspect(error) : undefined });
   } else {
     printDiagnostic(`${name}: ${text}`);
     if (wantsStack) {
@@ -269,11 +269,11 @@ function misspeltNameWarnings(
   names: readonly string[],
 ): string[] {
   const rows = [settings, ...otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
-  const known = rows.flatMap(({ property }) => property ?? []);
+  const knownNames = rows.flatMap(({ property }) => property ?? []);
   // A property also sets its environment variable, so the case of its letters does not matter, as in the C driver.
   const variables = new Set(rows.map(environmentName));
   const unknown = names.filter((given) => !variables.has(environmentNameOf(given)));
-  return findMisspeltNames(unknown, known).map(
+  return findMisspeltNames(unknown, knownNames).map(
     (each) => `unknown setting ${each.given} is ignored, did you mean ${each.known}?`,
   );
 }

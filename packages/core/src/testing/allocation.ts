@@ -9,7 +9,7 @@ const CALLS_PER_BATCH = 1000;
 const DEFAULT_CALLS = 1_000_000;
 /** The measurement stops early after this many consecutive batches without allocation. */
 const ALLOCATION_FREE_BATCHES = 10;
-const NOTHING = 0.5;
+const NEGLIGIBLE_BYTES = 0.5;
 /** With this option V8 compiles and collects on the calling thread. Runs then differ by less than a byte per call. */
 const PREDICTABLE = '--predictable';
 
@@ -23,7 +23,7 @@ const PREDICTABLE = '--predictable';
  * batch does not count.
  * @throws Error if Node runs without `--predictable`, because the result would then depend on the load of the machine.
  */
-export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, enough = NOTHING): number {
+export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, enough = NEGLIGIBLE_BYTES): number {
   if (!process.execArgv.includes(PREDICTABLE)) {
     throw new Error(
       `measuring allocation needs node ${PREDICTABLE}; for the tests, use npm test -- --selectProjects allocation`,
@@ -42,7 +42,7 @@ export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, 
   }
   const withoutGc = growths
     .slice(-ALLOCATION_FREE_BATCHES)
-    .filter((growth) => growth > -NOTHING)
+    .filter((growth) => growth > -NEGLIGIBLE_BYTES)
     .sort((a, b) => a - b);
   return withoutGc[withoutGc.length >> 1] ?? Number.POSITIVE_INFINITY;
 }

@@ -37,8 +37,8 @@ export class FakeThread implements ThreadHandle {
     this.throwError = listener;
   }
 
-  setKeepAlive(isHeld: boolean): void {
-    this.keepsProcessAlive = isHeld;
+  setKeepAlive(keepAlive: boolean): void {
+    this.keepsProcessAlive = keepAlive;
   }
 
   async terminate(): Promise<void> {

@@ -19,7 +19,7 @@ export class AgentThreads {
 
   private constructor(
     platform: AgentPlatform,
-    plans: readonly ThreadSpec[],
+    specs: readonly ThreadSpec[],
     onError: ErrorHandler,
     logger?: ComponentLogger,
   ) {
@@ -27,7 +27,7 @@ export class AgentThreads {
     this.failed = new Promise((resolve) => {
       onCrash = resolve;
     });
-    this.#threads = plans.map((plan) => {
+    this.#threads = specs.map((spec) => {
       const onFailure = (failure: Error): void => {
         if (thread.isClosing) {
           return; // `close` rejects with this failure
@@ -39,7 +39,7 @@ export class AgentThreads {
         }
         onCrash(failure);
       };
-      const thread = new ThreadedServer(platform, 'agent', plan, { onError, logger, onFailure });
+      const thread = new ThreadedServer(platform, 'agent', spec, { onError, logger, onFailure });
       return thread;
     });
   }
@@ -54,11 +54,11 @@ export class AgentThreads {
    */
   static async start(
     platform: AgentPlatform,
-    plans: readonly ThreadSpec[],
+    specs: readonly ThreadSpec[],
     onError: ErrorHandler,
     logger?: ComponentLogger,
   ): Promise<AgentThreads> {
-    const threads = new AgentThreads(platform, plans, onError, logger);
+    const threads = new AgentThreads(platform, specs, onError, logger);
     const starts = await Promise.allSettled(threads.#threads.map((thread) => thread.started));
     const failed = starts.find((start) => start.status === 'rejected');
     if (failed !== undefined) {
@@ -87,9 +87,9 @@ export class AgentThreads {
   }
 
   /** Sets whether the running threads keep the process alive; default true. */
-  setKeepAlive(isHeld: boolean): void {
+  setKeepAlive(keepAlive: boolean): void {
     for (const thread of this.#threads) {
-      thread.setKeepAlive(isHeld);
+      thread.setKeepAlive(keepAlive);
     }
   }
 }

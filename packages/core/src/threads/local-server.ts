@@ -10,7 +10,11 @@ import type { RunningServer, Server } from './server.ts';
  * @param platform the platform that the server was assembled with.
  * @throws Error if the agent failed to start; the server is closed then.
  */
-export async function runServer(server: Server, platform: ThreadPlatform, use: ThreadSharing): Promise<LocalServer> {
+export async function runServer(
+  server: Server,
+  platform: ThreadPlatform,
+  sharing: ThreadSharing,
+): Promise<LocalServer> {
   let termination: Error | undefined;
   const errorHandler = (error: Error): void => {
     termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
@@ -19,7 +23,7 @@ export async function runServer(server: Server, platform: ThreadPlatform, use: T
   const { agent: work, idleStrategy, countsBytes } = server;
   try {
     const options = { agent: work, idleStrategy, countsBytes, errorHandler };
-    const agent = runAgent(options, platform, use);
+    const agent = runAgent(options, platform, sharing);
     return new LocalServer(server, agent, () => termination);
   } catch (error) {
     // An error from closing is ignored, because the original error is thrown below.
@@ -75,9 +79,9 @@ export class LocalServer implements RunningServer {
     }
   }
 
-  setKeepAlive(isHeld: boolean): void {
-    this.#agent.keepAlive = isHeld;
-    this.#server.threads?.setKeepAlive(isHeld);
+  setKeepAlive(keepAlive: boolean): void {
+    this.#agent.keepAlive = keepAlive;
+    this.#server.threads?.setKeepAlive(keepAlive);
   }
 
   #close(failure: Error | undefined): void {
@@ -97,11 +101,11 @@ export class LocalServer implements RunningServer {
    */
   async #closeGracefully(failure: Error | undefined): Promise<void> {
     let problem = failure;
-    const keep = (error: unknown): void => {
+    const recordError = (error: unknown): void => {
       problem ??= toError(error);
     };
-    await this.#server.threads?.close().catch(keep);
-    await this.#agent.close().catch(keep);
+    await this.#server.threads?.close().catch(recordError);
+    await this.#agent.close().catch(recordError);
     this.#release();
     if (problem !== undefined) {
       throw problem;

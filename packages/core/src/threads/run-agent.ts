@@ -73,14 +73,14 @@ export function threadWatches(platform: Platform): WatchSet | undefined {
  * @param platform the platform that the agent uses.
  * @throws Error if `onStart` failed; the agent is closed then.
  */
-export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadSharing): RunningAgent {
+export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, sharing: ThreadSharing): RunningAgent {
   const { agent } = options;
   let startError: Error | undefined;
   const errorHandler: ErrorHandler = (error) => {
     startError ??= error;
     options.errorHandler(error);
   };
-  const runner = start({ ...options, errorHandler }, platform, use);
+  const runner = start({ ...options, errorHandler }, platform, sharing);
   if (!runner.isRunning) {
     throw startError ?? new AeronError('AERON', withFields`agent did not start: role=${agent.roleName}`);
   }
@@ -100,25 +100,25 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
 function start(
   options: RunAgentOptions,
   platform: ThreadPlatform,
-  use: ThreadSharing,
+  sharing: ThreadSharing,
 ): AgentRunner | ThreadOwnerRunner {
   const { clock, scheduler, eventLoop, watches, wakePipes } = platform;
   const { agent, errorHandler, idleStrategy: backoff, countsBytes = false } = options;
   const isWoken = backoff.alias === 'wake';
   const observesSyncs = isWoken && wakePipes?.wait !== undefined;
   const needsEventLoop = (): boolean =>
-    use === 'cooperative' ||
+    sharing === 'cooperative' ||
     (observesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) ||
     agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
   // Only an agent that owns its thread may spin. A cooperative agent's spinning would delay the application in the same
   // thread, and the agent may be waiting for that application.
-  const maySpin = use === 'owner';
+  const maySpin = sharing === 'owner';
   const wake = { agent, watches, backoff, hasUnwatchedSockets, maySpin, countsBytes };
   const idling = isWoken
     ? { idleStrategy: new WakeIdleStrategy(wake, platform), sleeper: watches.sleeper }
     : { idleStrategy: backoff };
-  if (use === 'cooperative') {
+  if (sharing === 'cooperative') {
     const runner = new AgentRunner({ agent, errorHandler, ...idling });
     runner.startOnEventLoop({ scheduler, clock });
     return runner;

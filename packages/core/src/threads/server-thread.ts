@@ -27,7 +27,7 @@ export interface ServerThread<Data, Message> {
   /** Calls the owner's `onCall` handler, and resolves when that has finished. Make only one call at a time. */
   callOwner(): Promise<void>;
   /** Wraps this thread's platform for the server. The returned platform asks the owner to start any further threads. */
-  platform(own: Platform): Platform;
+  platform(base: Platform): Platform;
 }
 
 export interface StartedServer {
@@ -88,9 +88,9 @@ export async function serveServerThread<Data, Message>(
           onDone = resolve;
           post({ kind: 'call' });
         }),
-      platform: (own) => {
-        threads = new RelayedThreads(own.threads, (request) => post({ kind: 'thread-request', request }));
-        return { ...own, threads };
+      platform: (base) => {
+        threads = new RelayedThreads(base.threads, (request) => post({ kind: 'thread-request', request }));
+        return { ...base, threads };
       },
     });
     server = started.server;

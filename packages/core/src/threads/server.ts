@@ -44,5 +44,5 @@ export interface RunningServer {
    */
   fail(error: Error): Promise<void>;
   /** Sets whether the running server keeps the process alive; default true. */
-  setKeepAlive(isHeld: boolean): void;
+  setKeepAlive(keepAlive: boolean): void;
 }

@@ -154,9 +154,9 @@ export class ThreadOwnerRunner {
     const endNs = clock.nanoTime() + EVENT_LOOP_SLICE_NS;
     do {
       const workCount = this.#invoker.invoke();
-      const response = this.#idleStrategy.idle(workCount);
-      if (response !== IDLE_CONTINUE) {
-        return response;
+      const idleNs = this.#idleStrategy.idle(workCount);
+      if (idleNs !== IDLE_CONTINUE) {
+        return idleNs;
       }
       if (workCount <= 0) {
         return IDLE_YIELD; // Yield, because datagrams are sent and received only while the event loop runs.
@@ -171,36 +171,36 @@ export class ThreadOwnerRunner {
     const wait = this.#wait(); // Read once per time slice, so a new socket is watched only from the next slice.
     let busySinceNs = startNs;
     for (;;) {
-      const response = this.#idleStrategy.idle(this.#invoker.invoke());
+      const idleNs = this.#idleStrategy.idle(this.#invoker.invoke());
       if (!this.#mayRun || this.#needsEventLoop()) {
         return IDLE_YIELD;
       }
       const nowNs = clock.nanoTime();
-      if (response > 0 && this.#sleeper !== undefined) {
+      if (idleNs > 0 && this.#sleeper !== undefined) {
         // Yield to the event loop before a sleep, because yielding afterwards would delay the work that woke the
         // thread.
-        if (nowNs - startNs >= (this.#isFullyIdle ? MAX_IDLE_NS : SLICE_NS) || !this.#sleep(response, wait)) {
+        if (nowNs - startNs >= (this.#isFullyIdle ? MAX_IDLE_NS : SLICE_NS) || !this.#sleep(idleNs, wait)) {
           return IDLE_YIELD;
         }
         busySinceNs = clock.nanoTime();
         continue;
       }
-      if (response !== IDLE_CONTINUE) {
-        this.#park(response, wait);
+      if (idleNs !== IDLE_CONTINUE) {
+        this.#park(idleNs, wait);
       }
       // While a sync is pending, the slice is short, because the sync's result arrives on the event loop.
-      const busyNs = nowNs + Math.max(response, 0) - busySinceNs;
+      const busyNs = nowNs + Math.max(idleNs, 0) - busySinceNs;
       if (busyNs >= SLICE_NS || (busyNs >= EVENT_LOOP_SLICE_NS && files?.pendingSyncCount)) {
         return IDLE_YIELD;
       }
     }
   }
 
-  #park(response: number, wait: Datagrams['wait']): void {
+  #park(idleNs: number, wait: Datagrams['wait']): void {
     if (wait === undefined) {
-      this.#platform.threads.park(Math.max(response, 0));
+      this.#platform.threads.park(Math.max(idleNs, 0));
     } else {
-      wait(Math.max(response, 0));
+      wait(Math.max(idleNs, 0));
     }
   }
 
@@ -252,18 +252,18 @@ export class ThreadOwnerRunner {
 
   /** Schedules the next slice after the idle time, or closes the agent. */
   #next(idleResult: number): void {
-    const response = idleResult > 0 && this.#mayRun ? this.#prepareSleep(idleResult) : idleResult;
+    const idleNs = idleResult > 0 && this.#mayRun ? this.#prepareSleep(idleResult) : idleResult;
     const { scheduler, threads } = this.#platform;
     this.#handle = undefined;
-    this.#isParked = response >= TIMER_RESOLUTION_NS;
+    this.#isParked = idleNs >= TIMER_RESOLUTION_NS;
     if (!this.#mayRun) {
       this.#invoker.close();
       this.#settle.resolve();
     } else if (this.#isParked) {
-      this.#handle = scheduler.after(Math.floor(response / TIMER_RESOLUTION_NS), this.#slice, this.#keepAlive);
+      this.#handle = scheduler.after(Math.floor(idleNs / TIMER_RESOLUTION_NS), this.#slice, this.#keepAlive);
     } else {
-      if (response >= TIMER_SLACK_NS) {
-        threads.park(response);
+      if (idleNs >= TIMER_SLACK_NS) {
+        threads.park(idleNs);
       }
       this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
     }

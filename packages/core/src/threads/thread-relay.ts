@@ -17,14 +17,14 @@ import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from '.
 /** Replaces the platform's threads in the server's thread. */
 export class RelayedThreads implements Threads {
   readonly mayBlock: boolean;
-  readonly #own: Threads;
+  readonly #localThreads: Threads;
   readonly #request: (request: ThreadRequest) => void;
   readonly #threads: RelayedThread[] = [];
 
   /** @param localThreads the threads API of the server's own thread. It is used to park that thread. */
-  constructor(own: Threads, request: (request: ThreadRequest) => void) {
-    this.mayBlock = own.mayBlock;
-    this.#own = own;
+  constructor(localThreads: Threads, request: (request: ThreadRequest) => void) {
+    this.mayBlock = localThreads.mayBlock;
+    this.#localThreads = localThreads;
     this.#request = request;
   }
 
@@ -36,7 +36,7 @@ export class RelayedThreads implements Threads {
   }
 
   park(durationNs: number): void {
-    this.#own.park(durationNs);
+    this.#localThreads.park(durationNs);
   }
 
   onEvent(event: ThreadEvent): void {
@@ -108,7 +108,7 @@ export class ThreadRelay {
   readonly #post: (event: ThreadEvent) => void;
   /** Running threads in the order of their start. */
   readonly #running = new Map<number, ThreadHandle>();
-  #isHeld = true;
+  #keepAlive = true;
   #isClosing = false;
 
   constructor(platform: Pick<Platform, 'threads' | 'scheduler'>, post: (event: ThreadEvent) => void) {
@@ -131,10 +131,10 @@ export class ThreadRelay {
   }
 
   /** Sets whether the threads keep the process alive, including those that start later; default true. */
-  setKeepAlive(isHeld: boolean): void {
-    this.#isHeld = isHeld;
+  setKeepAlive(keepAlive: boolean): void {
+    this.#keepAlive = keepAlive;
     for (const thread of this.#running.values()) {
-      thread.setKeepAlive(isHeld);
+      thread.setKeepAlive(keepAlive);
     }
   }
 
@@ -153,7 +153,7 @@ export class ThreadRelay {
       }
       const thread = this.#platform.threads.spawn(name, module, data);
       this.#running.set(id, thread);
-      thread.setKeepAlive(this.#isHeld);
+      thread.setKeepAlive(this.#keepAlive);
       thread.onMessage((message) => this.#post({ step: 'message', id, message }));
       thread.onError((error) => this.#post({ step: 'error', id, error: errorToData(error) }));
       thread.exited.then((exitCode) => {

@@ -51,10 +51,10 @@ type AgentPlatform = Pick<Platform, 'threads' | 'scheduler'>;
  */
 export function startServerThread(
   platform: AgentPlatform,
-  plan: ThreadSpec,
+  spec: ThreadSpec,
   handlers: ThreadHandlers,
 ): Promise<ThreadedServer> {
-  return new ThreadedServer(platform, 'server', plan, handlers).started;
+  return new ThreadedServer(platform, 'server', spec, handlers).started;
 }
 
 /** A handle for a server in a worker thread. It has the same methods as a `RunningServer`. */
@@ -78,8 +78,8 @@ export class ThreadedServer {
   #hasExited = false;
   #closeTimer: unknown;
 
-  constructor(platform: AgentPlatform, role: ThreadRole, plan: ThreadSpec, handlers: ThreadHandlers) {
-    const thread = platform.threads.spawn(plan.name, plan.module, plan.data, plan.heapMiB);
+  constructor(platform: AgentPlatform, role: ThreadRole, spec: ThreadSpec, handlers: ThreadHandlers) {
+    const thread = platform.threads.spawn(spec.name, spec.module, spec.data, spec.heapMiB);
     this.#role = role;
     this.#platform = platform;
     this.#thread = thread;
@@ -139,9 +139,9 @@ export class ThreadedServer {
     void this.#thread.terminate();
   }
 
-  setKeepAlive(isHeld: boolean): void {
-    this.#thread.setKeepAlive(isHeld);
-    this.#agentThreads.setKeepAlive(isHeld);
+  setKeepAlive(keepAlive: boolean): void {
+    this.#thread.setKeepAlive(keepAlive);
+    this.#agentThreads.setKeepAlive(keepAlive);
   }
 
   #post(message: ToThread): void {

@@ -10,7 +10,7 @@ import { WakeIdleStrategy } from './wake-idle.ts';
 const BURST_COUNT = 200;
 const LONGEST_PARK_NS = 100e6;
 
-function scene(countsBytes: boolean) {
+function fixture(countsBytes: boolean) {
   const world = new SimulatedWorld(1);
   const platform = world.platform('host');
   const waitQueue = namedWaitQueue(WakeFile.create(platform, '/dev/shm/aeron'), 'sender');
@@ -56,7 +56,7 @@ function scene(countsBytes: boolean) {
 
 describe('the idle strategy wake', () => {
   it('polls under a heavy load instead of being woken', () => {
-    expect(scene(true).produce(16_384, 250_000)).toBeLessThan(6);
+    expect(fixture(true).produce(16_384, 250_000)).toBeLessThan(6);
   });
 
   it.each([
@@ -64,11 +64,11 @@ describe('the idle strategy wake', () => {
     ['large bursts with long pauses', true, 65_536, 20e6],
     ['work that is not counted in bytes', false, 16_384, 2e6],
   ])('is woken for %s', (_what, countsBytes, length, pauseNs) => {
-    expect(scene(countsBytes).produce(length, pauseNs)).toBe(BURST_COUNT);
+    expect(fixture(countsBytes).produce(length, pauseNs)).toBe(BURST_COUNT);
   });
 
   it('sleeps again, and can be woken, soon after a heavy load has ended', () => {
-    const { produce, idleFor } = scene(true);
+    const { produce, idleFor } = fixture(true);
     produce(16_384, 250_000);
     expect(idleFor(3e6)).toBe(LONGEST_PARK_NS);
     expect(produce(64, 0, 1)).toBe(1);

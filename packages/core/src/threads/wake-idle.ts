@@ -76,9 +76,9 @@ export class WakeIdleStrategy implements IdleStrategy {
       return IDLE_CONTINUE;
     }
     if (this.#load.isHeavy) {
-      const response = backoff.idle(0);
-      if (response <= MAX_HEAVY_PARK_NS) {
-        return response;
+      const idleResult = backoff.idle(0);
+      if (idleResult <= MAX_HEAVY_PARK_NS) {
+        return idleResult;
       }
       this.#load.isHeavy = false;
       watches.isArming = true;

@@ -43,10 +43,10 @@ const KEY_WORDS = KEY_COUNT >> 5;
 const GROUP_WORDS = KEY_WORDS >> 4;
 const GROUP_BITS = 0xffff;
 /** The following lengths and offsets are in 32-bit words. */
-const LINE = WAIT_QUEUE_LENGTH >> 2;
-const CLIENTS = (1 + WAIT_QUEUE_NAMES.length + COUNTER_WAIT_QUEUE_COUNT) * LINE;
+const CACHE_LINE_WORDS = WAIT_QUEUE_LENGTH >> 2;
+const CLIENTS = (1 + WAIT_QUEUE_NAMES.length + COUNTER_WAIT_QUEUE_COUNT) * CACHE_LINE_WORDS;
 const SLEEPERS = CLIENTS + CLIENT_COUNT;
-const SLEEPER_WORDS = LINE + KEY_WORDS;
+const SLEEPER_WORDS = CACHE_LINE_WORDS + KEY_WORDS;
 const FILE_WORDS = SLEEPERS + SLEEPER_COUNT * SLEEPER_WORDS;
 
 type WakeFilePlatform = Pick<Platform, 'files' | 'mapper' | 'wakePipes'>;
@@ -58,7 +58,7 @@ export class WakeFile implements WaitQueueFile {
   readonly #mapped: MappedFile;
   readonly #words: Int32Array;
   readonly #pipeWriters = Array.from<WakePipeWriter | undefined>({ length: SLEEPER_COUNT });
-  #userCount = 1;
+  #refCount = 1;
 
   private constructor(platform: WakeFilePlatform, directory: string, mapped: MappedFile) {
     this.directory = directory;
@@ -111,9 +111,9 @@ export class WakeFile implements WaitQueueFile {
   }
 
   waitQueueAt(index: number, token?: number): WaitQueue {
-    const start = (1 + index) * LINE;
+    const start = (1 + index) * CACHE_LINE_WORDS;
     // Keys count down from the top (`~index`), to avoid collisions with the keys of log wait queues, which count up.
-    return new WaitQueue(this, this.#words.subarray(start, start + LINE), ~index, token);
+    return new WaitQueue(this, this.#words.subarray(start, start + CACHE_LINE_WORDS), ~index, token);
   }
 
   /**
@@ -134,10 +134,10 @@ export class WakeFile implements WaitQueueFile {
    * @returns undefined if all wake pipes are in use.
    */
   claim(): ClaimedSlot | undefined {
-    for (let slot = 0; slot < SLEEPER_COUNT && this.#userCount > 0; slot++) {
+    for (let slot = 0; slot < SLEEPER_COUNT && this.#refCount > 0; slot++) {
       const wakePipe = this.#platform.wakePipes?.claim(`${this.directory}/${slot}`);
       if (wakePipe !== undefined) {
-        this.#userCount++;
+        this.#refCount++;
         return { file: this, slot, wakePipe, words: this.#words, stateIndex: SLEEPERS + slot * SLEEPER_WORDS };
       }
     }
@@ -149,11 +149,11 @@ export class WakeFile implements WaitQueueFile {
    * asleep costs a system call.
    */
   wake(slot: number, key: number): void {
-    if (this.#userCount <= 0) {
+    if (this.#refCount <= 0) {
       return;
     }
     const state = SLEEPERS + slot * SLEEPER_WORDS;
-    Atomics.or(this.#words, state + LINE + (key >> 5), 1 << key);
+    Atomics.or(this.#words, state + CACHE_LINE_WORDS + (key >> 5), 1 << key);
     if (Atomics.or(this.#words, state, 2 << Math.floor((key >> 5) / GROUP_WORDS)) === ASLEEP) {
       this.#pipeWriters[slot] ??= this.#platform.wakePipes?.open(`${this.directory}/${slot}`);
       this.#pipeWriters[slot]?.wake();
@@ -180,7 +180,7 @@ export class WakeFile implements WaitQueueFile {
     for (let groups = signals & GROUP_BITS; groups !== 0; groups &= groups - 1) {
       const first = lowestBit(groups) * GROUP_WORDS;
       for (let i = first; i < first + GROUP_WORDS; i++) {
-        const index = state + LINE + i;
+        const index = state + CACHE_LINE_WORDS + i;
         // The atomic exchange of the state above has made the keys visible, so a plain load is enough.
         for (let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0); bits !== 0; bits &= bits - 1) {
           onKey((i << 5) + lowestBit(bits));
@@ -192,9 +192,9 @@ export class WakeFile implements WaitQueueFile {
 
   /** Releases one reference. The last call closes the wake pipes that were opened for writing, and unmaps the file. */
   close(): void {
-    if (--this.#userCount === 0) {
-      for (const push of this.#pipeWriters) {
-        push?.close();
+    if (--this.#refCount === 0) {
+      for (const writer of this.#pipeWriters) {
+        writer?.close();
       }
       this.#mapped.unmap();
     }

@@ -9,7 +9,7 @@ import { WatchSet } from './watch-set.ts';
 
 const DIRECTORY = '/dev/shm/aeron';
 
-function scene() {
+function fixture() {
   const world = new SimulatedWorld(1);
   const producer = world.platform('host');
   const waitQueue = namedWaitQueue(WakeFile.create(producer, DIRECTORY), 'events');
@@ -45,7 +45,7 @@ function scene() {
 
 describe('a wait queue', () => {
   it('keeps a thread from falling asleep that it has signalled since arming, without a system call', () => {
-    const { producer, addSleeper, signal } = scene();
+    const { producer, addSleeper, signal } = fixture();
     const { sleeper, pass } = addSleeper();
     signal(1);
     expect([sleeper.prepareSleep(), producer.wakePipes.wakeCount]).toEqual([false, 0]);
@@ -56,7 +56,7 @@ describe('a wait queue', () => {
     [1, false],
     [1000, true],
   ])('requests a second check only if its producer has dropped the fence: %i signals', (count, isUnsure) => {
-    const { world, addSleeper, signal } = scene();
+    const { world, addSleeper, signal } = fixture();
     const both = [addSleeper(), addSleeper()];
     world.step(1e6);
     expect(both.map(({ pass }) => [pass(), pass()].join())).toEqual(['1,0', '1,0']);
@@ -67,7 +67,7 @@ describe('a wait queue', () => {
   });
 
   it('wakes each sleeper once; one more polls, until a sleeper is killed', () => {
-    const { producer, addSleeper, signal } = scene();
+    const { producer, addSleeper, signal } = fixture();
     const all = Array.from({ length: SLEEPER_COUNT }, addSleeper);
     expect(all.every(({ sleeper, isPolled }) => sleeper.prepareSleep() && !isPolled())).toBe(true);
     expect(addSleeper().isPolled()).toBe(true);
@@ -78,7 +78,7 @@ describe('a wait queue', () => {
   });
 
   it('works again after the fall-back, whatever was written to its memory', () => {
-    const { world, producer, waitQueue, addSleeper, signal } = scene();
+    const { world, producer, waitQueue, addSleeper, signal } = fixture();
     const { platform, pass, isPolled } = addSleeper();
     const { memory, memoryOffset, length } = producer.mapper.map(`${DIRECTORY}/wake/wake.dat`, {
       access: 'read-write',

@@ -143,23 +143,23 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
     return { path, key, entry: createPeerEntry(path, key, options) };
   });
   const lines = keys.map(({ entry }) => formatPeer(entry));
-  const addTo = (before: string): string => {
-    const { peers } = parsePeers(before);
+  const addTo = (oldContent: string): string => {
+    const { peers } = parsePeers(oldContent);
     if (cluster === '' && peers.length > 0 && !distinctClusters(peers).includes('')) {
       throw missingCluster('the keys in the peers file specify a cluster', peers);
     }
     const sameCluster = peers.filter((each) => each.cluster === cluster);
     const names = [...sameCluster, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
-    const repeated = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
-    if (repeated !== undefined && options.keyName === undefined) {
+    const duplicate = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
+    if (duplicate !== undefined && options.keyName === undefined) {
       const advice =
         'Revoking that name would remove both. Choose a different file name, or pass --name if this key replaces the other';
-      throw new ConfigurationError(withFields`duplicate key name: name=${repeated.entry.name}. ${advice}`);
+      throw new ConfigurationError(withFields`duplicate key name: name=${duplicate.entry.name}. ${advice}`);
     }
     for (const { path, key } of keys) {
       fs.writeFileSync(path, formatPrivateKey(key, cluster), { flag: 'wx', mode: 0o600 });
     }
-    return `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`;
+    return `${oldContent}${oldContent === '' || oldContent.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`;
   };
   if (peersFile === undefined) {
     addTo('');
@@ -219,19 +219,19 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
     const lines = text.split('\n');
     const entries = lines.map(parsePeer).map((entry) => (typeof entry === 'object' ? entry : undefined));
     revoked = names.flatMap((name) => {
-      const found = entries
+      const matches = entries
         .filter((each) => each !== undefined)
         .filter((each) => [each.name, idOf(each)].includes(name))
         .filter(({ cluster }) => cluster === (options.cluster ?? cluster));
-      if (found.length === 0) {
+      if (matches.length === 0) {
         throw new ConfigurationError(
           withFields`no peer found with this name or fingerprint: name=${name} file=${path}`,
         );
       }
-      if (distinctClusters(found).length > 1) {
-        throw missingCluster(`several clusters have a key with the name ${name}, so nothing was revoked`, found);
+      if (distinctClusters(matches).length > 1) {
+        throw missingCluster(`several clusters have a key with the name ${name}, so nothing was revoked`, matches);
       }
-      return found;
+      return matches;
     });
     return lines.filter((_, i) => !revoked.some(({ key }) => key === entries[i]?.key)).join('\n');
   });
@@ -300,14 +300,14 @@ function editFile(path: string, edit: (text: string) => string): void {
       }
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_RETRY_DELAY_MS);
     }
-    const before = Buffer.alloc(file.length());
-    file.read(0, before, 0, before.length);
-    const after = Buffer.from(edit(before.toString()));
+    const oldContent = Buffer.alloc(file.length());
+    file.read(0, oldContent, 0, oldContent.length);
+    const newContent = Buffer.from(edit(oldContent.toString()));
     // Running drivers may read the file at any time. If the new content is shorter, newlines overwrite the rest of the
     // old content, so that the file is also valid between the write and the truncation.
-    const padded = Buffer.concat([after, Buffer.alloc(Math.max(0, before.length - after.length), '\n')]);
+    const padded = Buffer.concat([newContent, Buffer.alloc(Math.max(0, oldContent.length - newContent.length), '\n')]);
     file.write(0, padded, 0, padded.length);
-    file.truncate(after.length);
+    file.truncate(newContent.length);
     file.sync();
   } finally {
     file.close();

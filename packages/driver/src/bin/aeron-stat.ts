@@ -29,12 +29,14 @@ void runToolProgram({
   settings: aeronStatSettings,
   options: { updateMs: '-u, --update <ms>', watch: '-w, --watch <boolean>', explain: '--explain' },
   unusedOptions: ({ explain }) => ['with --explain', ...(explain ? ['--update', '--watch'] : [])],
-  run: (call, settings, args) => {
+  run: (context, settings, args) => {
     const options = optionsOf(settings, args);
     if (settings.explain) {
-      return explainStat(call);
+      return explainStat(context);
     }
-    return isInteractiveTerminal(call) && options.watch && !call.json ? live(call, options) : aeronStat(call, options);
+    return isInteractiveTerminal(context) && options.watch && !context.json
+      ? runLive(context, options)
+      : aeronStat(context, options);
   },
 });
 
@@ -56,13 +58,13 @@ function optionsOf(settings: SettingsConfig<typeof aeronStatSettings>, args: rea
 }
 
 /** Shows the live screen, loading the terminal library on demand. */
-async function live(call: ToolContext, options: StatOptions): Promise<undefined> {
+async function runLive(context: ToolContext, options: StatOptions): Promise<undefined> {
   const { createLogUpdate } = await import('log-update');
-  const quitting = new AbortController();
-  const signal = AbortSignal.any([call.signal, quitting.signal]);
+  const quitAbort = new AbortController();
+  const signal = AbortSignal.any([context.signal, quitAbort.signal]);
   const openTerminal = () =>
-    new NodeStatTerminal(createLogUpdate, call.platform.host.environment, () => quitting.abort());
-  await liveStat({ ...call, signal }, options, openTerminal);
+    new NodeStatTerminal(createLogUpdate, context.platform.host.environment, () => quitAbort.abort());
+  await liveStat({ ...context, signal }, options, openTerminal);
 }
 
 // The terminal for the live screen of aeron-stat. The library log-update repaints in place, and hides and restores the

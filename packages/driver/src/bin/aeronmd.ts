@@ -37,7 +37,7 @@ void runProgram({
   run: async ({ sources, resolve, signal, logger }) => {
     preferArenas(); // otherwise each large log would stall all streams for a garbage collection
     let shutDownGracefully: () => void = () => undefined;
-    const ending = new Promise<undefined>((end) => {
+    const shutdown = new Promise<undefined>((end) => {
       shutDownGracefully = () => end(undefined);
     });
     signal.addEventListener('abort', () => shutDownGracefully());
@@ -60,9 +60,9 @@ void runProgram({
       await driver.close();
       throw error;
     });
-    const status = await Promise.race([ending, driver.closed.then(() => EXIT_FAILURE)]);
+    const exitCode = await Promise.race([shutdown, driver.closed.then(() => EXIT_FAILURE)]);
     await health?.close();
     await driver.close();
-    return status;
+    return exitCode;
   },
 });

@@ -10,5 +10,5 @@ void runToolProgram({
   description: 'Shows how many bytes of each stream are pending at the sender, the receiver and the subscribers',
   settings: backlogStatSettings,
   options: { all: '-a, --all' },
-  run: (call, { all }) => backlogStat(call, { all }),
+  run: (context, { all }) => backlogStat(context, { all }),
 });

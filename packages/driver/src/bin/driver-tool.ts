@@ -33,7 +33,7 @@ void runToolProgram({
   commands: COMMANDS,
   settings: driverToolSettings,
   options: { pid: '-P', terminate: '-T' },
-  run: (call, settings, [task]) => driverTool(call, taskOf(task, settings)),
+  run: (context, settings, [task]) => driverTool(context, taskOf(task, settings)),
 });
 
 /** Picks the command from the argument, `-P` or `-T`. `-P` takes precedence, as in Java Aeron. */

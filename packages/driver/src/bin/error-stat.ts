@@ -12,6 +12,6 @@ void runToolProgram({
   options: { errorFileName: '-f, --file <path>', errorFileOffset: '-o, --offset <bytes>' },
   unusedOptions: ({ errorFileName }) =>
     errorFileName === undefined ? ['without --file', '--offset'] : ['with --file', '--directory', '--timeout'],
-  run: (call, { errorFileName, errorFileOffset }) =>
-    errorStat(call, { file: errorFileName, fileOffset: errorFileOffset }),
+  run: (context, { errorFileName, errorFileOffset }) =>
+    errorStat(context, { file: errorFileName, fileOffset: errorFileOffset }),
 });

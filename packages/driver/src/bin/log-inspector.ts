@@ -21,8 +21,8 @@ void runToolProgram({
     dataFormat: '-f, --format <format>',
     scanOverZeroes: '-z, --scan-over-zeroes <boolean>',
   },
-  run: (call, { dataFormat, skipDefaultHeader, scanOverZeroes }, [path = '', limit]) =>
-    inspectLog(call, {
+  run: (context, { dataFormat, skipDefaultHeader, scanOverZeroes }, [path = '', limit]) =>
+    inspectLog(context, {
       path,
       dumpLimit: limit === undefined ? Number.MAX_SAFE_INTEGER : toByteCount('bytes', limit),
       format: dataFormat,

@@ -7,5 +7,5 @@ import { runToolProgram } from './tool-program.ts';
 void runToolProgram({
   name: 'loss-stat',
   description: "Shows this driver's data loss, by stream, as comma-separated values",
-  run: (call) => lossStat(call),
+  run: (context) => lossStat(context),
 });

@@ -10,5 +10,5 @@ void runToolProgram({
   name: 'set-controllable-idle-strategy',
   description: 'Changes the idle strategy of a running media driver, if its agents use the strategy `controllable`',
   arguments: [{ usage: '<n>', doc: `number or name: ${names}` }],
-  run: (call, _settings, [status = '']) => setControllableIdle(call, parseIdleStatus(status)),
+  run: (context, _settings, [status = '']) => setControllableIdle(context, parseIdleStatus(status)),
 });

@@ -7,5 +7,5 @@ import { runToolProgram } from './tool-program.ts';
 void runToolProgram({
   name: 'stream-stat',
   description: 'Shows the positions of all streams, one line per stream',
-  run: (call) => streamStat(call),
+  run: (context) => streamStat(context),
 });

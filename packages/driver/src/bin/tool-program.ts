@@ -46,7 +46,7 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly usesDirectory?: boolean;
   /** Returns a description of the mode, such as `with --file`, and the flags that are rejected in that mode. */
   readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];
-  run(call: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
+  run(context: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }
 
 /** Runs the tool and sets the exit code. */
@@ -59,28 +59,28 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
     settings: joinSettings(commonSettings, ownSettings),
     options: { ...program.options, ...(usesDirectory && COMMON_OPTIONS) },
     advise: (error) => adviceFor(error, nodePlatform(), directory),
-    run: (call) => {
-      const settings = call.resolve() as SettingsConfig<typeof commonSettings> & SettingsConfig<T>;
+    run: (context) => {
+      const settings = context.resolve() as SettingsConfig<typeof commonSettings> & SettingsConfig<T>;
       const [mode, ...flags] = program.unusedOptions?.(settings) ?? [];
-      const unused = flags.find((flag) => call.has(flag));
+      const unused = flags.find((flag) => context.has(flag));
       if (unused !== undefined) {
         throw new ConfigurationError(withFields`${mode}, this option has no effect: option=${unused}`);
       }
       const { aeronDirectoryName, mappingProvider, timeoutMs } = settings;
       const platform = nodePlatform({ mapping: { provider: mappingProvider } });
-      const found = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));
-      directory = usesDirectory ? found : undefined;
+      const aeronDirectory = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));
+      directory = usesDirectory ? aeronDirectory : undefined;
       return program.run(
         {
           platform,
-          directory: found,
+          directory: aeronDirectory,
           timeoutMs: usesDirectory ? timeoutMs : 0,
-          json: call.has('--json'),
-          signal: call.signal,
+          json: context.has('--json'),
+          signal: context.signal,
           printWarning: (text) => printDiagnostic(`${program.name}: ${text}`, 'warn'),
         },
         settings,
-        call.arguments,
+        context.arguments,
       );
     },
   });

@@ -87,15 +87,15 @@ export function searchInterface(
     const bytes = parseIpAddress(candidate.address);
     return bytes !== undefined && isPrefixEqual(bytes, query, prefixLength);
   }).sort(byPreference);
-  const found = candidates.find(({ supportsMulticast, isLoopback }) => supportsMulticast || isLoopback);
-  if (found === undefined) {
+  const match = candidates.find(({ supportsMulticast, isLoopback }) => supportsMulticast || isLoopback);
+  if (match === undefined) {
     const list = candidates.map(({ name, address: text, prefixLength: bits }) => `${name}=${text}/${bits}`).join(' ');
     return throwInvalidChannel(
       'Unable to find multicast or loopback interface matching criteria: ' +
         `${address.address}/${prefixLength} candidates=[${list}]`,
     );
   }
-  return foundAt(found, address.port);
+  return toFoundInterface(match, address.port);
 }
 
 /** Finds a named interface's first address of this family. @throws AeronError INVALID_URI if there is none. */
@@ -105,13 +105,13 @@ export function namedInterface(
   interfaces: readonly NetworkInterface[],
 ): FoundInterface {
   const matchingName = interfaces.filter((candidate) => candidate.name === name);
-  const found = matchingName.find((candidate) => candidate.family === family);
-  if (found === undefined) {
+  const match = matchingName.find((candidate) => candidate.family === family);
+  if (match === undefined) {
     return throwInvalidChannel(
       matchingName.length === 0 ? `unknown interface ${name}` : `no ${family} addresses found on interface ${name}`,
     );
   }
-  return foundAt(found, port);
+  return toFoundInterface(match, port);
 }
 
 export function addressOfFamily(
@@ -122,7 +122,7 @@ export function addressOfFamily(
   return interfaces.find((candidate) => candidate.name === name && candidate.family === family)?.address;
 }
 
-function foundAt({ name, family, address }: NetworkInterface, port: number): FoundInterface {
+function toFoundInterface({ name, family, address }: NetworkInterface, port: number): FoundInterface {
   return { name, address: { family, address, port }, hostText: hostAddressText(address, name) };
 }
 

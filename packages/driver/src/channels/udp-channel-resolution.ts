@@ -83,15 +83,15 @@ export class UdpChannelResolution {
       return undefined;
     }
     if (endpoint !== undefined && isMulticastAddress(endpoint.address)) {
-      const found = this.#stepInterface(endpoint.family, true);
-      return found === undefined ? undefined : this.#multicast(endpoint, found);
+      const iface = this.#stepInterface(endpoint.family, true);
+      return iface === undefined ? undefined : this.#multicast(endpoint, iface);
     }
     const remote = endpoint ?? anyAddress(control?.family ?? 'IPv4');
     if (control !== undefined) {
       return this.#unicast(remote, control, undefined);
     }
-    const found = this.#stepInterface(remote.family, false);
-    return found === undefined ? undefined : this.#unicast(remote, this.#localAddress(remote.family, found), found);
+    const iface = this.#stepInterface(remote.family, false);
+    return iface === undefined ? undefined : this.#unicast(remote, this.#localAddress(remote.family, iface), iface);
   }
 
   #startAddress(text: string | undefined, parameter: NameParameter): AddressResolution | undefined {
@@ -140,14 +140,14 @@ export class UdpChannelResolution {
     return { text, host };
   }
 
-  #multicast(endpoint: SocketAddress, found: FoundInterface): UdpChannel {
+  #multicast(endpoint: SocketAddress, iface: FoundInterface): UdpChannel {
     if (this.#parameters.path !== undefined) {
       throwInvalidUri(this.#parameters.uri, 'path-id requires a unicast endpoint');
     }
     const ttl = uriParameter(parseChannel(this.#parameters.uri, 'udp'), 'ttl');
-    const local = this.#localAddress(endpoint.family, found);
+    const local = this.#localAddress(endpoint.family, iface);
     return this.#build({
-      canonicalForm: canonicalForm(`${found.hostText}:${found.address.port}`, this.#hostAndPortText(endpoint)),
+      canonicalForm: canonicalForm(`${iface.hostText}:${iface.address.port}`, this.#hostAndPortText(endpoint)),
       isMulticast: true,
       hasExplicitControl: false,
       remoteData: endpoint,
@@ -155,16 +155,16 @@ export class UdpChannelResolution {
       remoteControl: multicastControlAddress(endpoint),
       localControl: local,
       interfaceAddress: local.address,
-      interfaceName: found.name,
+      interfaceName: iface.name,
       multicastTtl: ttl ?? this.#dependencies.multicastTtl,
     });
   }
 
   /** Builds a unicast channel. The interface is undefined if `local` is the explicit control address. */
-  #unicast(remote: SocketAddress, local: SocketAddress, found: FoundInterface | undefined): UdpChannel {
+  #unicast(remote: SocketAddress, local: SocketAddress, iface: FoundInterface | undefined): UdpChannel {
     const { controlText = '', endpointText = this.#hostAndPortText(remote) } = this.#parameters;
-    const hasExplicitControl = found === undefined;
-    const localText = hasExplicitControl ? controlText : `${found.hostText}:${found.address.port}`;
+    const hasExplicitControl = iface === undefined;
+    const localText = hasExplicitControl ? controlText : `${iface.hostText}:${iface.address.port}`;
     const suffix = this.#uniqueSuffix(hasExplicitControl ? local : undefined);
     const { path } = this.#parameters;
     return this.#build({
@@ -176,8 +176,8 @@ export class UdpChannelResolution {
       localData: local,
       remoteControl: remote,
       localControl: local,
-      interfaceAddress: found?.name === undefined ? undefined : local.address,
-      interfaceName: found?.name,
+      interfaceAddress: iface?.name === undefined ? undefined : local.address,
+      interfaceName: iface?.name,
       multicastTtl: 0,
     });
   }
@@ -193,8 +193,9 @@ export class UdpChannelResolution {
     if (isWildcardAddress(address.address)) {
       return { family, address: wildcardAddress(family), port: address.port };
     }
-    const other = name === undefined ? undefined : addressOfFamily(name, family, this.#dependencies.interfaces());
-    return other === undefined ? address : { family, address: other, port: address.port };
+    const familyAddress =
+      name === undefined ? undefined : addressOfFamily(name, family, this.#dependencies.interfaces());
+    return familyAddress === undefined ? address : { family, address: familyAddress, port: address.port };
   }
 
   /** Formats the endpoint as `host:port`. As in Java Aeron, a host name is kept, and not replaced by its address. */
@@ -269,8 +270,8 @@ function udpChannelParameters(text: string) {
   }
   const isDistinct = endpointText !== undefined || controlText !== undefined || tag !== undefined;
   if (!isDistinct && controlMode !== 'manual' && controlMode !== 'response') {
-    const unknown = unknownParameters(text);
-    const note = unknown.length === 0 ? '' : ` (unknown parameters: ${unknown.join(', ')})`;
+    const unknownNames = unknownParameters(text);
+    const note = unknownNames.length === 0 ? '' : ` (unknown parameters: ${unknownNames.join(', ')})`;
     throwInvalidUri(
       uri,
       `URIs for UDP must specify an endpoint, control, tags, or control-mode=manual/response${note}`,

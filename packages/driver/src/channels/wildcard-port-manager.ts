@@ -24,7 +24,7 @@ export class WildcardPortManager {
   readonly #range: PortRange | undefined;
   readonly #isSender: boolean;
   /** Number of sockets by port. Multicast receivers can share a port. */
-  readonly #used = new Map<number, number>();
+  readonly #socketCounts = new Map<number, number>();
   #nextPort: number;
 
   /** @param isSender whether this is the sender's manager, which uses the range only for channels with `control`. */
@@ -40,26 +40,26 @@ export class WildcardPortManager {
    * @throws AeronError CHANNEL_ENDPOINT if all ports of the range are in use.
    */
   acquire(channel: Pick<UdpChannel, 'hasExplicitControl'>, bindAddress: SocketAddress): SocketAddress {
-    const isPicked = bindAddress.port === 0 && this.#range !== undefined;
+    const isWildcard = bindAddress.port === 0 && this.#range !== undefined;
     // A publication without `control` needs no port from the range, because its receivers respond to the source address
     // of the data.
-    const isManaged = isPicked && (!this.#isSender || channel.hasExplicitControl);
+    const isManaged = isWildcard && (!this.#isSender || channel.hasExplicitControl);
     const port = isManaged ? this.#pick(this.#range) : bindAddress.port;
     if (port !== 0) {
-      this.#used.set(port, (this.#used.get(port) ?? 0) + 1);
+      this.#socketCounts.set(port, (this.#socketCounts.get(port) ?? 0) + 1);
     }
     return { ...bindAddress, port };
   }
 
   /** Releases an address from `acquire`. */
   release({ port }: SocketAddress): void {
-    const count = this.#used.get(port) ?? 0;
+    const count = this.#socketCounts.get(port) ?? 0;
     if (port !== 0) {
       assert(count > 0, `port is not in use: port=${port}`);
       if (count === 1) {
-        this.#used.delete(port);
+        this.#socketCounts.delete(port);
       } else {
-        this.#used.set(port, count - 1);
+        this.#socketCounts.set(port, count - 1);
       }
     }
   }
@@ -69,7 +69,7 @@ export class WildcardPortManager {
     const count = high - low + 1;
     for (let i = 0; i < count; i++) {
       const port = low + ((this.#nextPort - low + i) % count);
-      if (!this.#used.has(port)) {
+      if (!this.#socketCounts.has(port)) {
         this.#nextPort = port === high ? low : port + 1;
         return port;
       }

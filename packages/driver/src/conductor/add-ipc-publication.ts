@@ -66,19 +66,19 @@ function newPublication(
 ): IpcPublication {
   const { clients, config, counters, nativeProxy } = dependencies;
   const stream = { registrationId, sessionId, streamId, channel };
-  return withCleanupOnError((keep) => {
-    keep({ close: () => nativeProxy.free({ logKind: 'publication', registrationId }, log) });
+  return withCleanupOnError((track) => {
+    track({ close: () => nativeProxy.free({ logKind: 'publication', registrationId }, log) });
     // The client is added first, because that may fail, and nothing would remove a publication that has no client.
     clients.getOrAdd(clientId);
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
     putIdentity(log.metadata, `local:${clientId}`);
-    const newCounter = (row: DriverCounterRow) => keep(newStreamCounter(counters, row, clientId, stream));
+    const newCounter = (row: DriverCounterRow) => track(newStreamCounter(counters, row, clientId, stream));
     const publisherPosition = newCounter(
       isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
-    const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
-    const fields = { ...stream, isExclusive, params, start, log, reservation, counters: own };
+    const streamCounters = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
+    const fields = { ...stream, isExclusive, params, start, log, reservation, counters: streamCounters };
     return new IpcPublication(fields, dependencies);
   });
 }

@@ -206,16 +206,16 @@ function createNetworkPublication(
   dependencies: ConductorDependencies,
 ): NetworkPublication {
   const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = dependencies;
-  return withCleanupOnError((keep) => {
+  return withCleanupOnError((track) => {
     // Add the client first. This may fail, and a publication without a client would never be removed.
     clients.getOrAdd(spec.clientId);
-    const counters = allocateCounters(spec, dependencies, keep);
+    const counters = allocateCounters(spec, dependencies, track);
     const { termId, termOffset, initialTermId } = spec.start;
     const startPosition = computePosition(termId, termOffset, spec.params.termLength, initialTermId);
     counters.senderPosition.set(startPosition);
     counters.senderLimit.set(startPosition);
     const stateIndex = stateSlots.allocate();
-    keep({ close: () => stateSlots.free(stateIndex) });
+    track({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedPublicationState(stateSlot(resources.stateMemory, stateIndex));
     const publication = new NetworkPublication({ ...spec, counters, stateIndex, state }, dependencies);
     spec.endpoint.incRef();
@@ -230,11 +230,11 @@ function createNetworkPublication(
 function allocateCounters(
   spec: NetworkPublicationSpec,
   { counters, config }: ConductorDependencies,
-  keep: TrackResource,
+  track: TrackResource,
 ): NetworkPublicationCounters {
   const { clientId, isExclusive } = spec;
   const newCounter = (row: DriverCounterRow, ownerId = clientId) =>
-    keep(newStreamCounter(counters, row, ownerId, spec));
+    track(newStreamCounter(counters, row, ownerId, spec));
   const request = { isMulticastSemantics: hasGroupSemantics(spec.endpoint.channel), flowControl: spec.flowControl };
   const strategy = flowControlName(request, { multicastStrategy: multicastFlowControlStrategy(config) });
   const tracksReceivers = strategy === 'min' || strategy === 'tagged';

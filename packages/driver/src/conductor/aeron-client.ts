@@ -137,11 +137,11 @@ export class Clients extends ManagedResources<AeronClient> {
 
   /** Checks the threads of all clients. @returns whether any thread has exited since the last call. */
   checkThreads(): boolean {
-    let hasEnded = false;
+    let hasExited = false;
     for (let i = 0; i < this.items.length; i++) {
-      hasEnded = this.items[i]?.checkThread() || hasEnded;
+      hasExited = this.items[i]?.checkThread() || hasExited;
     }
-    return hasEnded;
+    return hasExited;
   }
 
   byId(clientId: number): AeronClient | undefined {

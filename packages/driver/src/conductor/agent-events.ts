@@ -240,7 +240,7 @@ export type ReResolutionRequest = Extract<ConductorCommand, { readonly kind: 're
 
 /** Resolves the name again, and notifies the requesting agent if the address has changed. */
 function* reResolve(request: ReResolutionRequest, dependencies: ConductorDependencies): Steps {
-  const { side, endpoint: text, address: before, endpointId, destinationId } = request;
+  const { side, endpoint: text, address: oldAddress, endpointId, destinationId } = request;
   const parameter = side === 'send' ? 'endpoint' : 'control';
   const { address } = yield* awaitNativeResult(dependencies.nativeProxy.resolveAddress(text, parameter, true));
   if (address === undefined) {
@@ -249,7 +249,7 @@ function* reResolve(request: ReResolutionRequest, dependencies: ConductorDepende
       `could not re-resolve the host name, so its last address stays in use: ${parameter}=${text}`,
     );
   }
-  if (before !== undefined && isSameSocketAddress(before, address)) {
+  if (oldAddress !== undefined && isSameSocketAddress(oldAddress, address)) {
     return;
   }
   const isEndpointItself = destinationId === ENDPOINT_ITSELF;

@@ -14,20 +14,20 @@ it('a duty cycle of the native-resource agent without work allocates nothing', (
 
 describe('a duty cycle of the conductor allocates nothing', () => {
   it('while publications and an image are idle', () => {
-    const scene = new NetworkFixture();
-    scene.addPublication('aeron:ipc');
-    const publication = scene.publication();
-    const image = scene.activeImage(scene.subscription().endpointId);
+    const fixture = new NetworkFixture();
+    fixture.addPublication('aeron:ipc');
+    const publication = fixture.publication();
+    const image = fixture.activeImage(fixture.subscription().endpointId);
     publication.state.hasReceivers = true;
     publication.state.hasRequiredReceivers = true;
-    scene.driver.settle();
-    const { conductor } = scene.driver;
+    fixture.driver.settle();
+    const { conductor } = fixture.driver;
     // The simulated clock allocates a number per call.
-    const baseLength = allocationPerCall(() => void scene.driver.platform.clock.nanoTime(), CALLS);
+    const baseLength = allocationPerCall(() => void fixture.driver.platform.clock.nanoTime(), CALLS);
     expect(allocationPerCall(() => void conductor.doWork(), CALLS) - baseLength).toBeLessThan(8);
     expect(publication.publisherLimit.get()).toBeGreaterThan(0);
-    scene.receive(image, 0);
-    scene.driver.settle();
+    fixture.receive(image, 0);
+    fixture.driver.settle();
     expect(image.rebuildPosition.get()).toBe(1024);
   });
 });

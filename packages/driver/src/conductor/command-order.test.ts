@@ -11,7 +11,7 @@ const HOSTS = { slow: '127.0.0.1', slower: '127.0.0.2', quick: '127.0.0.3' };
 const at = (endpoint: string): string => `aeron:udp?endpoint=${endpoint}`;
 
 /** A conductor whose clients do not wait for responses. */
-class ConductorScene {
+class ConductorFixture {
   readonly harness = new ConductorHarness({ options: { publicationTermBufferLength: '64k' } });
   readonly responses = new Map<number, string>();
   #nextId = 1_000_000;
@@ -81,28 +81,28 @@ class ConductorScene {
 
 function randomRun(seed: number, slowMs: number) {
   const random = new SeededRandom(seed);
-  const scene = new ConductorScene(slowMs);
+  const fixture = new ConductorFixture(slowMs);
   const manual = [`${MANUAL}|tags=1`, 'aeron:udp?tags=1', `${MANUAL}|tags=2`];
-  const receivers = manual.map((channel) => scene.send('ADD_SUBSCRIPTION', { channel }));
-  const senders = [1, 2].map((streamId) => scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=3`, streamId }));
+  const receivers = manual.map((channel) => fixture.send('ADD_SUBSCRIPTION', { channel }));
+  const senders = [1, 2].map((streamId) => fixture.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=3`, streamId }));
   const subscriptions = [...receivers];
-  const publications = [...senders, scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=3` })];
+  const publications = [...senders, fixture.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=3` })];
   const destinations = [0];
   const named = () => at(`${random.pick(['slow', 'slower'])}:${random.pick([4001, 4002])}`);
   const channel = () => (random.chance(0.6) ? named() : at(`${HOSTS.slow}:${random.pick([4001, 4002])}`));
   const source = () => (random.chance(0.8) ? channel() : random.pick(['aeron:ipc', `aeron-spy:${named()}`]));
   const change = (name: CommandName, owners: number[], fields: object) =>
-    scene.send(name, { resourceRegistrationId: random.pick(owners), ...fields });
+    fixture.send(name, { resourceRegistrationId: random.pick(owners), ...fields });
   const receiving = [
-    () => subscriptions.push(scene.send('ADD_SUBSCRIPTION', { channel: source() })),
-    () => subscriptions.push(scene.send('ADD_SUBSCRIPTION', { channel: `${MANUAL}|tags=${random.pick([1, 2])}` })),
-    () => scene.send('REMOVE_SUBSCRIPTION', { registrationId: random.pick(subscriptions) }),
+    () => subscriptions.push(fixture.send('ADD_SUBSCRIPTION', { channel: source() })),
+    () => subscriptions.push(fixture.send('ADD_SUBSCRIPTION', { channel: `${MANUAL}|tags=${random.pick([1, 2])}` })),
+    () => fixture.send('REMOVE_SUBSCRIPTION', { registrationId: random.pick(subscriptions) }),
     () => change('ADD_RCV_DESTINATION', receivers, { channel: source() }),
     () => change('REMOVE_RCV_DESTINATION', receivers, { channel: source() }),
   ];
   const sending = [
-    () => publications.push(scene.send('ADD_PUBLICATION', { channel: named() })),
-    () => scene.send('REMOVE_PUBLICATION', { registrationId: random.pick(publications.slice(1)) }),
+    () => publications.push(fixture.send('ADD_PUBLICATION', { channel: named() })),
+    () => fixture.send('REMOVE_PUBLICATION', { registrationId: random.pick(publications.slice(1)) }),
     () => destinations.push(change('ADD_DESTINATION', senders.slice(0, 1), { channel: channel() })),
     () => change('REMOVE_DESTINATION', senders.slice(0, 1), { channel: channel() }),
     () =>
@@ -111,10 +111,10 @@ function randomRun(seed: number, slowMs: number) {
   const actions = random.pick([receiving, receiving, sending, [...receiving, ...sending]]);
   for (let i = 0; i < 20; i++) {
     random.pick(actions)();
-    scene.elapse(random.chance(0.15) ? 400 : 0);
+    fixture.elapse(random.chance(0.15) ? 400 : 0);
   }
-  scene.elapse(4 * SLOW_MS);
-  return { seed, responses: scene.responses, ...scene.sockets(), destinations: scene.sendDestinations() };
+  fixture.elapse(4 * SLOW_MS);
+  return { seed, responses: fixture.responses, ...fixture.sockets(), destinations: fixture.sendDestinations() };
 }
 
 describe('the order of commands with a slow name server', () => {
@@ -126,90 +126,92 @@ describe('the order of commands with a slow name server', () => {
   });
 
   it.each(['REMOVE_SUBSCRIPTION', 'CLIENT_CLOSE'] as const)('removes a shared destination before %s', (close) => {
-    const scene = new ConductorScene();
-    const registrationId = scene.send('ADD_SUBSCRIPTION', { channel: `${MANUAL}|tags=1` });
-    scene.send('ADD_SUBSCRIPTION', { clientId: 2, channel: 'aeron:udp?tags=1' });
+    const fixture = new ConductorFixture();
+    const registrationId = fixture.send('ADD_SUBSCRIPTION', { channel: `${MANUAL}|tags=1` });
+    fixture.send('ADD_SUBSCRIPTION', { clientId: 2, channel: 'aeron:udp?tags=1' });
     const destination = { resourceRegistrationId: registrationId, channel: at('slower:4001') };
-    scene.send('ADD_RCV_DESTINATION', destination);
-    scene.elapse(3 * SLOW_MS);
-    expect(scene.sockets().bound).toHaveLength(1);
-    scene.send('REMOVE_RCV_DESTINATION', destination);
-    scene.send(close, { registrationId });
-    scene.elapse(3 * SLOW_MS);
-    expect([scene.sockets().bound, scene.harness.errors]).toEqual([[], []]);
+    fixture.send('ADD_RCV_DESTINATION', destination);
+    fixture.elapse(3 * SLOW_MS);
+    expect(fixture.sockets().bound).toHaveLength(1);
+    fixture.send('REMOVE_RCV_DESTINATION', destination);
+    fixture.send(close, { registrationId });
+    fixture.elapse(3 * SLOW_MS);
+    expect([fixture.sockets().bound, fixture.harness.errors]).toEqual([[], []]);
   });
 
   it('closes a shared publication after the change of its destinations', () => {
-    const scene = new ConductorScene();
-    const [first, second] = [1, 2].map(() => scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` }));
-    scene.send('REMOVE_PUBLICATION', { registrationId: first });
-    const change = scene.send('ADD_DESTINATION', { resourceRegistrationId: first, channel: at('slow:4001') });
-    const close = scene.send('REMOVE_PUBLICATION', { registrationId: second });
-    scene.elapse(2 * SLOW_MS);
-    expect([...scene.responses.keys()].slice(-2)).toEqual([change, close]);
+    const fixture = new ConductorFixture();
+    const [first, second] = [1, 2].map(() => fixture.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` }));
+    fixture.send('REMOVE_PUBLICATION', { registrationId: first });
+    const change = fixture.send('ADD_DESTINATION', { resourceRegistrationId: first, channel: at('slow:4001') });
+    const close = fixture.send('REMOVE_PUBLICATION', { registrationId: second });
+    fixture.elapse(2 * SLOW_MS);
+    expect([...fixture.responses.keys()].slice(-2)).toEqual([change, close]);
   });
 
   it('frees the ports of a closed client without waiting for names that only it needed', () => {
-    const scene = new ConductorScene(20_000);
-    const resourceRegistrationId = scene.send('ADD_SUBSCRIPTION', { channel: MANUAL });
-    scene.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('quick:4001') });
-    scene.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('slow:4002') });
-    scene.send('REMOVE_PUBLICATION', { registrationId: scene.send('ADD_PUBLICATION', { channel: at('slow:4003') }) });
-    scene.send('CLIENT_CLOSE', {});
-    scene.elapse(1500);
-    expect([scene.sockets().bound, scene.harness.errors]).toEqual([[], []]);
+    const fixture = new ConductorFixture(20_000);
+    const resourceRegistrationId = fixture.send('ADD_SUBSCRIPTION', { channel: MANUAL });
+    fixture.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('quick:4001') });
+    fixture.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('slow:4002') });
+    fixture.send('REMOVE_PUBLICATION', {
+      registrationId: fixture.send('ADD_PUBLICATION', { channel: at('slow:4003') }),
+    });
+    fixture.send('CLIENT_CLOSE', {});
+    fixture.elapse(1500);
+    expect([fixture.sockets().bound, fixture.harness.errors]).toEqual([[], []]);
   });
 
   it('lets commands for other hosts with the same port pass, as the members of a cluster need', () => {
-    const scene = new ConductorScene();
-    const resourceRegistrationId = scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` });
+    const fixture = new ConductorFixture();
+    const resourceRegistrationId = fixture.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` });
     const commandsFor = (host: string) =>
       (['REMOVE_DESTINATION', 'ADD_DESTINATION', 'ADD_PUBLICATION'] as const).map((name) =>
-        scene.send(name, { resourceRegistrationId, channel: at(`${host}:4001`) }),
+        fixture.send(name, { resourceRegistrationId, channel: at(`${host}:4001`) }),
       );
     commandsFor('slower');
     const others = [
       ...commandsFor('quick'),
-      scene.send('ADD_SUBSCRIPTION', { channel: at('quick:4001') }),
-      scene.send('ADD_SUBSCRIPTION', { channel: 'aeron-spy:aeron:udp?tags=1' }),
+      fixture.send('ADD_SUBSCRIPTION', { channel: at('quick:4001') }),
+      fixture.send('ADD_SUBSCRIPTION', { channel: 'aeron-spy:aeron:udp?tags=1' }),
     ];
-    scene.elapse(SLOW_MS);
-    expect([...scene.responses.keys()].sort()).toEqual([resourceRegistrationId, ...others]);
+    fixture.elapse(SLOW_MS);
+    expect([...fixture.responses.keys()].sort()).toEqual([resourceRegistrationId, ...others]);
   });
 
   it('does not add up the lookups of commands that follow one another', () => {
-    const scene = new ConductorScene();
+    const fixture = new ConductorFixture();
     for (let streamId = 1; streamId <= 10; streamId++) {
-      scene.send('ADD_SUBSCRIPTION', { channel: `${at('slow:4001')}|tags=1`, streamId });
+      fixture.send('ADD_SUBSCRIPTION', { channel: `${at('slow:4001')}|tags=1`, streamId });
     }
-    scene.elapse(2 * SLOW_MS);
-    expect([...scene.responses.values()]).toEqual(Array(10).fill('done'));
+    fixture.elapse(2 * SLOW_MS);
+    expect([...fixture.responses.values()]).toEqual(Array(10).fill('done'));
   });
 });
 
 describe('the replies to a peer with a slow name', () => {
-  const reply = (scene: ConductorScene, peer: number) =>
-    scene.send('ADD_PUBLICATION', { channel: `${at(`slow:${4000 + peer}`)}|owner=address:10.0.0.${peer}` });
+  const reply = (fixture: ConductorFixture, peer: number) =>
+    fixture.send('ADD_PUBLICATION', { channel: `${at(`slow:${4000 + peer}`)}|owner=address:10.0.0.${peer}` });
 
   it('are added however many slow lookups there have been', () => {
-    const scene = new ConductorScene();
+    const fixture = new ConductorFixture();
     for (const peer of [1, 1, 2, 3, 4, 5, 6]) {
-      const id = reply(scene, peer);
-      scene.elapse(1000);
-      expect(scene.responses.get(id)).toMatch(/done|shares/);
+      const id = reply(fixture, peer);
+      fixture.elapse(1000);
+      expect(fixture.responses.get(id)).toMatch(/done|shares/);
     }
   });
 
   it('are deferred only while too many of that peer wait', () => {
-    const scene = new ConductorScene();
+    const fixture = new ConductorFixture();
     for (let i = 0; i < LIMITS.PENDING_LOOKUPS.perPeer; i++) {
-      reply(scene, 1);
+      reply(fixture, 1);
     }
-    const [excess, other] = [reply(scene, 1), reply(scene, 2)];
-    scene.elapse(3 * SLOW_MS);
-    const later = reply(scene, 1);
-    scene.elapse(2 * SLOW_MS);
-    expect([excess, other, later].map((id) => scene.responses.get(id))).toEqual([
+    const [excess, other] = [reply(fixture, 1), reply(fixture, 2)];
+    fixture.elapse(3 * SLOW_MS);
+    const later = reply(fixture, 1);
+    fixture.elapse(2 * SLOW_MS);
+    expect([excess, other, later].map((id) => fixture.responses.get(id))).toEqual([
       `error ${ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE}`,
       'done',
       expect.stringMatching('shares'),

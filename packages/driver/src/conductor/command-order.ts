@@ -68,7 +68,7 @@ export function mustKeepOrder(a: Footprint, b: Footprint): boolean {
   return (
     a.changes.some((name) => b.changes.includes(name) || b.uses.includes(name)) ||
     a.uses.some((name) => b.changes.includes(name)) ||
-    [...a.addresses].some((place) => b.addresses.has(place)) ||
+    [...a.addresses].some((address) => b.addresses.has(address)) ||
     (a.destination !== undefined && b.destination !== undefined && mayOverlap(a.destination, b.destination))
   );
 }
@@ -86,25 +86,25 @@ function mayOverlap(a: Destination, b: Destination): boolean {
 }
 
 /** Computes the resources that a command touches. `earlier` has the deferred commands' footprints, oldest first. */
-export function footprintOf(subject: CommandTarget, earlier: readonly Footprint[], registries: Registries): Footprint {
-  switch (subject.name) {
+export function footprintOf(target: CommandTarget, earlier: readonly Footprint[], registries: Registries): Footprint {
+  switch (target.name) {
     case 'ADD_PUBLICATION':
     case 'ADD_EXCLUSIVE_PUBLICATION':
-      return addFootprint(subject, 'send');
+      return addFootprint(target, 'send');
     case 'ADD_SUBSCRIPTION':
-      return addFootprint(subject, 'receive');
+      return addFootprint(target, 'receive');
     case 'REMOVE_PUBLICATION':
     case 'REMOVE_SUBSCRIPTION':
-      return removeFootprint(subject, earlier, registries);
+      return removeFootprint(target, earlier, registries);
     case 'ADD_DESTINATION':
     case 'REMOVE_DESTINATION':
     case 'REMOVE_DESTINATION_BY_ID':
-      return destinationFootprint(subject, 'send', registries);
+      return destinationFootprint(target, 'send', registries);
     case 'ADD_RCV_DESTINATION':
     case 'REMOVE_RCV_DESTINATION':
-      return destinationFootprint(subject, 'receive', registries);
+      return destinationFootprint(target, 'receive', registries);
     case 'CLIENT_CLOSE':
-      return { changes: resourceKeys('client', subject.clientId), uses: [], addresses: new Set() };
+      return { changes: resourceKeys('client', target.clientId), uses: [], addresses: new Set() };
     default:
       return { changes: [], uses: [], addresses: new Set() };
   }
@@ -152,8 +152,8 @@ function removeFootprint(
     addresses: new Set(heldAddresses(resourceId, registries)),
   };
   for (const other of earlier) {
-    for (const place of mustKeepOrder(footprint, other) ? other.addresses : []) {
-      footprint.addresses.add(place);
+    for (const address of mustKeepOrder(footprint, other) ? other.addresses : []) {
+      footprint.addresses.add(address);
     }
   }
   return footprint;
@@ -163,8 +163,8 @@ function removeFootprint(
  * The footprint of adding or removing a destination. The command counts as using its publication or subscription, not
  * as changing it. So one name that can't be resolved does not delay the commands for other destinations.
  */
-function destinationFootprint(subject: CommandTarget, side: Side, registries: Registries): Footprint {
-  const { name, clientId, correlationId, channel, resourceId, destinationId } = subject;
+function destinationFootprint(target: CommandTarget, side: Side, registries: Registries): Footprint {
+  const { name, clientId, correlationId, channel, resourceId, destinationId } = target;
   const endpointId = endpointOf(resourceId, registries)?.endpointId;
   const address = parameter(channel, 'endpoint') ?? channel;
   const isRemoval = name === 'REMOVE_DESTINATION' || name === 'REMOVE_RCV_DESTINATION';

@@ -142,12 +142,12 @@ export class CommandRunner {
     if (problem !== undefined) {
       throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, withFields`command=${typeId} ${problem}`);
     }
-    const subject = readCommandTarget(row.name, correlationId, handler.flyweight);
+    const target = readCommandTarget(row.name, correlationId, handler.flyweight);
     if (row.name === 'CLIENT_CLOSE') {
-      this.#abandonCommandsOf(subject.clientId);
+      this.#abandonCommandsOf(target.clientId);
     }
-    const started = { ...subject, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
-    const order = this.hasDeferred ? this.#orderOf(subject) : undefined;
+    const started = { ...target, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
+    const order = this.hasDeferred ? this.#orderOf(target) : undefined;
     if (order === undefined || order.predecessors.length === 0) {
       const steps = handler.run(this.#dependencies, length);
       this.#current = steps && { ...started, steps };
@@ -155,16 +155,16 @@ export class CommandRunner {
     }
     const steps = this.#runLater(handler, copyCommand(buffer, offset, length), length);
     // Start the deferred command's name lookup now, so that queued lookups run concurrently.
-    if (startsWithLookup(subject)) {
+    if (startsWithLookup(target)) {
       assert(steps.next().value === AWAITS_LOOKUP, 'a command must resolve its host names before it changes anything');
     }
     this.#deferred.add({ ...started, ...order, steps });
   }
 
-  #orderOf(subject: CommandTarget): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
+  #orderOf(target: CommandTarget): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
     const earlier = [...this.#deferred];
     const footprints = earlier.map((command) => command.footprint);
-    const footprint = footprintOf(subject, footprints, this.#dependencies);
+    const footprint = footprintOf(target, footprints, this.#dependencies);
     return { footprint, predecessors: earlier.filter((command) => mustKeepOrder(footprint, command.footprint)) };
   }
 
@@ -204,9 +204,9 @@ export class CommandRunner {
 
   /** Resumes deferred commands until one becomes the current command. Returns how many completed. */
   #resumeDeferred(): number {
-    let endedCount = 0;
+    let doneCount = 0;
     for (const command of this.#deferred) {
-      if (this.#isHeld(command)) {
+      if (this.#isBlocked(command)) {
         continue;
       }
       command.predecessors = [];
@@ -219,9 +219,9 @@ export class CommandRunner {
         this.#current = command;
         break;
       }
-      endedCount++;
+      doneCount++;
     }
-    return endedCount;
+    return doneCount;
   }
 
   /**
@@ -229,7 +229,7 @@ export class CommandRunner {
    * receive endpoint is closing. A predecessor may have removed that endpoint, and a new use of its channel is rejected
    * until the receiver has closed the sockets.
    */
-  #isHeld({ predecessors }: DeferredCommand): boolean {
+  #isBlocked({ predecessors }: DeferredCommand): boolean {
     return (
       predecessors.length > 0 &&
       (predecessors.findLast((earlier) => this.#deferred.has(earlier)) !== undefined ||

@@ -185,8 +185,8 @@ function nextAvailableSessionId(
  * @source aeron-driver/DriverConductor (onTerminateDriver)
  */
 function terminateDriver({ token }: TerminateDriverFlyweight, { config, resources }: ConductorDependencies): void {
-  const ask = (): boolean => resources.validateTermination(config.aeronDirectoryName, token.slice());
-  if (isApproved('validateTermination', ask, resources.onError)) {
+  const validate = (): boolean => resources.validateTermination(config.aeronDirectoryName, token.slice());
+  if (isApproved('validateTermination', validate, resources.onError)) {
     resources.onTerminationRequested();
   }
 }

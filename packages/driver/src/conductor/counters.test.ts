@@ -8,8 +8,8 @@ const NO_CLIENT = -1;
 const MDC = 'aeron:udp?control=127.0.0.1:40200|control-mode=dynamic|fc=min|linger=0';
 
 /** Type id, owner and registration id by the name at the start of the label. */
-function info(scene: NetworkFixture): Record<string, [typeId: number, ownerId: number, registrationId: number]> {
-  const { counters } = scene.driver;
+function info(fixture: NetworkFixture): Record<string, [typeId: number, ownerId: number, registrationId: number]> {
+  const { counters } = fixture.driver;
   const found: [string, [number, number, number]][] = [];
   counters.forEachMetadata((counterId, typeId, _key, label) => {
     if (counterId >= FIRST_NON_SYSTEM_COUNTER_ID) {
@@ -20,9 +20,9 @@ function info(scene: NetworkFixture): Record<string, [typeId: number, ownerId: n
   return Object.fromEntries(found);
 }
 
-function idOf(scene: NetworkFixture, name: string): number {
+function idOf(fixture: NetworkFixture, name: string): number {
   let found = -1;
-  scene.driver.counters.forEach((_value, counterId, label) => {
+  fixture.driver.counters.forEach((_value, counterId, label) => {
     found = label.startsWith(`${name}:`) ? counterId : found;
   });
   return found;
@@ -30,13 +30,13 @@ function idOf(scene: NetworkFixture, name: string): number {
 
 describe('the counters of the network', () => {
   it('have the same owners as in Java Aeron, for publications', () => {
-    const scene = new NetworkFixture();
-    const { registrationId } = scene.publication(MDC);
+    const fixture = new NetworkFixture();
+    const { registrationId } = fixture.publication(MDC);
     const row = (name: keyof typeof DRIVER_COUNTERS, ownerId: number) => [
       DRIVER_COUNTERS[name].label,
       [DRIVER_COUNTERS[name].typeId, ownerId, registrationId],
     ];
-    expect(info(scene)).toEqual({
+    expect(info(fixture)).toEqual({
       'client-heartbeat': [11, CLIENT, CLIENT],
       ...Object.fromEntries([
         row('SEND_CHANNEL_STATUS', 0),
@@ -55,12 +55,12 @@ describe('the counters of the network', () => {
   });
 
   it('have the same owners as in Java Aeron, for images', () => {
-    const scene = new NetworkFixture();
+    const fixture = new NetworkFixture();
     const other = CLIENT + 1;
-    const first = scene.subscription(`${ENDPOINT}|cc=cubic`);
-    scene.subscription(`${ENDPOINT}|cc=cubic`, { clientId: other });
-    const { correlationId } = scene.image(first.endpointId).spec;
-    const { 'sub-pos': subscriber, ...others } = info(scene);
+    const first = fixture.subscription(`${ENDPOINT}|cc=cubic`);
+    fixture.subscription(`${ENDPOINT}|cc=cubic`, { clientId: other });
+    const { correlationId } = fixture.image(first.endpointId).spec;
+    const { 'sub-pos': subscriber, ...others } = info(fixture);
     expect(subscriber).toEqual([4, other, expect.any(Number)]);
     expect(others).toEqual({
       'client-heartbeat': [11, other, other],
@@ -76,46 +76,46 @@ describe('the counters of the network', () => {
   });
 
   it('have the channel and the bound address in their keys', () => {
-    const scene = new NetworkFixture();
-    const { channelStatusCounterId } = scene.subscription();
-    const key = (name: string) => scene.driver.counters.getCounterKey(idOf(scene, name));
+    const fixture = new NetworkFixture();
+    const { channelStatusCounterId } = fixture.subscription();
+    const key = (name: string) => fixture.driver.counters.getCounterKey(idOf(fixture, name));
     expect(readChannelCounterKey(key('rcv-channel'))).toBe(ENDPOINT);
     expect(readLocalSocketAddressKey(key('rcv-local-sockaddr'))).toEqual({
       channelStatusId: channelStatusCounterId,
       localSocketAddress: '127.0.0.1:40123',
     });
-    expect(scene.driver.counterValue(idOf(scene, 'rcv-local-sockaddr'))).toBe(1);
+    expect(fixture.driver.counterValue(idOf(fixture, 'rcv-local-sockaddr'))).toBe(1);
   });
 
   it('of a publication are freed with it, and reused after a delay', () => {
-    const scene = new NetworkFixture();
-    const { registrationId, spec } = scene.publication(MDC);
-    const ids = Object.keys(info(scene))
+    const fixture = new NetworkFixture();
+    const { registrationId, spec } = fixture.publication(MDC);
+    const ids = Object.keys(info(fixture))
       .filter((name) => name !== 'client-heartbeat')
-      .map((name) => idOf(scene, name));
-    scene.remove('PUBLICATION', registrationId);
-    scene.elapse(500);
-    const { counters } = scene.driver;
+      .map((name) => idOf(fixture, name));
+    fixture.remove('PUBLICATION', registrationId);
+    fixture.elapse(500);
+    const { counters } = fixture.driver;
     expect(ids.map((id) => counters.getCounterState(id))).toEqual(ids.map(() => CounterState.RECLAIMED));
-    expect(Object.keys(info(scene))).toEqual(['client-heartbeat']);
+    expect(Object.keys(info(fixture))).toEqual(['client-heartbeat']);
     const early = counters.allocate('early', 1000);
-    scene.elapse(1500);
+    fixture.elapse(1500);
     const late = counters.allocate('late', 1000);
     expect([ids.includes(early), ids.includes(late)]).toEqual([false, true]);
-    expect(scene.publication().spec.stateIndex).toBe(spec.stateIndex); // its slot of shared state is reused, too
+    expect(fixture.publication().spec.stateIndex).toBe(spec.stateIndex); // its slot of shared state is reused, too
   });
 
   it('of an image are freed with it', () => {
-    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
-    const { registrationId, endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
-    const { stateIndex } = scene.activeImage(endpointId, { sessionId: SESSION, streamId: STREAM }).spec;
-    expect(Object.keys(info(scene))).toHaveLength(10);
-    scene.remove('SUBSCRIPTION', registrationId);
-    for (const image of scene.agents.images) {
+    const fixture = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
+    const { registrationId, endpointId } = fixture.subscription(`${ENDPOINT}|cc=cubic`);
+    const { stateIndex } = fixture.activeImage(endpointId, { sessionId: SESSION, streamId: STREAM }).spec;
+    expect(Object.keys(info(fixture))).toHaveLength(10);
+    fixture.remove('SUBSCRIPTION', registrationId);
+    for (const image of fixture.agents.images) {
       image.isDeactivated = true;
     }
-    scene.elapse(5000);
-    expect(Object.keys(info(scene))).toEqual(['client-heartbeat']);
-    expect(scene.image(scene.subscription().endpointId).spec.stateIndex).toBe(stateIndex);
+    fixture.elapse(5000);
+    expect(Object.keys(info(fixture))).toEqual(['client-heartbeat']);
+    expect(fixture.image(fixture.subscription().endpointId).spec.stateIndex).toBe(stateIndex);
   });
 });

@@ -181,18 +181,18 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
   const { images, nativeProxy, receiver, resources, stateSlots } = dependencies;
   const { setup, correlationId, endpoint, log, links } = spec;
   const { sessionId, initialTermId } = setup;
-  return withCleanupOnError((keep) => {
-    keep({ close: () => nativeProxy.free({ logKind: 'image', registrationId: correlationId }, log) });
+  return withCleanupOnError((track) => {
+    track({ close: () => nativeProxy.free({ logKind: 'image', registrationId: correlationId }, log) });
     initialiseLog(log.metadata, imageLogParameters({ ...setup, ...spec }, endpoint.bufferLengths, resources));
     putIdentity(log.metadata, setup.identity);
     const joinPosition = computePosition(setup.activeTermId, setup.termOffset, setup.termLength, initialTermId);
     const positions = links.map((link) => ({
       link,
-      position: keep(newPosition({ registrationId: correlationId, sessionId }, link, joinPosition, dependencies)),
+      position: track(newPosition({ registrationId: correlationId, sessionId }, link, joinPosition, dependencies)),
     }));
-    const { counters, naksSent, logMemory, ...parts } = allocateCounters(spec, dependencies, keep);
+    const { counters, naksSent, logMemory, ...parts } = allocateCounters(spec, dependencies, track);
     const stateIndex = stateSlots.allocate();
-    keep({ close: () => stateSlots.free(stateIndex) });
+    track({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedImageState(stateSlot(resources.stateMemory, stateIndex));
     // Formatted as in Java Aeron, without brackets around IPv6 addresses.
     const sourceIdentity = `${setup.sourceAddress.address}:${setup.sourceAddress.port}`;
@@ -237,7 +237,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
 }
 
 /** Allocates the image's counters, in the same order as Java Aeron because users see the counter ids. */
-function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: TrackResource) {
+function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, track: TrackResource) {
   const { correlationId, endpoint, links } = spec;
   const { sessionId, streamId, termLength, mtuLength } = spec.setup;
   const [first] = links;
@@ -248,7 +248,7 @@ function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencie
     channel = first?.channel ?? '',
   ): AtomicCounter => {
     const identity = { registrationId: correlationId, sessionId, streamId, channel };
-    const counter = keep(newStreamCounter(dependencies.counters, row, ownerId, identity));
+    const counter = track(newStreamCounter(dependencies.counters, row, ownerId, identity));
     counters.push(counter);
     return counter;
   };
@@ -317,11 +317,11 @@ class ImageLossRecord implements GapRequests {
   }
 
   request(termId: number, termOffset: number, length: number): boolean {
-    const isTaken = this.requestAgain(termId, termOffset, length);
-    if (isTaken) {
+    const isAccepted = this.requestAgain(termId, termOffset, length);
+    if (isAccepted) {
       this.#record(length);
     }
-    return isTaken;
+    return isAccepted;
   }
 
   requestAgain(termId: number, termOffset: number, length: number): boolean {

@@ -409,8 +409,8 @@ describe('subscribing', () => {
       addExclusive(driver, `aeron:ipc?response-correlation-id=${correlationId}`),
       'ON_EXCLUSIVE_PUBLICATION_READY',
     );
-    const stranger = addExclusive(driver);
-    expect(names(stranger)).toEqual(['ON_EXCLUSIVE_PUBLICATION_READY']);
+    const unknownPeer = addExclusive(driver);
+    expect(names(unknownPeer)).toEqual(['ON_EXCLUSIVE_PUBLICATION_READY']);
     const channel = `aeron:ipc?control-mode=response|response-correlation-id=${request.registrationId}`;
     const events = addExclusive(driver, channel);
     expect(names(events)).toEqual(['ON_EXCLUSIVE_PUBLICATION_READY', 'ON_AVAILABLE_IMAGE']);
@@ -733,10 +733,10 @@ describe('terminating the driver', () => {
   });
 
   it('passes directory and token to the validator, and stops the driver if it agrees', () => {
-    const asked: unknown[] = [];
+    const requested: unknown[] = [];
     const driver = new ConductorHarness({
       validateTermination: (directory, token) => {
-        asked.push([directory, [...token]]);
+        requested.push([directory, [...token]]);
         return token[0] === 7;
       },
     });
@@ -744,7 +744,7 @@ describe('terminating the driver', () => {
       driver.send('TERMINATE_DRIVER', { clientId: CLIENT, correlationId: -1, token });
     }
     driver.settle();
-    expect(asked).toEqual([
+    expect(requested).toEqual([
       [driver.directory, []],
       [driver.directory, [7, 8]],
     ]);

@@ -72,7 +72,7 @@ export class DriverConductor implements Agent {
     ];
     // The order is Java Aeron's. Clients come first, so a client's resources are released in the same tick that finds
     // the client gone.
-    const ticked = [
+    const timedLists = [
       dependencies.clients,
       dependencies.publicationLinks,
       networkPublications,
@@ -82,7 +82,7 @@ export class DriverConductor implements Agent {
       dependencies.counterLinks,
     ];
     this.#tickStages = [
-      ...ticked.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
+      ...timedLists.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
       (nowNs) => this.#checkBlockedCommands(nowNs),
       () => dependencies.budgets.memoryBudget.measure(),
       () => dependencies.logMemoryManager.onTick(),

@@ -48,12 +48,12 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
    * @throws AeronError as `matchesTag`.
    */
   find(channel: UdpChannel): Endpoint | undefined {
-    const found = (channel.tag === undefined ? undefined : this.byTag(channel)) ?? this.#byCanonicalForm(channel);
-    if (found !== undefined) {
-      this.throwIfClosing(found);
-      checkSameSecurity(channel, found.channel, this.dependencies.config);
+    const match = (channel.tag === undefined ? undefined : this.byTag(channel)) ?? this.#byCanonicalForm(channel);
+    if (match !== undefined) {
+      this.throwIfClosing(match);
+      checkSameSecurity(channel, match.channel, this.dependencies.config);
     }
-    return found;
+    return match;
   }
 
   /** Throws RESOURCE_TEMPORARILY_UNAVAILABLE if the endpoint is closing. */
@@ -145,14 +145,14 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   }
 
   /** Finds an endpoint with the channel's addresses. An endpoint with a different tag does not match. */
-  #byCanonicalForm(wanted: UdpChannel): Endpoint | undefined {
-    const { canonicalForm, tag } = wanted;
+  #byCanonicalForm(requested: UdpChannel): Endpoint | undefined {
+    const { canonicalForm, tag } = requested;
     return this.#canonicalFormIndex
       .get(canonicalForm)
       ?.find(
         ({ channel, status }) =>
           status.state !== 'ERRORED' &&
-          !this.needsOwnSocket(wanted, channel) &&
+          !this.needsOwnSocket(requested, channel) &&
           (channel.tag === undefined || tag === undefined || channel.tag === tag),
       );
   }

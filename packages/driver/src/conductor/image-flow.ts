@@ -74,9 +74,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   /** The congestion control's input, reused in each update to avoid allocation. */
   private readonly progress: { -readonly [Name in keyof RebuildProgress]: RebuildProgress[Name] };
   /** The last seen value of `rcv-hwm`. */
-  private readonly highest = new Int64Cell();
+  private readonly highWater = new Int64Cell();
   /** The value of `rcv-pos` during an update. */
-  private readonly complete = new Int64Cell();
+  private readonly rebuilt = new Int64Cell();
   private readonly smPosition = new Int64Cell();
   private smWindowLength: number;
   private readonly cleaner: TermCleaner;
@@ -95,7 +95,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    * The time of the last packet (receiver's clock), and of the last progress that a gap scan saw (conductor's clock).
    */
   private readonly lastPacket = new Int64Cell();
-  private readonly heard = new Int64Cell();
+  private readonly lastProgress = new Int64Cell();
   private readonly nextScan = new Int64Cell();
   private isSenderIdle = false;
   private hasHwmMoved = false;
@@ -119,7 +119,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
       lastStatusMessagePosition: joinPosition,
       hasFoundLoss: false,
     };
-    this.highest.value = joinPosition;
+    this.highWater.value = joinPosition;
     this.smPosition.value = joinPosition;
     this.reservation = fields.reservation;
     this.lookaheadBytes = fields.congestionControl.maxWindowLength;
@@ -162,30 +162,32 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
 
   /** Updates the positions and the window. Returns 1 if it scheduled a status message, and otherwise 0. */
   update(now: CycleTime): number {
-    this.hasHwmMoved = this.hwmPosition.getInto(this.highest);
+    this.hasHwmMoved = this.hwmPosition.getInto(this.highWater);
     this.hasMoved = this.hasHwmMoved;
-    this.rebuildCounter.getInto(this.complete);
+    this.rebuildCounter.getInto(this.rebuilt);
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
     // A subscriber that lags can advance at any time without waking the conductor, so the image still counts as moving.
-    this.hasMoved ||= slowest < (this.isSenderIdle ? this.complete : this.highest).value;
+    this.hasMoved ||= slowest < (this.isSenderIdle ? this.rebuilt : this.highWater).value;
     this.advance(now);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;
-    progress.rebuildPosition = this.complete.value;
+    progress.rebuildPosition = this.rebuilt.value;
     progress.lastStatusMessagePosition = this.smPosition.value;
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSenderIdle;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
-    const wanted = congestionControl.windowLength;
-    if (this.highest.value + this.lookaheadBytes > this.reservedPosition.value) {
-      this.extendReservation(wanted);
+    const targetWindow = congestionControl.windowLength;
+    if (this.highWater.value + this.lookaheadBytes > this.reservedPosition.value) {
+      this.extendReservation(targetWindow);
     }
     const window =
-      slowest + wanted <= this.reservedPosition.value ? wanted : Math.max(this.reservedPosition.value - slowest, 0) | 0;
+      slowest + targetWindow <= this.reservedPosition.value
+        ? targetWindow
+        : Math.max(this.reservedPosition.value - slowest, 0) | 0;
     const step = this.isReportRequested ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
     this.isReportRequested = false;
-    const hasWindowChanged = wanted !== this.targetWindowLength || window > this.smWindowLength;
+    const hasWindowChanged = targetWindow !== this.targetWindowLength || window > this.smWindowLength;
     const isDue = isForced || slowest > this.smPosition.value + step || hasWindowChanged;
     if (!isDue) {
       return 0;
@@ -194,7 +196,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.cleaner.clean(slowest - this.termLength - this.cleaner.position);
     this.smPosition.value = slowest;
     this.smWindowLength = window;
-    this.targetWindowLength = wanted;
+    this.targetWindowLength = targetWindow;
     this.state.scheduleStatusMessage(this.smPosition, window);
     return 1;
   }
@@ -219,7 +221,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
 
   /** Whether the image had a gap at the last update. */
   get hasGap(): boolean {
-    return this.complete.value < this.highest.value;
+    return this.rebuilt.value < this.highWater.value;
   }
 
   /**
@@ -230,9 +232,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   needsPolling(consumedStepLength: number): boolean {
     const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
     if (this.isSenderIdle) {
-      return isWindowSmall && this.slowest < this.complete.value;
+      return isWindowSmall && this.slowest < this.rebuilt.value;
     }
-    return this.complete.value < this.highest.value || (isWindowSmall && this.slowest < this.highest.value);
+    return this.rebuilt.value < this.highWater.value || (isWindowSmall && this.slowest < this.highWater.value);
   }
 
   /** Whether all subscribers have consumed all data up to the rebuild position. */
@@ -256,28 +258,28 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    * without them.
    */
   private trackSubscribers(): void {
-    this.slowest = (this.hasSubscribers ? this.highest : this.complete).value;
+    this.slowest = (this.hasSubscribers ? this.highWater : this.rebuilt).value;
     this.fastest = this.fastestPosition;
     this.scanSubscribers();
     // A subscriber can write any value to its position counter, so limit the values to whole frames that were received.
-    this.fastestPosition = Math.min(this.fastest, this.highest.value);
+    this.fastestPosition = Math.min(this.fastest, this.highWater.value);
     this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
   }
 
   /** Advances the rebuild position, and scans for gaps beyond it. */
   private advance(now: CycleTime): void {
-    const { rebuild, termLength, complete } = this;
+    const { rebuild, termLength, rebuilt } = this;
     // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.
-    const hwm = Math.min(this.highest.value, this.reservedPosition.value);
+    const hwm = Math.min(this.highWater.value, this.reservedPosition.value);
     const fastest = alignedDown(this.fastestPosition);
-    const position = Math.max(complete.value, fastest);
+    const position = Math.max(rebuilt.value, fastest);
     if (position >= hwm) {
       // Nothing is missing: the usual case of an idle stream.
       this.isSenderIdle = false;
       this.hasProgressed = true;
       this.lossDetector.onComplete(now);
-      complete.value = position;
-      this.rebuildCounter.proposeMaxFrom(complete);
+      rebuilt.value = position;
+      this.rebuildCounter.proposeMaxFrom(rebuilt);
       return;
     }
     if (!this.isScanDue(now)) {
@@ -286,20 +288,20 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.hasMoved = true;
     rebuild.rebuildPosition = position;
     rebuild.hwmPosition = hwm;
-    rebuild.isScanTruncated = hwm < this.highest.value;
+    rebuild.isScanTruncated = hwm < this.highWater.value;
     const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
     const completeOffset = this.lossDetector.scan(term, rebuild, now);
-    complete.value = position - (position & (termLength - 1)) + completeOffset;
-    this.hasProgressed = complete.value > position;
-    this.rebuildCounter.proposeMaxFrom(complete);
+    rebuilt.value = position - (position & (termLength - 1)) + completeOffset;
+    this.hasProgressed = rebuilt.value > position;
+    this.rebuildCounter.proposeMaxFrom(rebuilt);
   }
 
   private isScanDue(now: CycleTime): boolean {
-    const { heard, nextScan } = this;
+    const { lastProgress, nextScan } = this;
     if (this.state.readLastPacketTime(this.lastPacket) || this.hasProgressed || this.hasHwmMoved) {
-      heard.value = now.ns;
+      lastProgress.value = now.ns;
     }
-    const idleNs = now.ns - heard.value;
+    const idleNs = now.ns - lastProgress.value;
     this.isSenderIdle = idleNs > SENDER_IDLE_NS;
     if (this.isSenderIdle && now.ns < nextScan.value) {
       return false;
@@ -318,18 +320,18 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     const allowedBytes =
       receivedLength < MAX_COUNTED_LENGTH ? USED_TO_RECEIVED_RATIO * receivedLength : Number.POSITIVE_INFINITY;
     const { maxWindowLength } = this.congestionControl;
-    const isAhead = this.highest.value > this.smPosition.value + maxWindowLength;
+    const isAhead = this.highWater.value > this.smPosition.value + maxWindowLength;
     this.lookaheadBytes = isAhead
       ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : maxWindowLength;
-    reservation.onWritten(Math.min(this.highest.value, reservation.end));
+    reservation.onWritten(Math.min(this.highWater.value, reservation.end));
     // Grow the window only with traffic, or a peer's many idle streams would use up its quota.
-    const busyLength = reservation.owner.isWellUnderQuota(maxWindowLength)
+    const trafficLimit = reservation.owner.isWellUnderQuota(maxWindowLength)
       ? Number.POSITIVE_INFINITY
       : RESERVED_TO_USED_RATIO * reservation.usedLength;
-    const neededLength = Math.min(windowLength, MIN_IMAGE_WINDOW_LENGTH + busyLength / 2);
-    const maxLength = Math.min(maxWindowLength + allowedBytes, busyLength);
-    reservation.extend(this.slowest + neededLength, this.highest.value + this.lookaheadBytes, maxLength);
+    const neededLength = Math.min(windowLength, MIN_IMAGE_WINDOW_LENGTH + trafficLimit / 2);
+    const maxLength = Math.min(maxWindowLength + allowedBytes, trafficLimit);
+    reservation.extend(this.slowest + neededLength, this.highWater.value + this.lookaheadBytes, maxLength);
     if (reservation.end !== this.reservedPosition.value) {
       this.reservedPosition.value = reservation.end;
       state.reservedPosition = reservation.end;

@@ -38,30 +38,34 @@ function loss({ state }: FixtureImage) {
 
 /** The gaps that are requested in parallel. */
 function gaps({ state }: FixtureImage): string[] {
-  const asked: string[] = [];
+  const requested: string[] = [];
   while (state.takeGap()) {
-    asked.push(`${state.lossTermId}: ${state.lossTermOffset / FRAME}+${state.lossLength / FRAME}`);
+    requested.push(`${state.lossTermId}: ${state.lossTermOffset / FRAME}+${state.lossLength / FRAME}`);
   }
-  return asked;
+  return requested;
 }
 
 /** Receives whole frames up to a position. */
-function receiveTo(scene: NetworkFixture, image: FixtureImage, from: number, to: number): void {
+function receiveTo(fixture: NetworkFixture, image: FixtureImage, from: number, to: number): void {
   for (let position = from; position < to; ) {
-    position = scene.receive(image, position, FRAME);
+    position = fixture.receive(image, position, FRAME);
   }
 }
 
 describe('an image', () => {
   it('is created for the subscribers of its stream, with counters in the order of Java Aeron', () => {
-    const scene = new NetworkFixture();
-    const subscriptions = [scene.subscription(), scene.subscription(), scene.subscription(ENDPOINT, { streamId: 5 })];
-    const before = scene.labels().length;
-    const events = scene.setup(subscriptions[0]?.endpointId ?? -1, { activeTermId: 12, termOffset: 96 });
+    const fixture = new NetworkFixture();
+    const subscriptions = [
+      fixture.subscription(),
+      fixture.subscription(),
+      fixture.subscription(ENDPOINT, { streamId: 5 }),
+    ];
+    const before = fixture.labels().length;
+    const events = fixture.setup(subscriptions[0]?.endpointId ?? -1, { activeTermId: 12, termOffset: 96 });
     const join = 2 * TERM_LENGTH + 96;
-    const { image } = scene.agents.last('add-image');
+    const { image } = fixture.agents.last('add-image');
     const stream = `${image.correlationId} ${SESSION} ${STREAM} ${ENDPOINT}`;
-    expect(scene.labels().slice(before)).toEqual([
+    expect(fixture.labels().slice(before)).toEqual([
       `sub-pos: ${subscriptions[0]?.registrationId} ${SESSION} ${STREAM} ${ENDPOINT} @${join}`,
       `sub-pos: ${subscriptions[1]?.registrationId} ${SESSION} ${STREAM} ${ENDPOINT} @${join}`,
       `rcv-hwm: ${stream}`,
@@ -69,33 +73,33 @@ describe('an image', () => {
       `rcv-naks-sent: ${stream}`,
       `log-mem: ${stream}`,
     ]);
-    const told = available(events);
-    expect(told.map((fields) => fields['subscriptionRegistrationId'])).toEqual(
+    const notified = available(events);
+    expect(notified.map((fields) => fields['subscriptionRegistrationId'])).toEqual(
       subscriptions.slice(0, 2).map(({ registrationId }) => registrationId),
     );
-    expect(told[0]).toMatchObject({
+    expect(notified[0]).toMatchObject({
       correlationId: image.correlationId,
       sessionId: SESSION,
       streamId: STREAM,
       sourceIdentity: '10.0.0.9:5555',
       logFileName: image.logPath,
     });
-    for (const fields of told) {
+    for (const fields of notified) {
       const counterId = Number(fields['subscriberPositionId']);
-      expect(scene.driver.counterValue(counterId)).toBe(join);
-      expect(scene.driver.counters.getCounterReferenceId(counterId)).toBe(image.correlationId);
-      expect(scene.driver.counters.getCounterOwnerId(counterId)).toBe(CLIENT);
+      expect(fixture.driver.counterValue(counterId)).toBe(join);
+      expect(fixture.driver.counters.getCounterReferenceId(counterId)).toBe(image.correlationId);
+      expect(fixture.driver.counters.getCounterOwnerId(counterId)).toBe(CLIENT);
     }
-    expect(scene.driver.counterValue(image.hwmCounterId)).toBe(join);
-    expect(scene.driver.counterValue(image.rebuildPositionCounterId)).toBe(join);
+    expect(fixture.driver.counterValue(image.hwmCounterId)).toBe(join);
+    expect(fixture.driver.counterValue(image.rebuildPositionCounterId)).toBe(join);
     expect(image).toMatchObject({ isReliable: true, initialWindowLength: WINDOW, termOffset: 96 });
   });
 
   it('has a log with the parameters of the stream', () => {
-    const scene = new NetworkFixture();
+    const fixture = new NetworkFixture();
     const channel = `${ENDPOINT}|rcv-wnd=16k|rejoin=false|reliable=false|tether=false|sparse=false|group=true|tags=7`;
-    const { endpointId } = scene.subscription(channel);
-    const { log, spec } = scene.image(endpointId);
+    const { endpointId } = fixture.subscription(channel);
+    const { log, spec } = fixture.image(endpointId);
     expect(readLogParameters(log.metadata)).toMatchObject({
       type: 2,
       correlationId: spec.correlationId,
@@ -118,12 +122,12 @@ describe('an image', () => {
   });
 
   it('of several subscriptions takes its options from the endpoint, the first and the oldest subscription', () => {
-    const scene = new NetworkFixture();
-    const gone = scene.subscription(`${ENDPOINT}|rcv-wnd=16k|tether=false|untethered-resting-timeout=7s`);
-    scene.subscription(`${ENDPOINT}|sparse=false|session-id=${SESSION}|reliable=false|rcv-wnd=8k`);
-    scene.subscription(`${ENDPOINT}|sparse=true`);
-    scene.remove('SUBSCRIPTION', gone.registrationId); // the last one replaces it in the list and is the first now
-    const { log, spec } = scene.image(gone.endpointId);
+    const fixture = new NetworkFixture();
+    const gone = fixture.subscription(`${ENDPOINT}|rcv-wnd=16k|tether=false|untethered-resting-timeout=7s`);
+    fixture.subscription(`${ENDPOINT}|sparse=false|session-id=${SESSION}|reliable=false|rcv-wnd=8k`);
+    fixture.subscription(`${ENDPOINT}|sparse=true`);
+    fixture.remove('SUBSCRIPTION', gone.registrationId); // the last one replaces it in the list and is the first now
+    const { log, spec } = fixture.image(gone.endpointId);
     expect(spec.isReliable).toBe(true);
     expect(readLogParameters(log.metadata)).toMatchObject({
       receiverWindowLength: 16 * 1024,
@@ -135,15 +139,15 @@ describe('an image', () => {
   });
 
   it('has the counters of its congestion control', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
-    scene.image(endpointId);
-    expect(scene.labelsOf(10).map((label) => label.split(':')[0])).toEqual(['rcv-cc-cubic-rtt', 'rcv-cc-cubic-wnd']);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(`${ENDPOINT}|cc=cubic`);
+    fixture.image(endpointId);
+    expect(fixture.labelsOf(10).map((label) => label.split(':')[0])).toEqual(['rcv-cc-cubic-rtt', 'rcv-cc-cubic-wnd']);
   });
 
   it('is rejected for invalid or unwanted streams', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
     const rejections = [
       { setup: { streamId: STREAM + 1 }, message: undefined },
       { setup: { termLength: 100_000 }, message: /term/i },
@@ -153,24 +157,24 @@ describe('an image', () => {
       { setup: { mtuLength: 40_000 }, message: /mtu=40000 must not exceed the receiver window/ },
     ];
     rejections.forEach(({ setup, message }, index) => {
-      const before = scene.errors.length;
-      expect(scene.setup(endpointId, { sessionId: index, ...setup })).toEqual([]);
-      const rejected = scene.agents.of('setup-rejected');
+      const before = fixture.errors.length;
+      expect(fixture.setup(endpointId, { sessionId: index, ...setup })).toEqual([]);
+      const rejected = fixture.agents.of('setup-rejected');
       expect(rejected).toHaveLength(index + 1);
       expect(rejected.at(-1)).toMatchObject({ endpointId, sessionId: index });
-      expect(scene.errors.slice(before)).toEqual(message === undefined ? [] : [expect.stringMatching(message)]);
+      expect(fixture.errors.slice(before)).toEqual(message === undefined ? [] : [expect.stringMatching(message)]);
     });
-    scene.setup(-99);
-    expect(scene.agents.of('setup-rejected')).toHaveLength(rejections.length + 1);
-    expect(scene.driver.platform.files.list(`${scene.driver.directory}/images`)).toEqual([]);
-    expect(scene.labelsOf(3)).toEqual([]);
+    fixture.setup(-99);
+    expect(fixture.agents.of('setup-rejected')).toHaveLength(rejections.length + 1);
+    expect(fixture.driver.platform.files.list(`${fixture.driver.directory}/images`)).toEqual([]);
+    expect(fixture.labelsOf(3)).toEqual([]);
   });
 
   it('is rejected if its last subscriber was removed while the log was created', () => {
-    const scene = new NetworkFixture();
-    const { endpointId, registrationId } = scene.subscription();
+    const fixture = new NetworkFixture();
+    const { endpointId, registrationId } = fixture.subscription();
     const [request] = [{ clientId: CLIENT, registrationId }];
-    scene.agents.fromReceiver({
+    fixture.agents.fromReceiver({
       kind: 'create-image',
       endpointId,
       transportIndex: 0,
@@ -186,79 +190,79 @@ describe('an image', () => {
       sourceAddress: { family: 'IPv4', address: '10.0.0.9', port: 1 },
       identity: 'address:10.0.0.9',
     });
-    scene.driver.send('REMOVE_SUBSCRIPTION', request);
-    scene.driver.conductor.doWork();
-    scene.driver.settle();
-    expect(scene.agents.of('add-image')).toHaveLength(0);
-    expect(scene.agents.of('setup-rejected')).toHaveLength(1);
-    scene.elapse(500);
-    expect(scene.driver.platform.files.list(`${scene.driver.directory}/images`)).toEqual([]);
+    fixture.driver.send('REMOVE_SUBSCRIPTION', request);
+    fixture.driver.conductor.doWork();
+    fixture.driver.settle();
+    expect(fixture.agents.of('add-image')).toHaveLength(0);
+    expect(fixture.agents.of('setup-rejected')).toHaveLength(1);
+    fixture.elapse(500);
+    expect(fixture.driver.platform.files.list(`${fixture.driver.directory}/images`)).toEqual([]);
   });
 
   it('is rejected if all counters are in use, and leaves nothing behind', () => {
-    const scene = new NetworkFixture({}, 46 + 3 + 3);
-    const { endpointId } = scene.subscription();
-    expect(scene.setup(endpointId)).toEqual([]);
-    expect(scene.agents.of('setup-rejected')).toHaveLength(1);
-    expect(scene.errors).toHaveLength(1);
-    expect(scene.labels()).toHaveLength(3);
-    scene.elapse(500);
-    expect(scene.driver.platform.files.list(`${scene.driver.directory}/images`)).toEqual([]);
+    const fixture = new NetworkFixture({}, 46 + 3 + 3);
+    const { endpointId } = fixture.subscription();
+    expect(fixture.setup(endpointId)).toEqual([]);
+    expect(fixture.agents.of('setup-rejected')).toHaveLength(1);
+    expect(fixture.errors).toHaveLength(1);
+    expect(fixture.labels()).toHaveLength(3);
+    fixture.elapse(500);
+    expect(fixture.driver.platform.files.list(`${fixture.driver.directory}/images`)).toEqual([]);
   });
 
   it('starts later subscribers at the position of the others', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, 4 * FRAME);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, 4 * FRAME);
     image.positions[0]?.set(2 * FRAME);
-    scene.driver.settle();
-    const late = available(scene.addSubscription())[0];
-    expect(scene.driver.counterValue(Number(late?.['subscriberPositionId']))).toBe(2 * FRAME);
-    expect(available(scene.addSubscription(`${ENDPOINT}|session-id=${SESSION}`))).toHaveLength(1);
-    expect(available(scene.addSubscription(`${ENDPOINT}|session-id=${SESSION + 1}`))).toHaveLength(0);
+    fixture.driver.settle();
+    const late = available(fixture.addSubscription())[0];
+    expect(fixture.driver.counterValue(Number(late?.['subscriberPositionId']))).toBe(2 * FRAME);
+    expect(available(fixture.addSubscription(`${ENDPOINT}|session-id=${SESSION}`))).toHaveLength(1);
+    expect(available(fixture.addSubscription(`${ENDPOINT}|session-id=${SESSION + 1}`))).toHaveLength(0);
   });
 });
 
 describe('the rebuilding of an image', () => {
   it('ends at the first gap, which is requested after the delay and again later', () => {
-    const scene = new NetworkFixture({
+    const fixture = new NetworkFixture({
       nakUnicastDelayNs: '10ms',
       nakUnicastRetryDelayRatio: 10,
       nakUnicastAllGaps: false,
     });
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, 3 * FRAME);
-    scene.receive(image, 6 * FRAME, FRAME);
-    scene.driver.settle();
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, 3 * FRAME);
+    fixture.receive(image, 6 * FRAME, FRAME);
+    fixture.driver.settle();
     expect(image.rebuildPosition.get()).toBe(3 * FRAME);
     expect(loss(image).change).toBe(0);
-    scene.elapse(50);
+    fixture.elapse(50);
     expect(loss(image)).toEqual({ change: 1, termId: 10, termOffset: 3 * FRAME, length: 3 * FRAME });
-    scene.elapse(50);
+    fixture.elapse(50);
     expect(loss(image).change).toBe(1);
-    scene.elapse(100);
+    fixture.elapse(100);
     expect(loss(image).change).toBe(2);
-    receiveTo(scene, image, 3 * FRAME, 6 * FRAME);
-    scene.driver.settle();
+    receiveTo(fixture, image, 3 * FRAME, 6 * FRAME);
+    fixture.driver.settle();
     expect(image.rebuildPosition.get()).toBe(7 * FRAME);
-    scene.elapse(1000);
+    fixture.elapse(1000);
     expect(loss(image).change).toBe(2);
   });
 
   it('requests several gaps at the same time', () => {
-    const scene = new NetworkFixture({ nakUnicastDelayNs: '10ms', nakUnicastRetryDelayRatio: 10 });
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, 3 * FRAME);
-    scene.receive(image, 6 * FRAME, FRAME);
-    scene.receive(image, 8 * FRAME, FRAME);
-    scene.driver.settle();
-    scene.elapse(50);
+    const fixture = new NetworkFixture({ nakUnicastDelayNs: '10ms', nakUnicastRetryDelayRatio: 10 });
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, 3 * FRAME);
+    fixture.receive(image, 6 * FRAME, FRAME);
+    fixture.receive(image, 8 * FRAME, FRAME);
+    fixture.driver.settle();
+    fixture.elapse(50);
     expect(gaps(image)).toEqual(['10: 3+3', '10: 7+1']);
-    receiveTo(scene, image, 3 * FRAME, 6 * FRAME);
-    scene.driver.settle();
+    receiveTo(fixture, image, 3 * FRAME, 6 * FRAME);
+    fixture.driver.settle();
     expect(image.rebuildPosition.get()).toBe(7 * FRAME);
     expect(loss(image).change).toBe(0);
   });
@@ -267,12 +271,12 @@ describe('the rebuilding of an image', () => {
     ['a group', { setupFlags: SETUP_GROUP_FLAG }, ''],
     ['an unreliable stream', {}, '|reliable=false'],
   ])('requests one gap after the other for %s', (_what, setup, parameters) => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(`${ENDPOINT}${parameters}`);
-    const image = scene.activeImage(endpointId, setup);
-    scene.receive(image, FRAME, FRAME);
-    scene.receive(image, 3 * FRAME, FRAME);
-    scene.elapse(1000);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(`${ENDPOINT}${parameters}`);
+    const image = fixture.activeImage(endpointId, setup);
+    fixture.receive(image, FRAME, FRAME);
+    fixture.receive(image, 3 * FRAME, FRAME);
+    fixture.elapse(1000);
     expect(gaps(image)).toEqual([]);
     expect(loss(image)).toMatchObject({ termOffset: 0, length: FRAME });
   });
@@ -280,17 +284,19 @@ describe('the rebuilding of an image', () => {
   it.each([true, false])(
     'reports each lost byte once, whether all gaps are asked for or not: %s',
     (nakUnicastAllGaps) => {
-      const scene = new NetworkFixture({ nakUnicastAllGaps });
-      const { endpointId } = scene.subscription();
-      const image = scene.activeImage(endpointId);
-      scene.receive(image, 2 * FRAME, FRAME);
-      scene.elapse(1000, () => gaps(image));
-      scene.receive(image, FRAME, FRAME); // the gap gets smaller
-      scene.elapse(1000, () => gaps(image));
-      scene.receive(image, 5 * FRAME, FRAME);
-      scene.receive(image, 0, FRAME);
-      scene.elapse(1000, () => gaps(image));
-      const file = scene.driver.platform.mapper.map(lossReportPath(scene.driver.directory), { access: 'read-only' });
+      const fixture = new NetworkFixture({ nakUnicastAllGaps });
+      const { endpointId } = fixture.subscription();
+      const image = fixture.activeImage(endpointId);
+      fixture.receive(image, 2 * FRAME, FRAME);
+      fixture.elapse(1000, () => gaps(image));
+      fixture.receive(image, FRAME, FRAME); // the gap gets smaller
+      fixture.elapse(1000, () => gaps(image));
+      fixture.receive(image, 5 * FRAME, FRAME);
+      fixture.receive(image, 0, FRAME);
+      fixture.elapse(1000, () => gaps(image));
+      const file = fixture.driver.platform.mapper.map(lossReportPath(fixture.driver.directory), {
+        access: 'read-only',
+      });
       const entry = new LossReportEntryFlyweight().wrap(
         new AtomicBuffer(file.memory, file.memoryOffset, file.length),
         0,
@@ -302,46 +308,46 @@ describe('the rebuilding of an image', () => {
   );
 
   it('continues at the fastest subscriber, also after a gap', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    scene.receive(image, 4 * FRAME, FRAME);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    fixture.receive(image, 4 * FRAME, FRAME);
     image.positions[0]?.set(4 * FRAME);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(image.rebuildPosition.get()).toBe(5 * FRAME);
   });
 
   it('ignores a subscriber position beyond what was received', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, 2 * FRAME);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, 2 * FRAME);
     image.positions[0]?.set(2 ** 50);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(image.rebuildPosition.get()).toBe(2 * FRAME);
     expect(scheduled(image).position).toBeLessThanOrEqual(2 * FRAME);
     image.positions[0]?.set(-5000);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(scheduled(image).position).toBeGreaterThanOrEqual(0);
   });
 
   it('sends a status message after a quarter of the window, and zeroes the log one term behind', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
     const position = image.positions[0];
     expect(scheduled(image).change).toBe(0);
-    receiveTo(scene, image, 0, WINDOW);
+    receiveTo(fixture, image, 0, WINDOW);
     position?.set(WINDOW / 4);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(scheduled(image).change).toBe(0);
     position?.set(WINDOW / 4 + FRAME);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(scheduled(image)).toEqual({ change: 1, position: WINDOW / 4 + FRAME, windowLength: WINDOW });
     for (let at = WINDOW; at < 3 * TERM_LENGTH; at += WINDOW / 2) {
-      receiveTo(scene, image, at, at + WINDOW / 2);
+      receiveTo(fixture, image, at, at + WINDOW / 2);
       position?.set(at + WINDOW / 2);
-      scene.driver.settle();
+      fixture.driver.settle();
       const { position: smPosition } = scheduled(image);
       const cleaned = smPosition - TERM_LENGTH;
       for (let behind = cleaned - FRAME; behind >= Math.max(0, cleaned - TERM_LENGTH + FRAME); behind -= FRAME) {
@@ -353,30 +359,30 @@ describe('the rebuilding of an image', () => {
   });
 
   it('stops the sender at the slowest subscriber', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    scene.subscription();
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, WINDOW);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, WINDOW);
     image.positions[0]?.set(WINDOW);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(scheduled(image).change).toBe(0);
     image.positions[1]?.set(WINDOW / 2);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(scheduled(image).position).toBe(WINDOW / 2);
   });
 
   it('measures round trips for congestion control, which changes the window', () => {
-    const scene = new NetworkFixture({ cubicMeasureRtt: true });
-    const { endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
-    const image = scene.activeImage(endpointId);
-    scene.elapse(50);
+    const fixture = new NetworkFixture({ cubicMeasureRtt: true });
+    const { endpointId } = fixture.subscription(`${ENDPOINT}|cc=cubic`);
+    const image = fixture.activeImage(endpointId);
+    fixture.elapse(50);
     expect(image.state.rttRequestCount).toBeGreaterThan(0);
     image.state.onRtt(7_000_000);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(
-      scene.driver.counters.getCounterValue(
-        scene.driver.counters.findByTypeIdAndRegistrationId(10, image.spec.correlationId),
+      fixture.driver.counters.getCounterValue(
+        fixture.driver.counters.findByTypeIdAndRegistrationId(10, image.spec.correlationId),
       ),
     ).toBe(7_000_000);
     expect(scheduled(image).windowLength).toBeLessThanOrEqual(WINDOW);
@@ -384,19 +390,19 @@ describe('the rebuilding of an image', () => {
 });
 
 describe('the end of an image', () => {
-  const endOf = (scene: NetworkFixture) => scene.agents.of('remove-cool-down').length;
+  const endOf = (fixture: NetworkFixture) => fixture.agents.of('remove-cool-down').length;
 
   it('comes when the stream has ended and is consumed, and is sent to the publisher several times', () => {
-    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '3s' });
-    const { endpointId, registrationId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, 2 * FRAME);
+    const fixture = new NetworkFixture({ imageLivenessTimeoutNs: '3s' });
+    const { endpointId, registrationId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, 2 * FRAME);
     image.state.endStream();
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(image.state.isSendingEos).toBe(true);
-    expect(scene.elapse(3000)).toEqual([]); // not consumed
+    expect(fixture.elapse(3000)).toEqual([]); // not consumed
     image.positions[0]?.set(2 * FRAME);
-    const events = scene.elapse(300);
+    const events = fixture.elapse(300);
     expect(onlyEvent(events, 'ON_UNAVAILABLE_IMAGE')).toMatchObject({
       correlationId: image.spec.correlationId,
       subscriptionRegistrationId: registrationId,
@@ -404,102 +410,102 @@ describe('the end of an image', () => {
       channel: ENDPOINT,
     });
     expect(image.state.isClosing).toBe(true);
-    expect(endOf(scene)).toBe(1);
-    expect(scene.labelsOf(4)).toHaveLength(1); // its subscriber can still use it
-    scene.elapse(3500);
-    expect(scene.labelsOf(4)).toHaveLength(0);
-    expect(scene.labelsOf(3)).toHaveLength(0);
-    expect(scene.driver.platform.files.list(`${scene.driver.directory}/images`)).toEqual([]);
-    expect(scene.labelsOf(7)).toHaveLength(1);
+    expect(endOf(fixture)).toBe(1);
+    expect(fixture.labelsOf(4)).toHaveLength(1); // its subscriber can still use it
+    fixture.elapse(3500);
+    expect(fixture.labelsOf(4)).toHaveLength(0);
+    expect(fixture.labelsOf(3)).toHaveLength(0);
+    expect(fixture.driver.platform.files.list(`${fixture.driver.directory}/images`)).toEqual([]);
+    expect(fixture.labelsOf(7)).toHaveLength(1);
   });
 
   it('waits for missing data', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    scene.receive(image, FRAME, FRAME);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    fixture.receive(image, FRAME, FRAME);
     image.state.endStream();
     image.positions[0]?.set(0);
-    scene.elapse(2000);
+    fixture.elapse(2000);
     expect(image.state.isSendingEos).toBe(false);
-    scene.receive(image, 0, FRAME);
-    scene.driver.settle();
+    fixture.receive(image, 0, FRAME);
+    fixture.driver.settle();
     expect(image.state.isSendingEos).toBe(true);
   });
 
   it('comes after the liveness timeout of the receiver, also before the first packet', () => {
     for (const isActive of [true, false]) {
-      const scene = new NetworkFixture();
-      const { endpointId } = scene.subscription();
-      const image = isActive ? scene.activeImage(endpointId) : scene.image(endpointId);
+      const fixture = new NetworkFixture();
+      const { endpointId } = fixture.subscription();
+      const image = isActive ? fixture.activeImage(endpointId) : fixture.image(endpointId);
       image.state.isDeactivated = true;
-      expect(eventNames(scene.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
-      expect(endOf(scene)).toBe(1);
+      expect(eventNames(fixture.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+      expect(endOf(fixture)).toBe(1);
     }
   });
 
   it('comes immediately if the publication is revoked', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, 2 * FRAME);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, 2 * FRAME);
     image.state.isRevoked = true;
-    expect(eventNames(scene.elapse(300))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(eventNames(fixture.elapse(300))).toEqual(['ON_UNAVAILABLE_IMAGE']);
   });
 
   it('prevents a new image if the subscriptions do not rejoin', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(`${ENDPOINT}|rejoin=false`);
-    const image = scene.activeImage(endpointId);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(`${ENDPOINT}|rejoin=false`);
+    const image = fixture.activeImage(endpointId);
     image.state.isRevoked = true;
-    scene.elapse(300);
-    expect(endOf(scene)).toBe(0);
+    fixture.elapse(300);
+    expect(endOf(fixture)).toBe(0);
   });
 
   it('comes with the removal of its last subscriber, and the last image closes the endpoint', () => {
-    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '2s' });
-    const { endpointId, registrationId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    scene.remove('SUBSCRIPTION', registrationId);
-    expect(scene.agents.last('remove-interest')).toMatchObject({ endpointId, streamId: STREAM });
-    expect(scene.agents.of('close-receive-endpoint')).toHaveLength(0);
+    const fixture = new NetworkFixture({ imageLivenessTimeoutNs: '2s' });
+    const { endpointId, registrationId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    fixture.remove('SUBSCRIPTION', registrationId);
+    expect(fixture.agents.last('remove-interest')).toMatchObject({ endpointId, streamId: STREAM });
+    expect(fixture.agents.of('close-receive-endpoint')).toHaveLength(0);
     image.state.isDeactivated = true; // the receiver does this if there are no subscriptions
-    scene.elapse(2500);
-    expect(scene.agents.of('close-receive-endpoint')).toHaveLength(1);
-    scene.elapse(500);
-    expect(scene.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
+    fixture.elapse(2500);
+    expect(fixture.agents.of('close-receive-endpoint')).toHaveLength(1);
+    fixture.elapse(500);
+    expect(fixture.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
   });
 
   it('prevents a new image while the session has another one', () => {
-    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
-    const first = scene.subscription();
-    scene.subscription(`${ENDPOINT}|session-id=1`); // keeps the endpoint open
-    const old = scene.activeImage(first.endpointId);
-    scene.remove('SUBSCRIPTION', first.registrationId);
-    const second = scene.subscription();
-    const image = scene.activeImage(second.endpointId);
-    receiveTo(scene, image, 0, 2 * FRAME);
-    scene.driver.settle();
+    const fixture = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
+    const first = fixture.subscription();
+    fixture.subscription(`${ENDPOINT}|session-id=1`); // keeps the endpoint open
+    const old = fixture.activeImage(first.endpointId);
+    fixture.remove('SUBSCRIPTION', first.registrationId);
+    const second = fixture.subscription();
+    const image = fixture.activeImage(second.endpointId);
+    receiveTo(fixture, image, 0, 2 * FRAME);
+    fixture.driver.settle();
     old.state.isDeactivated = true;
     image.state.isDeactivated = true;
-    expect(scene.elapse(2000)).toEqual([]);
-    expect(endOf(scene)).toBe(0);
+    expect(fixture.elapse(2000)).toEqual([]);
+    expect(endOf(fixture)).toBe(0);
     image.positions[0]?.set(2 * FRAME);
-    expect(eventNames(scene.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
-    expect(endOf(scene)).toBe(1);
+    expect(eventNames(fixture.elapse(2000))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(endOf(fixture)).toBe(1);
   });
 
   it('keeps log and counters until the receiver has released them', () => {
-    const scene = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
-    const { endpointId } = scene.subscription();
-    const image = scene.activeImage(endpointId);
-    scene.agents.respondsAutomatically = false;
+    const fixture = new NetworkFixture({ imageLivenessTimeoutNs: '1s' });
+    const { endpointId } = fixture.subscription();
+    const image = fixture.activeImage(endpointId);
+    fixture.agents.respondsAutomatically = false;
     image.state.isRevoked = true;
-    scene.elapse(5000);
-    expect(scene.labelsOf(3)).toHaveLength(1);
-    scene.agents.fromReceiver({ kind: 'image-released', correlationId: image.spec.correlationId });
-    scene.elapse(300);
-    expect(scene.labelsOf(3)).toHaveLength(0);
+    fixture.elapse(5000);
+    expect(fixture.labelsOf(3)).toHaveLength(1);
+    fixture.agents.fromReceiver({ kind: 'image-released', correlationId: image.spec.correlationId });
+    fixture.elapse(300);
+    expect(fixture.labelsOf(3)).toHaveLength(0);
   });
 });
 
@@ -507,18 +513,18 @@ describe('slow subscribers', () => {
   const CHANNEL = `${ENDPOINT}|tether=false|untethered-window-limit-timeout=1s|untethered-linger-timeout=500ms|untethered-resting-timeout=1s`;
 
   it('lose the image if they are untethered, and get it back later', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(CHANNEL);
-    scene.subscription();
-    const image = scene.activeImage(endpointId);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(CHANNEL);
+    fixture.subscription();
+    const image = fixture.activeImage(endpointId);
     const [slow, fast] = image.positions;
     const toldOf: string[] = [];
     let position = 0;
     let limit = 0;
     const stream = (durationMs: number): void => {
-      const events = scene.elapse(durationMs, () => {
+      const events = fixture.elapse(durationMs, () => {
         if (position - limit < WINDOW - FRAME) {
-          position = scene.receive(image, position, FRAME);
+          position = fixture.receive(image, position, FRAME);
         }
         fast?.set(position);
         limit = Math.max(limit, scheduled(image).position);
@@ -531,60 +537,60 @@ describe('slow subscribers', () => {
     expect(scheduled(image).position).toBeGreaterThan(0);
     stream(3000);
     expect(toldOf.slice(0, 2)).toEqual(['ON_UNAVAILABLE_IMAGE', 'ON_AVAILABLE_IMAGE']);
-    expect(scene.errors).toEqual([]);
+    expect(fixture.errors).toEqual([]);
   });
 
   it('do not block the sender if all are untethered, and resume later from where the stream is then', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(CHANNEL);
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, WINDOW);
-    expect(eventNames(scene.elapse(2000, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(CHANNEL);
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, WINDOW);
+    expect(eventNames(fixture.elapse(2000, () => fixture.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     expect(scheduled(image).position).toBe(WINDOW);
-    receiveTo(scene, image, WINDOW, 2 * WINDOW);
-    expect(eventNames(scene.elapse(1500, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_AVAILABLE_IMAGE']);
+    receiveTo(fixture, image, WINDOW, 2 * WINDOW);
+    expect(eventNames(fixture.elapse(1500, () => fixture.receive(image, 0, FRAME)))).toEqual(['ON_AVAILABLE_IMAGE']);
     expect(scheduled(image).position).toBe(2 * WINDOW);
     expect(image.positions[0]?.get()).toBe(2 * WINDOW);
   });
 
   it('are removed if they are untethered and do not rejoin', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(`${CHANNEL}|rejoin=false`);
-    const tethered = scene.subscription(`${ENDPOINT}|rejoin=false`);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(`${CHANNEL}|rejoin=false`);
+    const tethered = fixture.subscription(`${ENDPOINT}|rejoin=false`);
     expect(tethered.endpointId).toBe(endpointId);
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, WINDOW);
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, WINDOW);
     image.positions[1]?.set(WINDOW);
-    scene.driver.settle();
-    expect(eventNames(scene.elapse(6000, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
-    expect(scene.labelsOf(4)).toHaveLength(1);
+    fixture.driver.settle();
+    expect(eventNames(fixture.elapse(6000, () => fixture.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    expect(fixture.labelsOf(4)).toHaveLength(1);
   });
 
   it('do not delay the end of the stream after they have lost the image', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(CHANNEL.replace('linger-timeout=500ms', 'linger-timeout=2s'));
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, WINDOW);
-    scene.subscription();
-    const [, second] = scene.labelsOf(4).map((label) => Number(label.split(' ')[1]));
-    scene.counter(scene.driver.counters.findByTypeIdAndRegistrationId(4, second ?? -1)).set(WINDOW);
-    expect(eventNames(scene.elapse(1500, () => scene.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(CHANNEL.replace('linger-timeout=500ms', 'linger-timeout=2s'));
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, WINDOW);
+    fixture.subscription();
+    const [, second] = fixture.labelsOf(4).map((label) => Number(label.split(' ')[1]));
+    fixture.counter(fixture.driver.counters.findByTypeIdAndRegistrationId(4, second ?? -1)).set(WINDOW);
+    expect(eventNames(fixture.elapse(1500, () => fixture.receive(image, 0, FRAME)))).toEqual(['ON_UNAVAILABLE_IMAGE']);
     image.state.isDeactivated = true;
-    expect(eventNames(scene.elapse(3000))).toContain('ON_UNAVAILABLE_IMAGE');
+    expect(eventNames(fixture.elapse(3000))).toContain('ON_UNAVAILABLE_IMAGE');
     expect(image.state.isClosing).toBe(true);
   });
 
   it('stop the stream while all of them are resting', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(CHANNEL.replace('resting-timeout=1s', 'resting-timeout=60s'));
-    scene.subscription(CHANNEL.replace('resting-timeout=1s', 'resting-timeout=60s'));
-    const image = scene.activeImage(endpointId);
-    receiveTo(scene, image, 0, WINDOW);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(CHANNEL.replace('resting-timeout=1s', 'resting-timeout=60s'));
+    fixture.subscription(CHANNEL.replace('resting-timeout=1s', 'resting-timeout=60s'));
+    const image = fixture.activeImage(endpointId);
+    receiveTo(fixture, image, 0, WINDOW);
     image.positions[0]?.set(WINDOW);
-    scene.driver.settle();
-    scene.elapse(3000);
+    fixture.driver.settle();
+    fixture.elapse(3000);
     const before = scheduled(image);
-    scene.elapse(3000);
+    fixture.elapse(3000);
     expect(scheduled(image)).toEqual(before);
     expect(image.state.isDeactivated).toBe(false);
   });
@@ -592,18 +598,18 @@ describe('slow subscribers', () => {
 
 describe('an image that a client rejects', () => {
   it('is passed to the receiver with the reason', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription();
-    const { spec } = scene.activeImage(endpointId);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription();
+    const { spec } = fixture.activeImage(endpointId);
     const { correlationId } = spec;
     const fields = { clientId: CLIENT, imageCorrelationId: correlationId, position: 0, reason: 'not this one' };
-    expect(eventNames(scene.driver.run('REJECT_IMAGE', fields))).toEqual(['ON_OPERATION_SUCCESS']);
-    expect(scene.agents.last('reject-image')).toEqual({
+    expect(eventNames(fixture.driver.run('REJECT_IMAGE', fields))).toEqual(['ON_OPERATION_SUCCESS']);
+    expect(fixture.agents.last('reject-image')).toEqual({
       kind: 'reject-image',
       correlationId,
       reason: 'not this one',
     });
-    const unknown = scene.driver.run('REJECT_IMAGE', { ...fields, imageCorrelationId: 99_999 });
+    const unknown = fixture.driver.run('REJECT_IMAGE', { ...fields, imageCorrelationId: 99_999 });
     expect(onlyEvent(unknown, 'ON_ERROR')).toMatchObject({ errorCode: 11 });
   });
 });

@@ -62,7 +62,7 @@ export interface LogMemoryFields {
   /** Releases pages that the writer can reach, at their positions in its next lap. Returns false to request a retry. */
   readonly discardAhead: (start: number, end: number) => boolean;
   /** Pauses or resumes the publishers. Absent if the driver itself is the writer. */
-  readonly pausePublishers?: (isHeld: boolean) => void;
+  readonly pausePublishers?: (isPaused: boolean) => void;
   /** Called with the first error. After that error, no more pages of this log are released. */
   readonly onError: ErrorHandler;
 }
@@ -95,7 +95,7 @@ export class LogMemory {
     this.#ratePosition = use.writtenPosition();
     this.#rateNs = nowNs;
     this.#usedStart = this.#alignDownToPage(this.#ratePosition);
-    this.#show(this.#ratePosition);
+    this.#reportUsage(this.#ratePosition);
   }
 
   /** Whether the log has unneeded pages that `step` could release. A fast stream keeps such pages. */
@@ -117,15 +117,15 @@ export class LogMemory {
     const pauseEndNs = this.#pauseEndNs;
     this.#pauseEndNs = undefined;
     try {
-      const needed = this.#fields.use.neededPosition();
-      const written = this.#fields.use.writtenPosition();
-      this.#measure(written, nowNs);
-      this.#show(written);
+      const neededEnd = this.#fields.use.neededPosition();
+      const writtenEnd = this.#fields.use.writtenPosition();
+      this.#measure(writtenEnd, nowNs);
+      this.#reportUsage(writtenEnd);
       const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.reservation?.mustReleasePages === true);
       const length = isSlow
-        ? this.#discard(Math.min(needed, written), written, nowNs, pauseEndNs ?? nowNs + PUBLISHER_PAUSE_NS)
+        ? this.#discard(Math.min(neededEnd, writtenEnd), writtenEnd, nowNs, pauseEndNs ?? nowNs + PUBLISHER_PAUSE_NS)
         : 0;
-      this.#show(written);
+      this.#reportUsage(writtenEnd);
       return length;
     } catch (error) {
       this.#hasFailed = true;
@@ -139,8 +139,8 @@ export class LogMemory {
     }
   }
 
-  #measure(written: number, nowNs: number): void {
-    const length = written - this.#ratePosition;
+  #measure(writtenEnd: number, nowNs: number): void {
+    const length = writtenEnd - this.#ratePosition;
     const intervalNs = nowNs - this.#rateNs;
     if (intervalNs < MIN_RATE_INTERVAL_NS) {
       this.#isFast ||= length > this.#fastBytesPerSecond;
@@ -149,27 +149,31 @@ export class LogMemory {
     const rate = (length * NS_PER_SECOND) / intervalNs;
     this.#isFast = rate > this.#fastBytesPerSecond;
     this.isBusy = this.#canDiscard && !this.#isFast && rate > BUSY_BYTES_PER_SECOND;
-    this.#ratePosition = written;
+    this.#ratePosition = writtenEnd;
     this.#rateNs = nowNs;
   }
 
-  #discard(needed: number, written: number, nowNs: number, pauseEndNs: number): number {
+  #discard(neededEnd: number, writtenEnd: number, nowNs: number, pauseEndNs: number): number {
     const { log, use, discardAhead, pausePublishers } = this.#fields;
     const { termLength } = log;
     const ringLength = this.#ringLength;
-    const marginEnd = this.#alignUpToPage(written + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
+    const marginEnd = this.#alignUpToPage(writtenEnd + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
     if (marginEnd - ringLength > this.#usedStart) {
       this.#usedStart = marginEnd - ringLength;
       this.#marginEnd = marginEnd;
     }
     const start = this.#usedStart;
     const termEnd = start - (start % termLength) + termLength;
-    const end = Math.min(this.#alignDownToPage(needed), termEnd, this.#alignUpToPage(start + STEP_LENGTH));
+    const end = Math.min(this.#alignDownToPage(neededEnd), termEnd, this.#alignUpToPage(start + STEP_LENGTH));
     if (end <= start) {
       return 0;
     }
     if (start + ringLength < use.maxWritablePosition()) {
-      if (pausePublishers !== undefined && nowNs < pauseEndNs && start + ringLength - written < GUARD_DISTANCE_BYTES) {
+      if (
+        pausePublishers !== undefined &&
+        nowNs < pauseEndNs &&
+        start + ringLength - writtenEnd < GUARD_DISTANCE_BYTES
+      ) {
         this.#pauseEndNs = pauseEndNs;
         return 0;
       }
@@ -188,13 +192,14 @@ export class LogMemory {
     return end - start;
   }
 
-  #show(written: number): void {
+  #reportUsage(writtenEnd: number): void {
     const { log, counter, isSparse, reservation, pausePublishers } = this.#fields;
     const ringLength = this.#ringLength;
     // For an image, count nothing beyond the reservation: padding and heartbeats can move its position there without
     // touching a page. A publisher, in contrast, can really write one message beyond the reservation.
-    const touched = pausePublishers === undefined ? Math.min(written, reservation?.end ?? written) : written;
-    const usedEnd = Math.max(this.#alignUpToPage(touched), this.#marginEnd);
+    const touchedEnd =
+      pausePublishers === undefined ? Math.min(writtenEnd, reservation?.end ?? writtenEnd) : writtenEnd;
+    const usedEnd = Math.max(this.#alignUpToPage(touchedEnd), this.#marginEnd);
     const usedLength = usedEnd - this.#usedStart;
     reservation?.reconcile(this.#usedStart, usedEnd, this.#canDiscard);
     const termsLength = isSparse ? Math.min(Math.max(usedLength, 0), ringLength) : ringLength;
@@ -215,10 +220,10 @@ export class LogMemory {
  */
 export class LogMemoryManager {
   readonly #pageLength: number;
-  readonly #all = new Set<LogMemory>();
+  readonly #logs = new Set<LogMemory>();
   /** The logs that may have pages to release. */
-  readonly #due = new Set<LogMemory>();
-  readonly #busy = new Set<LogMemory>();
+  readonly #dueLogs = new Set<LogMemory>();
+  readonly #busyLogs = new Set<LogMemory>();
   readonly #onDue: () => void;
   #busyDeadlineNs = 0;
 
@@ -228,16 +233,16 @@ export class LogMemoryManager {
   }
 
   get isWorking(): boolean {
-    return this.#due.size > 0;
+    return this.#dueLogs.size > 0;
   }
 
   add(fields: LogMemoryFields, nowNs: number): LogMemory {
     const memory = new LogMemory(fields, this.#pageLength, nowNs);
-    this.#all.add(memory);
+    this.#logs.add(memory);
     if (fields.reservation !== undefined) {
       fields.reservation.onStarved = () => {
         if (memory.hasSparePages) {
-          this.#due.add(memory);
+          this.#dueLogs.add(memory);
           this.#onDue();
         }
       };
@@ -246,54 +251,54 @@ export class LogMemoryManager {
   }
 
   remove(memory: LogMemory): void {
-    this.#all.delete(memory);
-    this.#due.delete(memory);
-    this.#busy.delete(memory);
+    this.#logs.delete(memory);
+    this.#dueLogs.delete(memory);
+    this.#busyLogs.delete(memory);
   }
 
   onTick(): void {
-    this.#makeDue(this.#all);
+    this.#makeDue(this.#logs);
   }
 
   /** The time at which `doWork` next has something to do. Infinity if there is nothing to do before the next tick. */
   get nextStepNs(): number {
-    return this.#busy.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
+    return this.#busyLogs.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
   }
 
   /** Releases pages of the logs that are due. Returns 1 if it released any, and otherwise 0. */
   doWork(now: CycleTime): number {
-    if (this.#busy.size > 0 && now.ns > this.#busyDeadlineNs) {
+    if (this.#busyLogs.size > 0 && now.ns > this.#busyDeadlineNs) {
       this.#busyDeadlineNs = now.ns + BUSY_INTERVAL_NS;
-      this.#makeDue(this.#busy);
+      this.#makeDue(this.#busyLogs);
     }
-    return this.#due.size === 0 ? 0 : this.#stepDue(now.ns);
+    return this.#dueLogs.size === 0 ? 0 : this.#stepDue(now.ns);
   }
 
   #makeDue(memories: Iterable<LogMemory>): void {
     for (const memory of memories) {
-      this.#due.add(memory);
+      this.#dueLogs.add(memory);
     }
   }
 
   #stepDue(nowNs: number): number {
     let total = 0;
     let count = 0;
-    const holding: LogMemory[] = [];
-    for (const memory of this.#due) {
+    const paused: LogMemory[] = [];
+    for (const memory of this.#dueLogs) {
       const length = memory.step(nowNs);
-      this.#due.delete(memory);
+      this.#dueLogs.delete(memory);
       if (length > 0) {
-        this.#due.add(memory); // moves to the end of the queue
+        this.#dueLogs.add(memory); // moves to the end of the queue
       } else if (memory.arePublishersPaused) {
-        holding.push(memory);
+        paused.push(memory);
       }
-      this.#busy[memory.isBusy ? 'add' : 'delete'](memory);
+      this.#busyLogs[memory.isBusy ? 'add' : 'delete'](memory);
       total += length;
       if (total >= STEP_LENGTH || ++count >= LOGS_PER_STEP) {
         break;
       }
     }
-    this.#makeDue(holding);
+    this.#makeDue(paused);
     return Math.sign(total);
   }
 }

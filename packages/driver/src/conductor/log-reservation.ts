@@ -70,7 +70,7 @@ export class LogReservation {
   /** The end of the reservation: the log may be written only below this position. */
   end = Number.POSITIVE_INFINITY;
   /** Whether the stream has less memory than it needs. */
-  isShort = false;
+  isStarved = false;
   /** Called each time that the stream gets less memory than it needs. */
   onStarved: () => void = () => undefined;
   /** Called when a memory-starved stream has released pages. */
@@ -83,7 +83,7 @@ export class LogReservation {
   /**
    * The reserved bytes besides the terms: the metadata, and the page at the reservation's end that subscribers read.
    */
-  readonly #otherLength: number;
+  readonly #overheadLength: number;
   #minLength: number;
   /** The reserved bytes of the terms. */
   #length: number;
@@ -98,23 +98,23 @@ export class LogReservation {
   #canReleasePages = true;
   #isClosed = false;
 
-  constructor({ logLength, pageLength, pageTableLength, owner, budget, ...wish }: LogReservationFields) {
+  constructor({ logLength, pageLength, pageTableLength, owner, budget, ...requirements }: LogReservationFields) {
     this.owner = owner;
     this.#budget = budget;
     this.#pageLength = pageLength;
     this.#pageTableLength = pageTableLength;
-    this.#ringLength = PARTITION_COUNT * wish.termLength;
+    this.#ringLength = PARTITION_COUNT * requirements.termLength;
     // Add two pages, because a window can begin and end in the middle of a page.
-    const windowLength = this.#alignUpToPage(wish.minWindowLength) + 2 * pageLength;
-    this.#minLength = wish.isSparse ? Math.min(windowLength, this.#ringLength) : this.#ringLength;
-    this.#otherLength = logLength - this.#ringLength + pageLength;
+    const windowLength = this.#alignUpToPage(requirements.minWindowLength) + 2 * pageLength;
+    this.#minLength = requirements.isSparse ? Math.min(windowLength, this.#ringLength) : this.#ringLength;
+    this.#overheadLength = logLength - this.#ringLength + pageLength;
     this.#length = this.#minLength;
-    this.#usedLength = wish.isSparse ? 0 : this.#ringLength;
+    this.#usedLength = requirements.isSparse ? 0 : this.#ringLength;
     this.pageTablesLength = this.#pageTableBytesUpTo(Number.POSITIVE_INFINITY);
   }
 
   get reservedBytes(): number {
-    return this.#length + this.#otherLength;
+    return this.#length + this.#overheadLength;
   }
 
   get usedLength(): number {
@@ -129,7 +129,7 @@ export class LogReservation {
 
   /** Whether the log must release pages even if its stream is fast, because memory is low. */
   get mustReleasePages(): boolean {
-    return this.isShort || (this.#budget.isShort && this.#length > this.#budget.fairShareBytes);
+    return this.isStarved || (this.#budget.isStarved && this.#length > this.#budget.fairShareBytes);
   }
 
   /** Whether the owner is over its quota, and the log could still grow by a write beyond the reservation. */
@@ -169,8 +169,8 @@ export class LogReservation {
     const extraLength = Math.min(this.#usedLength / 4, MAX_EXTRA_LENGTH);
     const isUnbounded = !this.#canReleasePages || this.#minLength + maxLength >= this.#ringLength;
     const maxEnd = isUnbounded ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
-    const bestEnd = Math.min(Math.max(neededEnd, targetEnd) + extraLength, maxEnd);
-    if (!this.#tryMoveEndBetween(Math.min(neededEnd, maxEnd), bestEnd)) {
+    const preferredEnd = Math.min(Math.max(neededEnd, targetEnd) + extraLength, maxEnd);
+    if (!this.#tryMoveEndBetween(Math.min(neededEnd, maxEnd), preferredEnd)) {
       // Fall back to the minimum window. The reserved length may include a message that overshot the end, and reusing
       // it would admit another.
       this.#tryMoveEnd(this.#start + this.#minLength, 'growth');
@@ -207,9 +207,9 @@ export class LogReservation {
 
   /** Raises the minimum window of a stream that can't otherwise progress. This has the priority of a new stream. */
   raiseMinimum(): void {
-    for (let more = Math.max(this.#length, MAX_EXTRA_LENGTH); more >= MIN_STEP_LENGTH; more /= 2) {
-      if (this.owner.isTrusted && this.#budget.fits(more, 'stream')) {
-        this.#minLength = Math.min(this.#alignUpToPage(this.#length + more), this.#ringLength);
+    for (let extra = Math.max(this.#length, MAX_EXTRA_LENGTH); extra >= MIN_STEP_LENGTH; extra /= 2) {
+      if (this.owner.isTrusted && this.#budget.fits(extra, 'stream')) {
+        this.#minLength = Math.min(this.#alignUpToPage(this.#length + extra), this.#ringLength);
         this.#length = this.#minLength;
         this.#charge();
         return;
@@ -233,7 +233,7 @@ export class LogReservation {
    */
   reconcile(start: number, usedEnd: number, canReleasePages: boolean): void {
     if (this.end !== Number.POSITIVE_INFINITY) {
-      if (this.isShort && start > this.#start) {
+      if (this.isStarved && start > this.#start) {
         this.onPagesReleased();
       }
       const end = Math.max(this.end, usedEnd);
@@ -272,10 +272,10 @@ export class LogReservation {
     }
   }
 
-  #setStarved(isShort: boolean): void {
-    const wasStarved = this.isShort;
-    this.isShort = isShort;
-    if (isShort) {
+  #setStarved(isStarved: boolean): void {
+    const wasStarved = this.isStarved;
+    this.isStarved = isStarved;
+    if (isStarved) {
       this.onStarved();
       if (!wasStarved) {
         this.owner.onStarved();
@@ -283,8 +283,8 @@ export class LogReservation {
     }
   }
 
-  #tryMoveEndBetween(minEnd: number, bestEnd: number): boolean {
-    let length = bestEnd - minEnd;
+  #tryMoveEndBetween(minEnd: number, preferredEnd: number): boolean {
+    let length = preferredEnd - minEnd;
     while (!this.#tryMoveEnd(minEnd + length, 'growth')) {
       if (length === 0) {
         return false;
@@ -308,18 +308,18 @@ export class LogReservation {
     return true;
   }
 
-  #mayGrow(length: number, more: number, reason: ReservationReason): boolean {
+  #mayGrow(length: number, extra: number, reason: ReservationReason): boolean {
     if (!this.#canReleasePages) {
       // Check only the budget, because a log that cannot release pages would stall permanently if denied.
-      return this.#budget.fits(more, this.owner.isTrusted ? 'message' : 'peerStream');
+      return this.#budget.fits(extra, this.owner.isTrusted ? 'message' : 'peerStream');
     }
-    if (reason !== 'growth' && !this.#budget.acceptsRequest(more)) {
+    if (reason !== 'growth' && !this.#budget.acceptsRequest(extra)) {
       return false;
     }
     const aheadLength = reason === 'growth' ? this.#aheadLengthOf(length) - this.#aheadLengthOf(this.#length) : 0;
     return (
-      this.owner.mayReserve(more, reason) &&
-      this.#budget.fits(more, this.#reservationPurposeOf(length, reason), aheadLength)
+      this.owner.mayReserve(extra, reason) &&
+      this.#budget.fits(extra, this.#reservationPurposeOf(length, reason), aheadLength)
     );
   }
 
@@ -340,7 +340,7 @@ export class LogReservation {
       ? NO_MEMORY
       : {
           reserved: this.reservedBytes,
-          used: this.#usedLength + this.#otherLength,
+          used: this.#usedLength + this.#overheadLength,
           ahead: this.#aheadLengthOf(this.#length),
           requested: this.#requestedLength,
         };

@@ -118,9 +118,9 @@ export class MemoryBudget {
   }
 
   /** Whether the logs that have reserved more than `fairShareBytes` must release pages. */
-  get isShort(): boolean {
-    const isAwaited = this.#clock.nanoTime() - this.#messageRejectedAtNs < REQUEST_LIFETIME_NS;
-    return isAwaited || this.#total.reserved > this.#levelOf('growth');
+  get isStarved(): boolean {
+    const hasWaitingMessage = this.#clock.nanoTime() - this.#messageRejectedAtNs < REQUEST_LIFETIME_NS;
+    return hasWaitingMessage || this.#total.reserved > this.#levelOf('growth');
   }
 
   /**

@@ -59,7 +59,7 @@ function benefitsOf(fileSystemMiB: number, limitMiB: number): number[] {
     backlog.onWritten(backlogMiB * MIB);
     backlogMiB++;
     backlog.extend(backlogMiB * MIB, backlogMiB * MIB, Number.POSITIVE_INFINITY);
-  } while (!backlog.isShort);
+  } while (!backlog.isStarved);
   while (responseMiB < 384 && response.tryReserveMessage((responseMiB + 1) * MIB, false)) {
     responseMiB++;
     response.onWritten(responseMiB * MIB);
@@ -119,8 +119,8 @@ it.each([
     const logs: LogReservation[] = [];
     // Long terms take page tables, and logs that are not sparse take shared memory.
     for (const termMiB of termMiBs) {
-      const wish = { ...IMAGE, termLength: termMiB * MIB, isSparse: termMiB > 1 };
-      countUntilRejected(() => logs.push(budgets.admit(`client:${logs.length % 8}`, 'image', wish)));
+      const requirements = { ...IMAGE, termLength: termMiB * MIB, isSparse: termMiB > 1 };
+      countUntilRejected(() => logs.push(budgets.admit(`client:${logs.length % 8}`, 'image', requirements)));
     }
     const tablesLength = logs.reduce((sum, { pageTablesLength }) => sum + pageTablesLength, 0);
     expect(countUntilRejected(() => logs.push(budgets.admitLocal(PUBLICATION)))).toBeGreaterThan(100);
@@ -155,16 +155,18 @@ it.each([
   'each accepted stream moves through its whole log: fileSystem=%im limit=%sm term=%im peers=%i',
   (fileSystemMiB, limitMiB, termMiB, peerCount) => {
     const { budgets } = driverWith(fileSystemMiB, limitMiB);
-    const wish = { ...IMAGE, termLength: termMiB * MIB };
+    const requirements = { ...IMAGE, termLength: termMiB * MIB };
     const images: LogReservation[] = [];
-    countUntilRejected(() => images.push(begun(budgets.admit(`client:${images.length % peerCount}`, 'image', wish))));
+    countUntilRejected(() =>
+      images.push(begun(budgets.admit(`client:${images.length % peerCount}`, 'image', requirements))),
+    );
     countUntilRejected(() => budgets.admitLocal(PUBLICATION));
     const stalled = images.filter((image) => {
       // Padding moves a stream by half a term in one step.
-      for (let position = 0; position < 4 * wish.termLength; position += wish.termLength / 2) {
+      for (let position = 0; position < 4 * requirements.termLength; position += requirements.termLength / 2) {
         image.reconcile(position, position, true);
         image.extend(position + IMAGE.minWindowLength, 0, 0);
-        if (image.isShort) {
+        if (image.isStarved) {
           return true;
         }
       }

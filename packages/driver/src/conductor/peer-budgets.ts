@@ -108,24 +108,25 @@ export class PeerBudgets {
    * @throws AeronError LIMIT_REACHED. ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the stream must wait to
    * be admitted. Clients and senders then retry.
    */
-  admit(identity: string, logKind: LogKind, wish: LogRequirements): LogReservation {
+  admit(identity: string, logKind: LogKind, requirements: LogRequirements): LogReservation {
     const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
     assert(memory.total <= this.memoryBudget.reservedBytes, 'peers are charged more memory than is reserved');
     assert(tables.total === this.memoryBudget.pageTablesLength, 'the budget and the quotas disagree on page tables');
-    const weight = streamWeight(wish.termLength);
-    const reservation = this.#newReservation(wish, this.#peerOwner(identity, weight));
+    const weight = streamWeight(requirements.termLength);
+    const reservation = this.#newReservation(requirements, this.#peerOwner(identity, weight));
     const { reservedBytes, pageTablesLength } = reservation;
-    const purpose = purposeOf(identity, logKind, wish);
+    const purpose = purposeOf(identity, logKind, requirements);
     const remainingBytes = purpose === 'errorReply' ? 0 : ERROR_REPLY_BYTES;
     const tablesLength = pageTablesLength + remainingBytes;
     this.#throwIfRejected(
-      this.#terms.rejection(identity, wish.termLength) ??
+      this.#terms.rejection(identity, requirements.termLength) ??
         streams.rejection(identity, streams.usedBy(identity) + weight, streams.total + weight) ??
         memory.rejection(identity, memory.usedBy(identity) + reservedBytes + remainingBytes) ??
         tables.rejection(identity, tables.usedBy(identity) + tablesLength, tables.total + tablesLength) ??
         this.memoryBudget.rejection(reservedBytes, purpose, isTrusted(identity) ? 0 : pageTablesLength),
     );
-    const delay = wish.termLength > LARGE_TERM_LENGTH ? this.#largeTerms.tryConsume(identity, this.#nowMs) : undefined;
+    const delay =
+      requirements.termLength > LARGE_TERM_LENGTH ? this.#largeTerms.tryConsume(identity, this.#nowMs) : undefined;
     if (delay !== undefined) {
       throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, delay);
     }
@@ -135,8 +136,8 @@ export class PeerBudgets {
   }
 
   /** Like `admit`, for a publication that no peer requested. @throws AeronError STORAGE_SPACE. */
-  admitLocal(wish: LogRequirements): LogReservation {
-    const reservation = this.#newReservation(wish, this.#localOwner());
+  admitLocal(requirements: LogRequirements): LogReservation {
+    const reservation = this.#newReservation(requirements, this.#localOwner());
     const rejection = this.memoryBudget.rejection(reservation.reservedBytes, 'stream');
     if (rejection !== undefined) {
       throw new AeronError('STORAGE_SPACE', rejection);
@@ -152,23 +153,23 @@ export class PeerBudgets {
    * @throws AeronError LIMIT_REACHED.
    */
   acquireImageSlot(identity: string, subscription: SubscriptionParams, termLength: number): () => void {
-    const places =
+    const imageQuotas =
       this.#imagesBySubscription.get(subscription) ??
       new PeerQuotas('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), {
         perPeer: subscription.peerImages,
         exemptsLoopback: true,
       });
-    this.#imagesBySubscription.set(subscription, places);
+    this.#imagesBySubscription.set(subscription, imageQuotas);
     const weight = streamWeight(termLength);
-    this.#throwIfRejected(places.tryAcquire(identity, weight));
-    return () => places.release(identity, weight);
+    this.#throwIfRejected(imageQuotas.tryAcquire(identity, weight));
+    return () => imageQuotas.release(identity, weight);
   }
 
-  #newReservation(wish: LogRequirements, owner: LogOwner): LogReservation {
+  #newReservation(requirements: LogRequirements, owner: LogOwner): LogReservation {
     const { config, platform } = this.#resources;
-    const logLength = computeLogLength(wish.termLength, config.filePageSize);
+    const logLength = computeLogLength(requirements.termLength, config.filePageSize);
     const pages = { pageLength: this.pageLength, pageTableLength: platform.host.pageSize };
-    return new LogReservation({ ...wish, ...pages, logLength, owner, budget: this.memoryBudget });
+    return new LogReservation({ ...requirements, ...pages, logLength, owner, budget: this.memoryBudget });
   }
 
   #localOwner(): LogOwner {
@@ -190,7 +191,8 @@ export class PeerBudgets {
     const isExempt = isTrusted(identity);
     const isWithin = (length: number, fraction: number): boolean =>
       isExempt || memory.usedBy(identity) + length <= memory.perPeer * fraction;
-    const mayReserve = (length: number, need: ReservationReason): boolean => isWithin(length, QUOTA_FRACTIONS[need]);
+    const mayReserve = (length: number, reason: ReservationReason): boolean =>
+      isWithin(length, QUOTA_FRACTIONS[reason]);
     const isWellUnderQuota = (length: number): boolean =>
       isWithin(length, LOW_USAGE_FRACTION) &&
       (isExempt || memory.total + length <= this.memoryBudget.maxLength * LOW_TOTAL_USAGE_FRACTION);
@@ -271,11 +273,11 @@ export class PeerBudgets {
 function allowedPageTablesLength({ config, platform }: Resources): number {
   const limitBytes = platform.files.memoryLimit(config.aeronDirectoryName)?.limitBytes ?? Number.POSITIVE_INFINITY;
   const length = Math.min(platform.host.memoryBytes, limitBytes);
-  const wanted = Math.max(
+  const targetLength = Math.max(
     length * PAGE_TABLES.minFraction,
     (length - PROCESS_MEMORY_LENGTH) * PAGE_TABLES.remainderFraction,
   );
-  return Math.floor(Math.min(wanted, Math.max(PAGE_TABLES.length, length * PAGE_TABLES.ofLarge)));
+  return Math.floor(Math.min(targetLength, Math.max(PAGE_TABLES.length, length * PAGE_TABLES.ofLarge)));
 }
 
 function purposeOf(identity: string, logKind: LogKind, { termLength }: LogRequirements): ReservationPurpose {

@@ -27,7 +27,7 @@ export class PublicationFlow extends PublisherFlow {
   private readonly senderPosition: AtomicCounter;
   private readonly state: SharedPublicationState;
   /** The last seen position of the sender. */
-  private readonly sent = new Int64Cell();
+  private readonly sentPosition = new Int64Cell();
   private maxSpyPosition: number;
 
   constructor(fields: PublicationFlowFields) {
@@ -35,7 +35,7 @@ export class PublicationFlow extends PublisherFlow {
     const start = this.producers.value;
     this.senderPosition = fields.senderPosition;
     this.state = fields.state;
-    this.sent.value = start;
+    this.sentPosition.value = start;
     this.maxSpyPosition = start;
     fields.state.maxSpyPosition = start;
   }
@@ -62,16 +62,16 @@ export class PublicationFlow extends PublisherFlow {
 
   override update(hasConsumers: boolean): number {
     const hasPublished = this.samplePublisher();
-    const hasSent = this.senderPosition.getInto(this.sent);
-    const sent = this.sent.value;
+    const hasSent = this.senderPosition.getInto(this.sentPosition);
+    const sentPosition = this.sentPosition.value;
     // Spies do not wake the conductor, so a publication with spies never counts as idle.
     this.hasMoved = hasPublished || hasSent || this.hasSubscribers;
     if (!hasConsumers) {
       return this.lowerLimit();
     }
-    this.slowest = sent;
+    this.slowest = sentPosition;
     if (this.hasSubscribers) {
-      this.fastest = sent;
+      this.fastest = sentPosition;
       this.scanSubscribers();
       this.updateMaxSpyPosition();
     }
@@ -111,11 +111,11 @@ export class PublicationFlow extends PublisherFlow {
 
   /** Lowers the publisher limit when there are no receivers, so that no data is written that is never received. */
   private lowerLimit(): number {
-    const sent = this.sent.value;
-    if (this.limit.value <= sent) {
+    const sentPosition = this.sentPosition.value;
+    if (this.limit.value <= sentPosition) {
       return 0;
     }
-    this.slowest = sent;
+    this.slowest = sentPosition;
     this.setWindow(0);
     this.cleanBehind(this.termLength);
     return 1;

@@ -137,7 +137,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         reservation: fields.reservation,
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
-        pausePublishers: (isHeld) => this.#hold(isHeld),
+        pausePublishers: (isPaused) => this.#setPaused(isPaused),
         onError: (error) => {
           if (!this.isCorrupt) {
             this.#onCorrupt(error);
@@ -343,8 +343,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     return isDone;
   }
 
-  #hold(isHeld: boolean): void {
-    this.flow.setPaused(isHeld);
+  #setPaused(isPaused: boolean): void {
+    this.flow.setPaused(isPaused);
     this.#job.window.signal();
   }
 

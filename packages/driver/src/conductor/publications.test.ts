@@ -24,15 +24,15 @@ function connect({ state }: FixturePublication, isConnected = true): void {
 
 describe('with many idle publications', () => {
   it('the conductor updates a publication immediately if the sender wakes it, and the others round-robin', () => {
-    const scene = new NetworkFixture({}, 1024);
+    const fixture = new NetworkFixture({}, 1024);
     const all = Array.from({ length: POLL_ALL_MAX_STREAMS + 6 }, (_, i) =>
-      scene.publication(ENDPOINT, { streamId: STREAM + i }),
+      fixture.publication(ENDPOINT, { streamId: STREAM + i }),
     );
     for (const publication of all) {
       connect(publication);
     }
     for (let i = 0; i < 2 * POLLS_UNTIL_IDLE; i++) {
-      scene.driver.conductor.doWork();
+      fixture.driver.conductor.doWork();
     }
     const follows = (publication: FixturePublication): boolean =>
       publication.publisherLimit.get() === publication.senderPosition.get() + WINDOW;
@@ -45,28 +45,28 @@ describe('with many idle publications', () => {
     for (const { state } of called) {
       state.wakeConductor();
     }
-    scene.driver.conductor.doWork();
+    fixture.driver.conductor.doWork();
     expect(called.every(follows)).toBe(true);
     expect(others.some(follows)).toBe(false);
-    scene.driver.world.step(IDLE_POLL_INTERVAL_NS);
-    scene.driver.conductor.doWork();
+    fixture.driver.world.step(IDLE_POLL_INTERVAL_NS);
+    fixture.driver.conductor.doWork();
     expect(all.every(follows)).toBe(true);
   });
 });
 
 describe('adding a network publication', () => {
   it('opens sockets, creates log and counters in the order of Java Aeron, notifies the sender, then the client', () => {
-    const scene = new NetworkFixture();
-    const events = scene.addPublication();
+    const fixture = new NetworkFixture();
+    const events = fixture.addPublication();
     expect(eventNames(events)).toEqual(['ON_COUNTER_READY', 'ON_PUBLICATION_READY']);
-    expect(scene.agents.commands.map(({ kind }) => kind)).toEqual(['open-send-endpoint', 'add-publication']);
+    expect(fixture.agents.commands.map(({ kind }) => kind)).toEqual(['open-send-endpoint', 'add-publication']);
     const event = onlyEvent(events, 'ON_PUBLICATION_READY');
     const stream = `${event['registrationId']} ${event['sessionId']} ${STREAM} ${ENDPOINT}`;
     const status = Number(event['channelStatusCounterId']);
     const [sockets, heartbeat, ...ofStream] = [
-      scene.labels().slice(0, 2),
-      scene.labels()[2],
-      ...scene.labels().slice(3),
+      fixture.labels().slice(0, 2),
+      fixture.labels()[2],
+      ...fixture.labels().slice(3),
     ];
     expect(sockets?.[0]).toMatch(/^snd-channel: aeron:udp\?endpoint=127\.0\.0\.1:40123 (127\.0\.0\.1|0\.0\.0\.0):\d+$/);
     expect(sockets?.[1]).toMatch(new RegExp(`^snd-local-sockaddr: ${status} [0-9.]+:\\d+$`));
@@ -80,14 +80,14 @@ describe('adding a network publication', () => {
       `snd-naks-received: ${stream}`,
       `log-mem: ${stream}`,
     ]);
-    expect(scene.driver.counterValue(status)).toBe(1);
-    expect(scene.errors).toEqual([]);
+    expect(fixture.driver.counterValue(status)).toBe(1);
+    expect(fixture.errors).toEqual([]);
   });
 
   it('has counters for the receivers and the destinations of a multi-destination channel', () => {
-    const scene = new NetworkFixture();
-    scene.exclusivePublication('aeron:udp?control=127.0.0.1:40200|control-mode=dynamic|fc=min,g:/2');
-    expect(scene.labels().map((label) => label.split(':')[0])).toEqual([
+    const fixture = new NetworkFixture();
+    fixture.exclusivePublication('aeron:udp?control=127.0.0.1:40200|control-mode=dynamic|fc=min,g:/2');
+    expect(fixture.labels().map((label) => label.split(':')[0])).toEqual([
       'snd-channel',
       'snd-local-sockaddr',
       'mdc-num-dest',
@@ -101,18 +101,18 @@ describe('adding a network publication', () => {
       'snd-naks-received',
       'log-mem',
     ]);
-    const { publication } = scene.agents.last('add-publication');
+    const { publication } = fixture.agents.last('add-publication');
     expect(publication).toMatchObject({ flowControl: 'min,g:/2', isMulticastSemantics: true });
     expect(publication.flowControlReceiversCounterId).toBeGreaterThan(0);
   });
 
   it('writes the parameters of the stream to its log', () => {
-    const scene = new NetworkFixture({ socketSendBufferLength: '96k', socketReceiveBufferLength: '160k' });
+    const fixture = new NetworkFixture({ socketSendBufferLength: '96k', socketReceiveBufferLength: '160k' });
     const channel =
       'aeron:udp?endpoint=224.20.30.39:40456|interface=127.0.0.1|term-length=128k|mtu=4k|pub-wnd=32k|linger=7s|eos=false' +
       '|ssc=true|max-resend=5|tags=1,2|sparse=false|session-id=99|init-term-id=3|term-id=5|term-offset=64' +
       '|untethered-window-limit-timeout=1s|untethered-linger-timeout=2s|untethered-resting-timeout=3s';
-    const { log, correlationId, senderPosition, publisherLimit, spec } = scene.exclusivePublication(channel);
+    const { log, correlationId, senderPosition, publisherLimit, spec } = fixture.exclusivePublication(channel);
     expect(readLogParameters(log.metadata)).toMatchObject({
       type: 1,
       correlationId,
@@ -146,18 +146,18 @@ describe('adding a network publication', () => {
   });
 
   it('shares the publication of the same stream, but no exclusive one and no other endpoint', () => {
-    const scene = new NetworkFixture();
-    const first = scene.publication();
-    const joined = scene.publication(`${ENDPOINT}|mtu=1408|term-length=64k`);
+    const fixture = new NetworkFixture();
+    const first = fixture.publication();
+    const joined = fixture.publication(`${ENDPOINT}|mtu=1408|term-length=64k`);
     expect(joined.registrationId).toBe(first.registrationId);
     const others = [
-      scene.exclusivePublication(),
-      scene.publication('aeron:udp?endpoint=127.0.0.1:40124'),
-      scene.publication('aeron:udp?endpoint=localhost:40123'),
-      scene.publication(ENDPOINT, { streamId: STREAM + 1 }),
+      fixture.exclusivePublication(),
+      fixture.publication('aeron:udp?endpoint=127.0.0.1:40124'),
+      fixture.publication('aeron:udp?endpoint=localhost:40123'),
+      fixture.publication(ENDPOINT, { streamId: STREAM + 1 }),
     ];
     expect(new Set(others.map(({ registrationId }) => registrationId)).size).toBe(4);
-    expect(scene.agents.of('open-send-endpoint')).toHaveLength(3);
+    expect(fixture.agents.of('open-send-endpoint')).toHaveLength(3);
     expect(others[0]?.spec.endpointId).toBe(first.spec.endpointId);
   });
 
@@ -185,79 +185,79 @@ describe('adding a network publication', () => {
   ];
 
   it.each(CONFLICTS)('rejects %s', (channel, errorCode, message) => {
-    const scene = new NetworkFixture();
-    scene.publication(`${ENDPOINT}|session-id=4`);
-    const before = scene.labels();
-    const response = rejection(scene.addPublication(channel));
+    const fixture = new NetworkFixture();
+    fixture.publication(`${ENDPOINT}|session-id=4`);
+    const before = fixture.labels();
+    const response = rejection(fixture.addPublication(channel));
     expect(response.errorCode).toBe(errorCode);
     expect(response.message).toMatch(message);
-    expect(scene.labels()).toEqual(before);
-    expect(scene.driver.logFiles()).toHaveLength(1);
-    expect(scene.errors).toHaveLength(1);
+    expect(fixture.labels()).toEqual(before);
+    expect(fixture.driver.logFiles()).toHaveLength(1);
+    expect(fixture.errors).toHaveLength(1);
   });
 
   it('rejects a session id while it is in use or lingers', () => {
-    const scene = new NetworkFixture();
+    const fixture = new NetworkFixture();
     const channel = `${ENDPOINT}|session-id=4|linger=1s`;
-    const first = scene.exclusivePublication(channel);
-    expect(rejection(scene.addExclusivePublication(channel))).toMatchObject({
+    const first = fixture.exclusivePublication(channel);
+    expect(rejection(fixture.addExclusivePublication(channel))).toMatchObject({
       errorCode: 1,
       message: expect.stringContaining('sessionId=4'),
     });
-    scene.exclusivePublication(`aeron:udp?endpoint=127.0.0.1:40124|session-id=4`);
-    scene.exclusivePublication(channel, { streamId: STREAM + 1 });
-    scene.remove('PUBLICATION', first.registrationId);
-    scene.elapse(500);
-    expect(rejection(scene.addExclusivePublication(channel)).errorCode).toBe(1);
-    scene.elapse(1000);
-    scene.exclusivePublication(channel);
+    fixture.exclusivePublication(`aeron:udp?endpoint=127.0.0.1:40124|session-id=4`);
+    fixture.exclusivePublication(channel, { streamId: STREAM + 1 });
+    fixture.remove('PUBLICATION', first.registrationId);
+    fixture.elapse(500);
+    expect(rejection(fixture.addExclusivePublication(channel)).errorCode).toBe(1);
+    fixture.elapse(1000);
+    fixture.exclusivePublication(channel);
   });
 
   it('reports errors of the operating system and releases everything', () => {
-    const scene = new NetworkFixture();
-    scene.agents.respondsAutomatically = false;
-    scene.driver.send('ADD_PUBLICATION', { clientId: CLIENT, streamId: STREAM, channel: ENDPOINT });
-    scene.passes();
-    const { endpointId } = scene.agents.last('open-send-endpoint');
-    scene.agents.fromSender({
+    const fixture = new NetworkFixture();
+    fixture.agents.respondsAutomatically = false;
+    fixture.driver.send('ADD_PUBLICATION', { clientId: CLIENT, streamId: STREAM, channel: ENDPOINT });
+    fixture.passes();
+    const { endpointId } = fixture.agents.last('open-send-endpoint');
+    fixture.agents.fromSender({
       kind: 'endpoint-failed',
       endpointId,
       destinationId: -1,
       message: 'address in use',
       osCode: 'EADDRINUSE',
     });
-    scene.driver.settle();
-    const { errorCode, message } = rejection(scene.driver.events());
+    fixture.driver.settle();
+    const { errorCode, message } = rejection(fixture.driver.events());
     expect(errorCode).toBe(11);
     expect(message).toContain('address in use');
     expect(message).toContain(ENDPOINT);
-    expect(scene.labels()).toEqual([]);
-    expect(scene.driver.logFiles()).toEqual([]);
-    scene.agents.respondsAutomatically = true;
-    scene.publication();
+    expect(fixture.labels()).toEqual([]);
+    expect(fixture.driver.logFiles()).toEqual([]);
+    fixture.agents.respondsAutomatically = true;
+    fixture.publication();
   });
 
   it('leaves nothing behind if all counters are in use', () => {
     const needed = 8;
-    const scene = new NetworkFixture({}, 46 + needed);
-    const { errorCode } = rejection(scene.addPublication());
+    const fixture = new NetworkFixture({}, 46 + needed);
+    const { errorCode } = rejection(fixture.addPublication());
     expect(errorCode).toBe(11);
-    scene.elapse(2000);
-    expect(scene.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
-    expect(scene.driver.logFiles()).toEqual([]);
-    expect(scene.agents.of('close-send-endpoint')).toHaveLength(1);
+    fixture.elapse(2000);
+    expect(fixture.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
+    expect(fixture.driver.logFiles()).toEqual([]);
+    expect(fixture.agents.of('close-send-endpoint')).toHaveLength(1);
   });
 
   it('finds an endpoint by its tag, and rejects a tag with a different channel', () => {
-    const scene = new NetworkFixture();
-    const first = scene.publication(`${ENDPOINT}|tags=1`);
-    const second = scene.exclusivePublication('aeron:udp?tags=1');
+    const fixture = new NetworkFixture();
+    const first = fixture.publication(`${ENDPOINT}|tags=1`);
+    const second = fixture.exclusivePublication('aeron:udp?tags=1');
     expect(second.spec.endpointId).toBe(first.spec.endpointId);
     for (const clash of [
       'aeron:udp?endpoint=127.0.0.1:40199|tags=1',
       `${ENDPOINT}|tags=1|control-mode=dynamic|control=127.0.0.1:40200`,
     ]) {
-      expect(rejection(scene.addExclusivePublication(clash))).toMatchObject({
+      expect(rejection(fixture.addExclusivePublication(clash))).toMatchObject({
         errorCode: 11,
         message: expect.stringContaining('tag'),
       });
@@ -265,80 +265,80 @@ describe('adding a network publication', () => {
   });
 
   it('copies the session of the publication with that entity tag', () => {
-    const scene = new NetworkFixture();
-    const first = scene.publication(`${ENDPOINT}|tags=1,20|mtu=2k|term-length=128k`);
+    const fixture = new NetworkFixture();
+    const first = fixture.publication(`${ENDPOINT}|tags=1,20|mtu=2k|term-length=128k`);
     const other = 'aeron:udp?endpoint=127.0.0.1:40124|session-id=tag:20';
-    expect(scene.publication(other).spec).toMatchObject({
+    expect(fixture.publication(other).spec).toMatchObject({
       sessionId: first.sessionId,
       mtuLength: 2048,
       termLength: 128 * 1024,
     });
-    expect(rejection(scene.addPublication(`${ENDPOINT}|tags=5,20`)).errorCode).toBe(1);
-    expect(rejection(scene.addPublication(`${ENDPOINT}|session-id=tag:21`)).errorCode).toBe(1);
+    expect(rejection(fixture.addPublication(`${ENDPOINT}|tags=5,20`)).errorCode).toBe(1);
+    expect(rejection(fixture.addPublication(`${ENDPOINT}|session-id=tag:21`)).errorCode).toBe(1);
   });
 
   it('does not wait for an endpoint that is closing: the client must retry', () => {
-    const scene = new NetworkFixture();
-    const { registrationId, spec } = scene.publication(`${ENDPOINT}|linger=0`);
-    scene.agents.respondsAutomatically = false;
-    scene.remove('PUBLICATION', registrationId);
-    scene.elapse(500);
-    scene.agents.fromSender({ kind: 'publication-released', registrationId });
-    scene.elapse(200);
-    expect(scene.agents.of('close-send-endpoint')).toHaveLength(1);
-    expect(scene.labelsOf(6)).toHaveLength(1);
-    expect(rejection(scene.addPublication()).errorCode).toBe(10);
-    expect(scene.errors).toEqual([]); // not reported as an error
-    scene.agents.fromSender({ kind: 'endpoint-closed', endpointId: spec.endpointId });
-    scene.agents.respondsAutomatically = true;
-    scene.driver.settle();
-    expect(scene.labelsOf(6)).toHaveLength(0);
-    expect(scene.publication().spec.endpointId).not.toBe(spec.endpointId);
+    const fixture = new NetworkFixture();
+    const { registrationId, spec } = fixture.publication(`${ENDPOINT}|linger=0`);
+    fixture.agents.respondsAutomatically = false;
+    fixture.remove('PUBLICATION', registrationId);
+    fixture.elapse(500);
+    fixture.agents.fromSender({ kind: 'publication-released', registrationId });
+    fixture.elapse(200);
+    expect(fixture.agents.of('close-send-endpoint')).toHaveLength(1);
+    expect(fixture.labelsOf(6)).toHaveLength(1);
+    expect(rejection(fixture.addPublication()).errorCode).toBe(10);
+    expect(fixture.errors).toEqual([]); // not reported as an error
+    fixture.agents.fromSender({ kind: 'endpoint-closed', endpointId: spec.endpointId });
+    fixture.agents.respondsAutomatically = true;
+    fixture.driver.settle();
+    expect(fixture.labelsOf(6)).toHaveLength(0);
+    expect(fixture.publication().spec.endpointId).not.toBe(spec.endpointId);
   });
 });
 
 describe('a network publication', () => {
   it('can be written one window ahead of the sender while it has receivers', () => {
-    const scene = new NetworkFixture();
-    const publication = scene.publication();
+    const fixture = new NetworkFixture();
+    const publication = fixture.publication();
     expect(publication.publisherLimit.get()).toBe(0);
     connect(publication);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(publication.publisherLimit.get()).toBe(WINDOW);
     expect(isConnected(publication.log.metadata)).toBe(true);
-    scene.driver.publish(publication.logFileName, 8192);
+    fixture.driver.publish(publication.logFileName, 8192);
     publication.senderPosition.set(8192);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(publication.publisherLimit.get()).toBe(8192 + WINDOW);
-    const position = scene.labelsOf(12)[0];
+    const position = fixture.labelsOf(12)[0];
     expect(position).toContain('pub-pos');
     connect(publication, false);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(publication.publisherLimit.get()).toBe(8192);
     expect(isConnected(publication.log.metadata)).toBe(false);
   });
 
   it('is not connected without the receivers that flow control requires', () => {
-    const scene = new NetworkFixture();
-    const publication = scene.publication();
+    const fixture = new NetworkFixture();
+    const publication = fixture.publication();
     publication.state.hasReceivers = true;
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(isConnected(publication.log.metadata)).toBe(false);
     expect(publication.publisherLimit.get()).toBe(0);
   });
 
   it('never lets the publisher write to a term that is not zeroed', () => {
-    const scene = new NetworkFixture();
-    const publication = scene.publication();
+    const fixture = new NetworkFixture();
+    const publication = fixture.publication();
     connect(publication);
-    scene.driver.settle();
+    fixture.driver.settle();
     const { terms } = publication.log;
     for (const end of [1, 2, 3, 4, 5, 6, 7, 8]) {
-      scene.driver.publish(publication.logFileName, (end * TERM_LENGTH) / 2);
+      fixture.driver.publish(publication.logFileName, (end * TERM_LENGTH) / 2);
       const sent = (end * TERM_LENGTH) / 2;
       publication.senderPosition.set(sent);
       for (let pass = 0; pass < 4; pass++) {
-        scene.driver.conductor.doWork();
+        fixture.driver.conductor.doWork();
         const limit = publication.publisherLimit.get();
         const from = Math.max(sent, limit - WINDOW);
         for (let position = from; position < limit; position += 4096) {
@@ -351,159 +351,159 @@ describe('a network publication', () => {
   });
 
   it('unblocks a publisher, but not an exclusive one', () => {
-    const scene = new NetworkFixture({ publicationUnblockTimeoutNs: '11s' });
-    for (const publication of [scene.publication(), scene.exclusivePublication()]) {
+    const fixture = new NetworkFixture({ publicationUnblockTimeoutNs: '11s' });
+    for (const publication of [fixture.publication(), fixture.exclusivePublication()]) {
       connect(publication);
-      scene.driver.settle();
-      scene.driver.publish(publication.logFileName, 1024);
+      fixture.driver.settle();
+      fixture.driver.publish(publication.logFileName, 1024);
       publication.senderPosition.set(1024);
       // A claim that was never committed.
       publication.log.metadata.getAndAddInt32(0, 256);
       publication.log.terms[0]?.putInt32(1024, -256);
     }
-    const unblocked = scene.driver.systemCounters.get('UNBLOCKED_PUBLICATIONS');
-    scene.elapse(10_000);
+    const unblocked = fixture.driver.systemCounters.get('UNBLOCKED_PUBLICATIONS');
+    fixture.elapse(10_000);
     expect(unblocked.get()).toBe(0);
-    scene.elapse(3000);
+    fixture.elapse(3000);
     expect(unblocked.get()).toBe(1);
   });
 
   it('unblocks the message of a dead publisher while it drains', () => {
-    const scene = new NetworkFixture();
-    const publication = scene.publication();
+    const fixture = new NetworkFixture();
+    const publication = fixture.publication();
     connect(publication);
-    scene.driver.settle();
+    fixture.driver.settle();
     publication.log.metadata.getAndAddInt32(0, 256);
     publication.log.terms[0]?.putInt32(0, -256); // a claim that was never committed
-    scene.remove('PUBLICATION', publication.registrationId);
-    scene.elapse(200);
-    expect(scene.driver.systemCounters.get('UNBLOCKED_PUBLICATIONS').get()).toBe(1);
+    fixture.remove('PUBLICATION', publication.registrationId);
+    fixture.elapse(200);
+    expect(fixture.driver.systemCounters.get('UNBLOCKED_PUBLICATIONS').get()).toBe(1);
     expect(publication.log.terms[0]?.getInt32(0)).toBe(256);
   });
 
   it('drains, lingers, and ends when the sender has released it', () => {
-    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '1s' });
-    const publication = scene.publication();
+    const fixture = new NetworkFixture({ publicationLingerTimeoutNs: '1s' });
+    const publication = fixture.publication();
     connect(publication);
-    scene.driver.settle();
-    scene.driver.publish(publication.logFileName, 2048);
-    scene.agents.respondsAutomatically = false;
-    scene.remove('PUBLICATION', publication.registrationId);
+    fixture.driver.settle();
+    fixture.driver.publish(publication.logFileName, 2048);
+    fixture.agents.respondsAutomatically = false;
+    fixture.remove('PUBLICATION', publication.registrationId);
     expect(endOfStreamPosition(publication.log.metadata)).toBe(2048);
     expect(publication.publisherLimit.get()).toBe(2048);
-    scene.elapse(1000);
+    fixture.elapse(1000);
     expect(publication.state.isEndOfStream).toBe(false); // the sender is behind
     publication.senderPosition.set(2048);
-    scene.elapse(200);
+    fixture.elapse(200);
     expect(publication.state.isEndOfStream).toBe(true);
-    expect(scene.agents.of('remove-publication')).toHaveLength(0);
-    scene.elapse(1200);
-    expect(scene.agents.of('remove-publication')).toHaveLength(1);
-    scene.elapse(1000);
-    expect(scene.labelsOf(1)).toHaveLength(1); // the sender can still use its counters
-    expect(scene.driver.logFiles()).toHaveLength(1);
-    scene.agents.fromSender({ kind: 'publication-released', registrationId: publication.registrationId });
-    scene.elapse(200);
-    expect(scene.labelsOf(1)).toHaveLength(0);
-    expect(scene.driver.logFiles()).toEqual([]);
+    expect(fixture.agents.of('remove-publication')).toHaveLength(0);
+    fixture.elapse(1200);
+    expect(fixture.agents.of('remove-publication')).toHaveLength(1);
+    fixture.elapse(1000);
+    expect(fixture.labelsOf(1)).toHaveLength(1); // the sender can still use its counters
+    expect(fixture.driver.logFiles()).toHaveLength(1);
+    fixture.agents.fromSender({ kind: 'publication-released', registrationId: publication.registrationId });
+    fixture.elapse(200);
+    expect(fixture.labelsOf(1)).toHaveLength(0);
+    expect(fixture.driver.logFiles()).toEqual([]);
   });
 
   it('does not drain without receivers', () => {
-    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '1s' });
-    const publication = scene.publication();
+    const fixture = new NetworkFixture({ publicationLingerTimeoutNs: '1s' });
+    const publication = fixture.publication();
     connect(publication);
-    scene.driver.settle();
-    scene.driver.publish(publication.logFileName, 2048);
-    scene.remove('PUBLICATION', publication.registrationId);
+    fixture.driver.settle();
+    fixture.driver.publish(publication.logFileName, 2048);
+    fixture.remove('PUBLICATION', publication.registrationId);
     connect(publication, false);
-    scene.elapse(1500);
-    expect(scene.labelsOf(1)).toHaveLength(0);
+    fixture.elapse(1500);
+    expect(fixture.labelsOf(1)).toHaveLength(0);
   });
 
   it('ends without lingering if its only receiver has acknowledged the end', () => {
-    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '60s' });
-    const publication = scene.publication();
-    scene.remove('PUBLICATION', publication.registrationId);
-    scene.elapse(500);
-    expect(scene.labelsOf(1)).toHaveLength(1);
+    const fixture = new NetworkFixture({ publicationLingerTimeoutNs: '60s' });
+    const publication = fixture.publication();
+    fixture.remove('PUBLICATION', publication.registrationId);
+    fixture.elapse(500);
+    expect(fixture.labelsOf(1)).toHaveLength(1);
     publication.state.hasUnicastEos = true;
-    scene.elapse(300);
-    expect(scene.labelsOf(1)).toHaveLength(0);
+    fixture.elapse(300);
+    expect(fixture.labelsOf(1)).toHaveLength(0);
   });
 
   it('stays active while another client uses it', () => {
-    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '0' });
-    const first = scene.publication();
-    const second = scene.publication();
-    scene.remove('PUBLICATION', first.correlationId);
-    scene.elapse(1000);
+    const fixture = new NetworkFixture({ publicationLingerTimeoutNs: '0' });
+    const first = fixture.publication();
+    const second = fixture.publication();
+    fixture.remove('PUBLICATION', first.correlationId);
+    fixture.elapse(1000);
     expect(first.state.isEndOfStream).toBe(false);
     expect(endOfStreamPosition(first.log.metadata)).toBe(INT64_MAX_AS_NUMBER);
-    scene.remove('PUBLICATION', second.correlationId);
-    scene.elapse(1000);
-    expect(scene.labelsOf(1)).toHaveLength(0);
-    expect(scene.agents.of('close-send-endpoint')).toHaveLength(1);
+    fixture.remove('PUBLICATION', second.correlationId);
+    fixture.elapse(1000);
+    expect(fixture.labelsOf(1)).toHaveLength(0);
+    expect(fixture.agents.of('close-send-endpoint')).toHaveLength(1);
   });
 
   it('ends immediately if it is revoked', () => {
-    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '60s' });
-    const publication = scene.exclusivePublication();
+    const fixture = new NetworkFixture({ publicationLingerTimeoutNs: '60s' });
+    const publication = fixture.exclusivePublication();
     connect(publication);
-    scene.driver.settle();
-    scene.driver.publish(publication.logFileName, 4096);
-    scene.driver.run('REMOVE_PUBLICATION', {
+    fixture.driver.settle();
+    fixture.driver.publish(publication.logFileName, 4096);
+    fixture.driver.run('REMOVE_PUBLICATION', {
       clientId: CLIENT,
       registrationId: publication.registrationId,
       flags: 1,
     });
-    scene.elapse(200);
+    fixture.elapse(200);
     expect(publication.state.isRevoked).toBe(true);
     expect(publication.state.isEndOfStream).toBe(true);
     expect(isConnected(publication.log.metadata)).toBe(false);
     expect(endOfStreamPosition(publication.log.metadata)).toBe(4096);
-    expect(scene.driver.systemCounters.get('PUBLICATIONS_REVOKED').get()).toBe(1);
-    expect(scene.labelsOf(1)).toHaveLength(1);
+    expect(fixture.driver.systemCounters.get('PUBLICATIONS_REVOKED').get()).toBe(1);
+    expect(fixture.labelsOf(1)).toHaveLength(1);
   });
 
   it('shows its end position to all clients when it is revoked', () => {
-    const scene = new NetworkFixture();
-    const publication = scene.publication();
-    scene.publication(); // another client
+    const fixture = new NetworkFixture();
+    const publication = fixture.publication();
+    fixture.publication(); // another client
     connect(publication);
-    scene.driver.settle();
-    scene.driver.publish(publication.logFileName, 4096);
-    scene.driver.run('REMOVE_PUBLICATION', {
+    fixture.driver.settle();
+    fixture.driver.publish(publication.logFileName, 4096);
+    fixture.driver.run('REMOVE_PUBLICATION', {
       clientId: CLIENT,
       registrationId: publication.correlationId,
       flags: 1,
     });
     expect(endOfStreamPosition(publication.log.metadata)).toBe(INT64_MAX_AS_NUMBER);
-    scene.elapse(200);
+    fixture.elapse(200);
     expect(endOfStreamPosition(publication.log.metadata)).toBe(4096);
   });
 
   it('ends if its log is corrupt, and no other publication does', () => {
-    const scene = new NetworkFixture();
-    const [broken, sound] = [scene.publication(), scene.exclusivePublication()];
+    const fixture = new NetworkFixture();
+    const [broken, sound] = [fixture.publication(), fixture.exclusivePublication()];
     for (const publication of [broken, sound]) {
       connect(publication);
     }
-    scene.driver.settle();
+    fixture.driver.settle();
     broken.log.metadata.putInt32(24, -7); // number of the active term
-    scene.driver.settle();
-    scene.elapse(300);
+    fixture.driver.settle();
+    fixture.elapse(300);
     expect(broken.state.isEndOfStream).toBe(true);
     expect(isConnected(broken.log.metadata)).toBe(false);
-    expect(scene.errors.length).toBeGreaterThan(0);
+    expect(fixture.errors.length).toBeGreaterThan(0);
     sound.senderPosition.set(1024);
-    scene.driver.settle();
+    fixture.driver.settle();
     expect(sound.publisherLimit.get()).toBe(1024 + WINDOW);
   });
 
   it('reports errors of receivers to its clients', () => {
-    const scene = new NetworkFixture();
-    const { registrationId, sessionId } = scene.publication();
-    scene.agents.fromSender({
+    const fixture = new NetworkFixture();
+    const { registrationId, sessionId } = fixture.publication();
+    fixture.agents.fromSender({
       kind: 'publication-error',
       registrationId,
       destinationId: 17,
@@ -515,8 +515,8 @@ describe('a network publication', () => {
       message: 'not wanted',
       sourceAddress: { family: 'IPv4', address: '10.0.0.7', port: 999 },
     });
-    scene.driver.settle();
-    expect(onlyEvent(scene.driver.events(), 'ON_PUBLICATION_ERROR')).toMatchObject({
+    fixture.driver.settle();
+    expect(onlyEvent(fixture.driver.events(), 'ON_PUBLICATION_ERROR')).toMatchObject({
       registrationId,
       destinationRegistrationId: 17,
       sessionId,
@@ -526,14 +526,14 @@ describe('a network publication', () => {
       errorCode: 13,
       sourcePort: 999,
     });
-    expect(scene.errors).toEqual([expect.stringContaining('errorMessage=not wanted')]);
+    expect(fixture.errors).toEqual([expect.stringContaining('errorMessage=not wanted')]);
   });
 
   it('is removed with its client', () => {
-    const scene = new NetworkFixture({ publicationLingerTimeoutNs: '1s', clientLivenessTimeoutNs: '2s' });
-    scene.publication();
-    scene.driver.elapse(6000);
-    expect(scene.labels()).toEqual([]);
-    expect(scene.driver.logFiles()).toEqual([]);
+    const fixture = new NetworkFixture({ publicationLingerTimeoutNs: '1s', clientLivenessTimeoutNs: '2s' });
+    fixture.publication();
+    fixture.driver.elapse(6000);
+    expect(fixture.labels()).toEqual([]);
+    expect(fixture.driver.logFiles()).toEqual([]);
   });
 });

@@ -79,13 +79,13 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   get needsPolling(): boolean {
     const { lookahead } = this;
     return (
-      this.isCleaning || (lookahead?.reservation.isShort === true && this.producers.value > lookahead.recentPosition)
+      this.isCleaning || (lookahead?.reservation.isStarved === true && this.producers.value > lookahead.recentPosition)
     );
   }
 
   override get usableWindowLength(): number {
     const { lookahead } = this;
-    return lookahead?.reservation.isShort
+    return lookahead?.reservation.isStarved
       ? Math.max(this.limit.value - this.slowest, lookahead.minLength - lookahead.mtuLength)
       : this.windowLength;
   }
@@ -193,7 +193,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     }
     const { reservation } = lookahead;
     const isDue =
-      this.producers.value + lookahead.length > reservation.end || reservation.isShort || lookahead.hasRequest;
+      this.producers.value + lookahead.length > reservation.end || reservation.isStarved || lookahead.hasRequest;
     if (isDue && lookahead.extend(this.producers.value, this.slowest)) {
       this.hasCompletedRequest = true;
     }

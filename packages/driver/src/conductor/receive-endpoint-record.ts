@@ -22,14 +22,14 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   #waitingResponseCount = 0;
   #imageCount = 0;
 
-  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: TrackResource) {
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, track: TrackResource) {
     const { counters } = dependencies;
-    const status = keep(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
+    const status = track(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
     super(channel, status, dependencies);
     this.controlAddress = channel.localControl;
     this.localAddress = this.hasDestinationControl
       ? undefined
-      : keep(newLocalSocketAddress(counters, 'RECEIVE_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
+      : track(newLocalSocketAddress(counters, 'RECEIVE_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
   }
 
   /** Whether clients can add destinations. */

@@ -37,7 +37,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     const { receiver } = this.dependencies;
     this.checkExposure(channel);
     const endpoint = withCleanupOnError(
-      (keep) => new ReceiveEndpointRecord(channel, registrationId, this.dependencies, keep),
+      (track) => new ReceiveEndpointRecord(channel, registrationId, this.dependencies, track),
     );
     const { endpointId, bufferLengths } = endpoint;
     const receiverId = this.#nextReceiverId;
@@ -129,8 +129,8 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     if (channel.hasExplicitEndpoint) {
       return channel.remoteData.address;
     }
-    const unnamed = channel.controlMode === 'manual' ? undefined : channel.remoteData.address;
-    return channel.hasExplicitControl ? channel.localControl.address : unnamed;
+    const defaultAddress = channel.controlMode === 'manual' ? undefined : channel.remoteData.address;
+    return channel.hasExplicitControl ? channel.localControl.address : defaultAddress;
   }
 
   protected override closeSockets({ endpointId, channel }: ReceiveEndpointRecord): void {

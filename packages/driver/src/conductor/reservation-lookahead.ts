@@ -72,7 +72,7 @@ export class ReservationLookahead {
     this.#lookaheadFraction = lookaheadFraction;
     this.#periodPosition = position;
     this.length = this.#lengthAt(position);
-    this.#show();
+    this.#publish();
   }
 
   /** Whether a publisher waits for the memory of a message. */
@@ -95,7 +95,7 @@ export class ReservationLookahead {
       this.#hasGranted = true;
       this.#rejectedPeriodCount = 0;
     }
-    this.#show();
+    this.#publish();
     if (isGranted) {
       this.#shared.endRequest(requestedLength);
     }
@@ -113,7 +113,7 @@ export class ReservationLookahead {
     }
     const { reservation } = this;
     const isStuck = published === this.recentPosition && consumed >= reservation.end - this.mtuLength;
-    if (reservation.isShort && isStuck) {
+    if (reservation.isStarved && isStuck) {
       // Everything was sent, but no pages are freed: the sender keeps them for retransmits until the stream advances.
       reservation.raiseMinimum();
     }
@@ -128,13 +128,13 @@ export class ReservationLookahead {
     this.#hasGranted = false;
     reservation.shrink(Math.max(published + this.length, this.#messageEnd));
     const isDropped = this.#dropRequest();
-    this.#show();
+    this.#publish();
     return isDropped;
   }
 
   #dropRequest(): boolean {
     const requestedLength = this.#shared.requestedLength;
-    const isRejected = requestedLength > 0 && this.reservation.isShort;
+    const isRejected = requestedLength > 0 && this.reservation.isStarved;
     this.#rejectedPeriodCount = isRejected ? this.#rejectedPeriodCount + 1 : 0;
     if (this.#rejectedPeriodCount === 2) {
       this.reservation.owner.onLongWait(requestedLength);
@@ -145,10 +145,10 @@ export class ReservationLookahead {
     return isRejected;
   }
 
-  #show(): void {
-    const { end, isShort } = this.reservation;
+  #publish(): void {
+    const { end, isStarved } = this.reservation;
     if (end !== Number.POSITIVE_INFINITY) {
-      this.#shared.publish(end, isShort || this.#rejectedPeriodCount > 0);
+      this.#shared.publish(end, isStarved || this.#rejectedPeriodCount > 0);
     }
   }
 

@@ -23,14 +23,14 @@ export class SendEndpointRecord extends EndpointRecord {
   boundPort: number | undefined;
   #refCount = 0;
 
-  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: TrackResource) {
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, track: TrackResource) {
     const { counters } = dependencies;
-    const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
+    const status = track(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
     super(channel, status, dependencies);
     this.remoteAddress = channel.remoteData;
-    this.localAddress = keep(newLocalSocketAddress(counters, 'SEND_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
+    this.localAddress = track(newLocalSocketAddress(counters, 'SEND_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
     this.destinationCount = isMultiDestination(channel)
-      ? keep(newChannelCounter(counters, 'MDC_DESTINATIONS', registrationId, channel.uri))
+      ? track(newChannelCounter(counters, 'MDC_DESTINATIONS', registrationId, channel.uri))
       : undefined;
   }
 

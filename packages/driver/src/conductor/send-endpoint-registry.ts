@@ -44,7 +44,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     const { sender } = this.dependencies;
     this.checkExposure(channel);
     const endpoint = withCleanupOnError(
-      (keep) => new SendEndpointRecord(channel, registrationId, this.dependencies, keep),
+      (track) => new SendEndpointRecord(channel, registrationId, this.dependencies, track),
     );
     const { endpointId, bufferLengths } = endpoint;
     const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;

@@ -25,7 +25,7 @@ function resolve(options: DriverOptions) {
 
 describe('a setting that the channel does not override', () => {
   it('is in the log of a publication', () => {
-    const scene = new NetworkFixture({
+    const fixture = new NetworkFixture({
       ...UNTETHERED,
       publicationTermBufferLength: '128k',
       mtuLength: 4096,
@@ -36,7 +36,7 @@ describe('a setting that the channel does not override', () => {
       spiesSimulateConnection: true,
       filePageSize: '8k',
     });
-    const { log, spec } = scene.publication();
+    const { log, spec } = fixture.publication();
     expect(readLogParameters(log.metadata)).toMatchObject({
       ...UNTETHERED_NS,
       termLength: 128 * 1024,
@@ -52,7 +52,7 @@ describe('a setting that the channel does not override', () => {
   });
 
   it('is in the log of an image, and in the command to the receiver', () => {
-    const scene = new NetworkFixture({
+    const fixture = new NetworkFixture({
       ...UNTETHERED,
       initialWindowLength: '16k',
       reliableStream: false,
@@ -61,7 +61,7 @@ describe('a setting that the channel does not override', () => {
       termBufferSparseFile: false,
       receiverGroupConsideration: 'true',
     });
-    const { log, spec } = scene.image(scene.subscription().endpointId);
+    const { log, spec } = fixture.image(fixture.subscription().endpointId);
     expect(readLogParameters(log.metadata)).toMatchObject({
       ...UNTETHERED_NS,
       receiverWindowLength: 16 * 1024,
@@ -75,8 +75,8 @@ describe('a setting that the channel does not override', () => {
   });
 
   it('is replaced by the parameter of a channel', () => {
-    const scene = new NetworkFixture({ reliableStream: false });
-    const { spec } = scene.image(scene.subscription(`${ENDPOINT}|reliable=true`).endpointId);
+    const fixture = new NetworkFixture({ reliableStream: false });
+    const { spec } = fixture.image(fixture.subscription(`${ENDPOINT}|reliable=true`).endpointId);
     expect(spec).toMatchObject({ isReliable: true });
   });
 });

@@ -66,12 +66,14 @@ export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel
     ['so-rcvbuf', channel.socketReceiveBufferLength, lengths.socketReceiveBufferLength],
     ['so-sndbuf', channel.socketSendBufferLength, lengths.socketSendBufferLength],
   ];
-  const clash = requested.find(([, wants, has]) => wants !== 0 && wants !== has);
-  if (clash !== undefined) {
-    const [name, wants, has] = clash;
+  const mismatch = requested.find(
+    ([, requestedLength, existingLength]) => requestedLength !== 0 && requestedLength !== existingLength,
+  );
+  if (mismatch !== undefined) {
+    const [name, requestedLength, existingLength] = mismatch;
     throwInvalidUri(
       channel.uri,
-      withFields`${name}=${wants} does not match existing value of ${has === 0 ? 'OS default' : has}: existingChannel=${existing.uri}`,
+      withFields`${name}=${requestedLength} does not match existing value of ${existingLength === 0 ? 'OS default' : existingLength}: existingChannel=${existing.uri}`,
     );
   }
 }

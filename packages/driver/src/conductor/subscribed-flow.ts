@@ -24,7 +24,7 @@ export abstract class SubscribedFlow {
   protected fastest = 0;
   private positions: AtomicCounter[] = [];
   /** The last seen value of each position. */
-  private seen: Int64Cell[] = [];
+  private lastPositions: Int64Cell[] = [];
 
   /** The furthest position of any consumer. */
   abstract get consumerPosition(): number;
@@ -66,9 +66,9 @@ export abstract class SubscribedFlow {
 
   /** Lowers `slowest` and raises `fastest` to the positions of the subscribers. Sets `hasMoved` if one has moved. */
   protected scanSubscribers(): void {
-    const { positions, seen } = this;
+    const { positions, lastPositions } = this;
     for (let i = 0; i < positions.length; i++) {
-      const position = seen[i] as Int64Cell;
+      const position = lastPositions[i] as Int64Cell;
       if ((positions[i] as AtomicCounter).getInto(position)) {
         this.hasMoved = true;
       }
@@ -89,7 +89,7 @@ export abstract class SubscribedFlow {
   /** @cold */
   private setPositions(positions: AtomicCounter[]): void {
     this.positions = positions;
-    this.seen = positions.map((position) => {
+    this.lastPositions = positions.map((position) => {
       const cell = new Int64Cell();
       position.getInto(cell);
       return cell;

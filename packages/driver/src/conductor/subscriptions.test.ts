@@ -12,46 +12,46 @@ import {
 
 describe('subscribing to the network', () => {
   it('opens a socket, notifies the receiver and replies', () => {
-    const scene = new NetworkFixture();
-    const events = scene.addSubscription();
+    const fixture = new NetworkFixture();
+    const events = fixture.addSubscription();
     expect(eventNames(events)).toEqual(['ON_COUNTER_READY', 'ON_SUBSCRIPTION_READY']);
-    expect(scene.agents.commands.map(({ kind }) => kind)).toEqual(['open-receive-endpoint', 'add-interest']);
+    expect(fixture.agents.commands.map(({ kind }) => kind)).toEqual(['open-receive-endpoint', 'add-interest']);
     const status = Number(onlyEvent(events, 'ON_SUBSCRIPTION_READY')['channelStatusCounterId']);
-    expect(scene.labels()).toEqual([
+    expect(fixture.labels()).toEqual([
       `rcv-channel: ${ENDPOINT} 127.0.0.1:40123`,
       `rcv-local-sockaddr: ${status} 127.0.0.1:40123`,
       `client-heartbeat: id=${CLIENT}`,
     ]);
-    expect(scene.driver.counterValue(status)).toBe(1);
-    expect(scene.agents.last('add-interest')).toMatchObject({ streamId: STREAM, sessionId: undefined });
+    expect(fixture.driver.counterValue(status)).toBe(1);
+    expect(fixture.agents.last('add-interest')).toMatchObject({ streamId: STREAM, sessionId: undefined });
   });
 
   it('notifies the receiver about the first and the last subscription of a stream', () => {
-    const scene = new NetworkFixture();
-    const all = [scene.subscription(), scene.subscription()];
-    const one = scene.subscription(`${ENDPOINT}|session-id=${SESSION}`);
-    const other = scene.subscription(ENDPOINT, { streamId: 5 });
-    expect(scene.agents.of('add-interest').map(({ streamId, sessionId }) => [streamId, sessionId])).toEqual([
+    const fixture = new NetworkFixture();
+    const all = [fixture.subscription(), fixture.subscription()];
+    const one = fixture.subscription(`${ENDPOINT}|session-id=${SESSION}`);
+    const other = fixture.subscription(ENDPOINT, { streamId: 5 });
+    expect(fixture.agents.of('add-interest').map(({ streamId, sessionId }) => [streamId, sessionId])).toEqual([
       [STREAM, undefined],
       [STREAM, SESSION],
       [5, undefined],
     ]);
-    scene.remove('SUBSCRIPTION', all[0]?.registrationId ?? -1);
-    expect(scene.agents.of('remove-interest')).toHaveLength(0);
-    scene.remove('SUBSCRIPTION', all[1]?.registrationId ?? -1);
-    scene.remove('SUBSCRIPTION', one.registrationId);
-    expect(scene.agents.of('remove-interest').map(({ sessionId }) => sessionId)).toEqual([undefined, SESSION]);
-    expect(scene.agents.of('close-receive-endpoint')).toHaveLength(0);
-    scene.remove('SUBSCRIPTION', other.registrationId);
-    expect(scene.agents.of('close-receive-endpoint')).toHaveLength(1);
-    expect(scene.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
+    fixture.remove('SUBSCRIPTION', all[0]?.registrationId ?? -1);
+    expect(fixture.agents.of('remove-interest')).toHaveLength(0);
+    fixture.remove('SUBSCRIPTION', all[1]?.registrationId ?? -1);
+    fixture.remove('SUBSCRIPTION', one.registrationId);
+    expect(fixture.agents.of('remove-interest').map(({ sessionId }) => sessionId)).toEqual([undefined, SESSION]);
+    expect(fixture.agents.of('close-receive-endpoint')).toHaveLength(0);
+    fixture.remove('SUBSCRIPTION', other.registrationId);
+    expect(fixture.agents.of('close-receive-endpoint')).toHaveLength(1);
+    expect(fixture.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
   });
 
   it('gives each endpoint its own receiver id', () => {
-    const scene = new NetworkFixture();
-    scene.subscription();
-    scene.subscription('aeron:udp?endpoint=127.0.0.1:40124');
-    const [first, second] = scene.agents.of('open-receive-endpoint').map(({ receiverId }) => receiverId);
+    const fixture = new NetworkFixture();
+    fixture.subscription();
+    fixture.subscription('aeron:udp?endpoint=127.0.0.1:40124');
+    const [first, second] = fixture.agents.of('open-receive-endpoint').map(({ receiverId }) => receiverId);
     expect(second).toBe(BigInt.asIntN(64, (first ?? 0n) + 1n));
   });
 
@@ -70,77 +70,77 @@ describe('subscribing to the network', () => {
   ];
 
   it.each(CONFLICTS)('rejects %s', (channel, errorCode, message) => {
-    const scene = new NetworkFixture();
-    scene.subscription();
-    const before = scene.labels();
-    const response = rejection(scene.addSubscription(channel));
+    const fixture = new NetworkFixture();
+    fixture.subscription();
+    const before = fixture.labels();
+    const response = rejection(fixture.addSubscription(channel));
     expect(response.errorCode).toBe(errorCode);
     expect(response.message).toMatch(message);
-    expect(scene.labels()).toEqual(before);
-    expect(scene.agents.of('open-receive-endpoint')).toHaveLength(1);
+    expect(fixture.labels()).toEqual(before);
+    expect(fixture.agents.of('open-receive-endpoint')).toHaveLength(1);
   });
 
   it('allows different options for different streams or sessions', () => {
-    const scene = new NetworkFixture();
-    scene.subscription();
-    scene.subscription(`${ENDPOINT}|reliable=false`, { streamId: 5 });
-    scene.subscription(`${ENDPOINT}|reliable=false|session-id=5`);
+    const fixture = new NetworkFixture();
+    fixture.subscription();
+    fixture.subscription(`${ENDPOINT}|reliable=false`, { streamId: 5 });
+    fixture.subscription(`${ENDPOINT}|reliable=false|session-id=5`);
   });
 
   it('reports errors of the operating system and releases everything', () => {
-    const scene = new NetworkFixture();
-    scene.agents.respondsAutomatically = false;
-    scene.driver.send('ADD_SUBSCRIPTION', {
+    const fixture = new NetworkFixture();
+    fixture.agents.respondsAutomatically = false;
+    fixture.driver.send('ADD_SUBSCRIPTION', {
       clientId: CLIENT,
       registrationCorrelationId: -1,
       streamId: STREAM,
       channel: ENDPOINT,
     });
-    scene.passes();
-    const { endpointId } = scene.agents.last('open-receive-endpoint');
-    scene.agents.fromReceiver({
+    fixture.passes();
+    const { endpointId } = fixture.agents.last('open-receive-endpoint');
+    fixture.agents.fromReceiver({
       kind: 'endpoint-failed',
       endpointId,
       destinationId: -1,
       message: 'address in use',
       osCode: 'EADDRINUSE',
     });
-    scene.driver.settle();
-    expect(rejection(scene.driver.events())).toMatchObject({
+    fixture.driver.settle();
+    expect(rejection(fixture.driver.events())).toMatchObject({
       errorCode: 11,
       message: expect.stringContaining('address in use'),
     });
-    expect(scene.labels()).toEqual([]);
-    scene.agents.respondsAutomatically = true;
-    scene.subscription();
+    expect(fixture.labels()).toEqual([]);
+    fixture.agents.respondsAutomatically = true;
+    fixture.subscription();
   });
 
   it('must be retried while its endpoint is closing', () => {
-    const scene = new NetworkFixture();
-    const { registrationId, endpointId } = scene.subscription();
-    scene.agents.respondsAutomatically = false;
-    scene.remove('SUBSCRIPTION', registrationId);
-    expect(rejection(scene.addSubscription()).errorCode).toBe(10);
-    scene.agents.fromReceiver({ kind: 'endpoint-closed', endpointId });
-    scene.agents.respondsAutomatically = true;
-    scene.driver.settle();
-    expect(scene.subscription().endpointId).not.toBe(endpointId);
+    const fixture = new NetworkFixture();
+    const { registrationId, endpointId } = fixture.subscription();
+    fixture.agents.respondsAutomatically = false;
+    fixture.remove('SUBSCRIPTION', registrationId);
+    expect(rejection(fixture.addSubscription()).errorCode).toBe(10);
+    fixture.agents.fromReceiver({ kind: 'endpoint-closed', endpointId });
+    fixture.agents.respondsAutomatically = true;
+    fixture.driver.settle();
+    expect(fixture.subscription().endpointId).not.toBe(endpointId);
   });
 
   it('finds an endpoint by its tag', () => {
-    const scene = new NetworkFixture();
-    const { endpointId } = scene.subscription(`${ENDPOINT}|tags=3`);
-    expect(scene.subscription('aeron:udp?tags=3').endpointId).toBe(endpointId);
-    expect(scene.agents.of('open-receive-endpoint')).toHaveLength(1);
-    expect(rejection(scene.addSubscription('aeron:udp?endpoint=127.0.0.1:40199|tags=3')).errorCode).toBe(11);
+    const fixture = new NetworkFixture();
+    const { endpointId } = fixture.subscription(`${ENDPOINT}|tags=3`);
+    expect(fixture.subscription('aeron:udp?tags=3').endpointId).toBe(endpointId);
+    expect(fixture.agents.of('open-receive-endpoint')).toHaveLength(1);
+    expect(rejection(fixture.addSubscription('aeron:udp?endpoint=127.0.0.1:40199|tags=3')).errorCode).toBe(11);
   });
 
   it('is removed with its client', () => {
-    const scene = new NetworkFixture({ clientLivenessTimeoutNs: '2s' });
-    const { endpointId } = scene.subscription();
-    scene.driver.elapse(5000);
-    expect(scene.agents.last('close-receive-endpoint')).toMatchObject({ endpointId });
-    expect(scene.labels()).toEqual([]);
+    const fixture = new NetworkFixture({ clientLivenessTimeoutNs: '2s' });
+    const { endpointId } = fixture.subscription();
+    fixture.driver.elapse(5000);
+    expect(fixture.agents.last('close-receive-endpoint')).toMatchObject({ endpointId });
+    expect(fixture.labels()).toEqual([]);
   });
 });
 
@@ -149,48 +149,48 @@ describe('a multi-destination subscription', () => {
   const DESTINATION = 'aeron:udp?endpoint=127.0.0.1:40124';
 
   it('has an address for each destination, but none itself', () => {
-    const scene = new NetworkFixture();
-    const { registrationId, channelStatusCounterId, endpointId } = scene.subscription(MDS);
-    expect(scene.labelsOf(7)).toEqual([`rcv-channel: ${MDS} `]);
-    expect(scene.driver.counterValue(channelStatusCounterId)).toBe(1);
-    expect(eventNames(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    const fixture = new NetworkFixture();
+    const { registrationId, channelStatusCounterId, endpointId } = fixture.subscription(MDS);
+    expect(fixture.labelsOf(7)).toEqual([`rcv-channel: ${MDS} `]);
+    expect(fixture.driver.counterValue(channelStatusCounterId)).toBe(1);
+    expect(eventNames(fixture.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]);
-    expect(scene.labelsOf(14)).toEqual([`rcv-local-sockaddr: ${channelStatusCounterId} 127.0.0.1:40124`]);
-    const { destinationId } = scene.agents.last('add-receive-destination');
-    expect(eventNames(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    expect(fixture.labelsOf(14)).toEqual([`rcv-local-sockaddr: ${channelStatusCounterId} 127.0.0.1:40124`]);
+    const { destinationId } = fixture.agents.last('add-receive-destination');
+    expect(eventNames(fixture.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]);
-    expect(scene.agents.last('remove-receive-destination')).toMatchObject({ endpointId, destinationId });
-    expect(scene.labelsOf(14)).toEqual([]);
-    expect(eventNames(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    expect(fixture.agents.last('remove-receive-destination')).toMatchObject({ endpointId, destinationId });
+    expect(fixture.labelsOf(14)).toEqual([]);
+    expect(eventNames(fixture.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]); // an unknown destination is ignored
   });
 
   it('also has spies and IPC as destinations', () => {
-    const scene = new NetworkFixture();
-    const { registrationId } = scene.subscription(MDS);
-    const spied = scene.publication();
-    const ipc = onlyEvent(scene.addPublication('aeron:ipc'), 'ON_PUBLICATION_READY');
+    const fixture = new NetworkFixture();
+    const { registrationId } = fixture.subscription(MDS);
+    const spied = fixture.publication();
+    const ipc = onlyEvent(fixture.addPublication('aeron:ipc'), 'ON_PUBLICATION_READY');
     const spy = `aeron-spy:${ENDPOINT}`;
     for (const [channel, publication] of [
       ['aeron:ipc', Number(ipc['registrationId'])],
       [spy, spied.registrationId],
     ] as const) {
-      const events = scene.destination('ADD_RCV_DESTINATION', registrationId, channel);
+      const events = fixture.destination('ADD_RCV_DESTINATION', registrationId, channel);
       expect(eventNames(events)).toEqual(['ON_OPERATION_SUCCESS', 'ON_AVAILABLE_IMAGE']);
       expect(onlyEvent(events, 'ON_AVAILABLE_IMAGE')).toMatchObject({
         correlationId: publication,
         subscriptionRegistrationId: registrationId,
       });
     }
-    expect(scene.labelsOf(4)).toHaveLength(2);
+    expect(fixture.labelsOf(4)).toHaveLength(2);
     for (const channel of ['aeron:ipc', spy]) {
-      const events = scene.destination('REMOVE_RCV_DESTINATION', registrationId, channel);
+      const events = fixture.destination('REMOVE_RCV_DESTINATION', registrationId, channel);
       expect(eventNames(events).sort()).toEqual(['ON_OPERATION_SUCCESS', 'ON_UNAVAILABLE_IMAGE']);
     }
-    expect(scene.labelsOf(4)).toHaveLength(0);
+    expect(fixture.labelsOf(4)).toHaveLength(0);
   });
 
   it.each([
@@ -202,81 +202,81 @@ describe('a multi-destination subscription', () => {
     ['aeron:udp?control=127.0.0.1:40200|control-mode=response', 1, /control-mode=response/],
     ['aeron:udp?endpoint=nowhere:40123', 1, /nowhere/],
   ])('rejects the destination %s', (channel, errorCode, message) => {
-    const scene = new NetworkFixture();
-    const { registrationId } = scene.subscription(MDS);
-    const response = rejection(scene.destination('ADD_RCV_DESTINATION', registrationId, channel));
+    const fixture = new NetworkFixture();
+    const { registrationId } = fixture.subscription(MDS);
+    const response = rejection(fixture.destination('ADD_RCV_DESTINATION', registrationId, channel));
     expect(response.errorCode).toBe(errorCode);
     expect(response.message).toMatch(message);
-    expect(scene.labelsOf(14)).toEqual([]);
+    expect(fixture.labelsOf(14)).toEqual([]);
   });
 
   it('is required for destinations', () => {
-    const scene = new NetworkFixture();
-    const { registrationId } = scene.subscription();
-    expect(rejection(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(2);
-    expect(rejection(scene.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(1);
-    expect(rejection(scene.destination('ADD_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
-    expect(rejection(scene.destination('REMOVE_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
+    const fixture = new NetworkFixture();
+    const { registrationId } = fixture.subscription();
+    expect(rejection(fixture.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(2);
+    expect(rejection(fixture.destination('REMOVE_RCV_DESTINATION', registrationId, DESTINATION)).errorCode).toBe(1);
+    expect(rejection(fixture.destination('ADD_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
+    expect(rejection(fixture.destination('REMOVE_RCV_DESTINATION', 12_345, DESTINATION)).errorCode).toBe(2);
   });
 
   it("continues without a destination whose socket can't be opened", () => {
-    const scene = new NetworkFixture();
-    const { registrationId, endpointId } = scene.subscription(MDS);
-    scene.agents.respondsAutomatically = false;
-    scene.driver.send('ADD_RCV_DESTINATION', {
+    const fixture = new NetworkFixture();
+    const { registrationId, endpointId } = fixture.subscription(MDS);
+    fixture.agents.respondsAutomatically = false;
+    fixture.driver.send('ADD_RCV_DESTINATION', {
       clientId: CLIENT,
       resourceRegistrationId: registrationId,
       channel: DESTINATION,
     });
-    scene.passes();
-    const { destinationId } = scene.agents.last('add-receive-destination');
-    scene.agents.fromReceiver({
+    fixture.passes();
+    const { destinationId } = fixture.agents.last('add-receive-destination');
+    fixture.agents.fromReceiver({
       kind: 'endpoint-failed',
       endpointId,
       destinationId,
       message: 'address in use',
       osCode: 'EADDRINUSE',
     });
-    scene.driver.settle();
-    expect(rejection(scene.driver.events())).toMatchObject({
+    fixture.driver.settle();
+    expect(rejection(fixture.driver.events())).toMatchObject({
       errorCode: 11,
       message: expect.stringContaining('address in use'),
     });
-    expect(scene.labelsOf(14)).toEqual([]);
-    scene.agents.respondsAutomatically = true;
-    expect(eventNames(scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
+    expect(fixture.labelsOf(14)).toEqual([]);
+    fixture.agents.respondsAutomatically = true;
+    expect(eventNames(fixture.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION))).toEqual([
       'ON_OPERATION_SUCCESS',
     ]);
   });
 
   it('does not wait for a destination whose endpoint was closed', () => {
-    const scene = new NetworkFixture({ clientLivenessTimeoutNs: '1s' });
-    const { registrationId, endpointId } = scene.subscription(MDS);
-    scene.agents.respondsAutomatically = false;
-    scene.driver.send('ADD_RCV_DESTINATION', {
+    const fixture = new NetworkFixture({ clientLivenessTimeoutNs: '1s' });
+    const { registrationId, endpointId } = fixture.subscription(MDS);
+    fixture.agents.respondsAutomatically = false;
+    fixture.driver.send('ADD_RCV_DESTINATION', {
       clientId: CLIENT + 1,
       resourceRegistrationId: registrationId,
       channel: DESTINATION,
     });
-    scene.passes();
+    fixture.passes();
     for (let i = 0; i < 40; i++) {
-      scene.driver.world.step(100_000_000);
-      scene.passes(3);
+      fixture.driver.world.step(100_000_000);
+      fixture.passes(3);
     }
-    scene.agents.fromReceiver({ kind: 'endpoint-closed', endpointId });
-    scene.driver.settle();
-    const rejected = scene.driver.events().filter(({ name }) => name === 'ON_ERROR');
+    fixture.agents.fromReceiver({ kind: 'endpoint-closed', endpointId });
+    fixture.driver.settle();
+    const rejected = fixture.driver.events().filter(({ name }) => name === 'ON_ERROR');
     expect(rejected).toHaveLength(1);
-    expect(scene.labelsOf(14)).toEqual([]);
+    expect(fixture.labelsOf(14)).toEqual([]);
   });
 
   it('is removed with its destinations', () => {
-    const scene = new NetworkFixture();
-    const { registrationId } = scene.subscription(MDS);
-    scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION);
-    scene.destination('ADD_RCV_DESTINATION', registrationId, 'aeron:udp?endpoint=127.0.0.1:40125');
-    scene.remove('SUBSCRIPTION', registrationId);
-    expect(scene.agents.of('close-receive-endpoint')).toHaveLength(1);
-    expect(scene.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
+    const fixture = new NetworkFixture();
+    const { registrationId } = fixture.subscription(MDS);
+    fixture.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION);
+    fixture.destination('ADD_RCV_DESTINATION', registrationId, 'aeron:udp?endpoint=127.0.0.1:40125');
+    fixture.remove('SUBSCRIPTION', registrationId);
+    expect(fixture.agents.of('close-receive-endpoint')).toHaveLength(1);
+    expect(fixture.labels()).toEqual([`client-heartbeat: id=${CLIENT}`]);
   });
 });

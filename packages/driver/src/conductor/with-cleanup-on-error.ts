@@ -14,7 +14,7 @@ export type TrackResource = <R extends { close(): void }>(resource: R) => R;
  *       …
  *     });
  */
-export function withCleanupOnError<T>(create: (keep: TrackResource) => T): T {
+export function withCleanupOnError<T>(create: (track: TrackResource) => T): T {
   const resources: { close(): void }[] = [];
   try {
     return create((resource) => {

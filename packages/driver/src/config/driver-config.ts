@@ -124,17 +124,17 @@ export function resolveDriverConfig(
   sources: SettingsSources<typeof driverSettings>,
   { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> & SpaceSource },
 ): DriverConfig {
-  const given = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
-  const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
+  const unscaled = resolveSettings(driverSettings, { ...sources, warn: () => undefined }, DRIVER_RULES);
+  const aeronDirectoryName = files.canonical(unscaled.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  for (const scaled of scaledDefaults({ host, files }, aeronDirectoryName, given.termBufferSparseFile)) {
+  for (const scaled of scaledDefaults({ host, files }, aeronDirectoryName, unscaled.termBufferSparseFile)) {
     properties[settingName(scaled.key)] ??= valueText(scaled);
   }
   return Object.freeze({
     ...resolveSettings(driverSettings, { ...sources, properties, host }, DRIVER_RULES),
     aeronDirectoryName,
     // Peers choose their own term length, so their logs stay sparse even if local logs are preallocated.
-    peerSparseFile: given.termBufferSparseFile,
+    peerSparseFile: unscaled.termBufferSparseFile,
   });
 }
 
@@ -217,7 +217,7 @@ const KIB = 1024;
  */
 function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isSparse: boolean): ScaledDefault[] {
   const space = allowedSpace(files, directory);
-  const usual = resolveSettings(driverSettings, {});
+  const defaults = resolveSettings(driverSettings, {});
   // Preallocate a log that cannot release pages, so that low memory rejects it now instead of stalling it later.
   const wholeTermLength = isSparse && host.canFreePages ? undefined : scaledTermLength(space);
   const termLength = wholeTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
@@ -231,8 +231,8 @@ function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isS
     },
     { key: 'lowStorageWarningThreshold', value: fractionOfSpace(WARNING_FRACTION) },
   ] as const;
-  const shorter: ScaledDefault[] = lengths.filter(({ key, value }) => value < usual[key]);
-  return wholeTermLength === undefined ? shorter : [...shorter, { key: 'termBufferSparseFile', value: false }];
+  const reduced: ScaledDefault[] = lengths.filter(({ key, value }) => value < defaults[key]);
+  return wholeTermLength === undefined ? reduced : [...reduced, { key: 'termBufferSparseFile', value: false }];
 }
 
 /** The value as a user would write it. */

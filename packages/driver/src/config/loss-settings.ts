@@ -232,12 +232,12 @@ function required<const Keys extends readonly string[]>(
   values: ReadonlyMap<string, number>,
   keys: Keys,
 ): { -readonly [I in keyof Keys]: number } {
-  const found = keys.map((key) => {
+  const args = keys.map((key) => {
     const value = values.get(key);
     if (value === undefined) {
       throw new ConfigurationError(`interceptor ${name} is missing an argument: ${key}`);
     }
     return value;
   });
-  return found as { -readonly [I in keyof Keys]: number };
+  return args as { -readonly [I in keyof Keys]: number };
 }

@@ -70,10 +70,12 @@ export function publishedPortsProblem({
   securityPublishedPorts,
 }: SettingsConfig<typeof securitySettings>): string | undefined {
   const isPort = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= PORT_MAX;
-  const wrong = securityPublishedPorts.find((pair) => pair.split(':').length !== 2 || !pair.split(':').every(isPort));
-  return wrong === undefined
+  const invalidPair = securityPublishedPorts.find(
+    (pair) => pair.split(':').length !== 2 || !pair.split(':').every(isPort),
+  );
+  return invalidPair === undefined
     ? undefined
-    : `expected two ports as outside:inside: aeron.security.published.ports=${wrong}`;
+    : `expected two ports as outside:inside: aeron.security.published.ports=${invalidPair}`;
 }
 
 // Settings that limit the resources that peers can make the driver use. `LIMITS` describes what happens at each limit.

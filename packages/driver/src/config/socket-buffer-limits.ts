@@ -53,11 +53,11 @@ export async function probeSocketBuffers(
 
 /** Warnings about buffers that will be smaller than in the settings. */
 export function socketBufferWarnings(config: SocketBufferConfig, limits: SocketBufferLimits): readonly MessageText[] {
-  const asked: readonly [option: string, property: string, asked: number, max: number][] = [
+  const requested: readonly [option: string, property: string, asked: number, max: number][] = [
     ['SO_SNDBUF', 'aeron.socket.so_sndbuf', config.socketSendBufferLength, limits.maxSend],
     ['SO_RCVBUF', 'aeron.socket.so_rcvbuf', config.socketReceiveBufferLength, limits.maxReceive],
   ];
-  return asked
+  return requested
     .filter(([, , length, max]) => max > 0 && length > max)
     .map(
       ([option, property, length, max]) =>

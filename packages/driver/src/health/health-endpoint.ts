@@ -54,22 +54,22 @@ interface ThreadData<Info> extends HealthThreadSpec<Info> {
 /**
  * Starts the health endpoint. It listens until it is closed, and never keeps the process alive.
  *
- * @param module the module that the thread runs. It must call `runHealthThread` with the same `subjectOf`.
+ * @param module the module that the thread runs. It must call `runHealthThread` with the same `createTarget`.
  * @throws ConfigurationError if the endpoint is invalid or can't be bound.
  */
 export async function serveProbes<Info>(
-  plan: HealthThreadSpec<Info>,
+  spec: HealthThreadSpec<Info>,
   module: string,
-  subjectOf: (info: Info) => HealthTarget,
-  target: Logger,
+  createTarget: (info: Info) => HealthTarget,
+  baseLogger: Logger,
 ): Promise<HealthEndpoint> {
-  const logger = new ComponentLogger('health', target);
+  const logger = new ComponentLogger('health', baseLogger);
   if (!isModulePresent(module)) {
     logger.log(
       'THREAD_MODULE_MISSING',
       withFields`the health endpoint runs in this event loop, because its thread module is missing from the bundle: module=${module}`,
     );
-    const server = await serveTarget(plan, subjectOf(plan.info));
+    const server = await serveTarget(spec, createTarget(spec.info));
     return { close: async () => server.close() };
   }
   const heartbeatNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
@@ -77,7 +77,7 @@ export async function serveProbes<Info>(
   beat();
   const timer = realTime.setInterval(beat, HEARTBEAT_INTERVAL_MS).unref();
   const thread = nodePlatform().threads.spawn('aeron-health', module, {
-    ...plan,
+    ...spec,
     heartbeatNs,
   } satisfies ThreadData<Info>);
   const close = async (): Promise<void> => {
@@ -104,7 +104,7 @@ export async function serveProbes<Info>(
 /**
  * The health thread's main function. It posts one message: null if it is listening, or else the reason for the failure.
  */
-export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthTarget): Promise<void> {
+export async function runHealthThread<Info>(createTarget: (info: Info) => HealthTarget): Promise<void> {
   const context = nodeThreadContext();
   const data = context.data as ThreadData<Info>;
   let server: HealthServer | undefined;
@@ -113,7 +113,7 @@ export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthTar
     context.close();
   });
   try {
-    server = await serveTarget(data, watched(subjectOf(data.info), data.heartbeatNs));
+    server = await serveTarget(data, withHeartbeatCheck(createTarget(data.info), data.heartbeatNs));
     lowerPriority();
     context.post(null);
   } catch (error) {
@@ -121,9 +121,9 @@ export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthTar
   }
 }
 
-async function serveTarget(plan: HealthThreadSpec<unknown>, subject: HealthTarget): Promise<HealthServer> {
-  const reader = new HealthReader(nodePlatform(), plan.aeronDirectoryName, subject);
-  const server = await serveHealth(plan.endpoint, reader);
+async function serveTarget(spec: HealthThreadSpec<unknown>, monitored: HealthTarget): Promise<HealthServer> {
+  const reader = new HealthReader(nodePlatform(), spec.aeronDirectoryName, monitored);
+  const server = await serveHealth(spec.endpoint, reader);
   return {
     port: server.port,
     close() {
@@ -133,14 +133,14 @@ async function serveTarget(plan: HealthThreadSpec<unknown>, subject: HealthTarge
   };
 }
 
-function watched(subject: HealthTarget, heartbeatNs: BigInt64Array): HealthTarget {
+function withHeartbeatCheck(monitored: HealthTarget, heartbeatNs: BigInt64Array): HealthTarget {
   return {
-    ...subject,
+    ...monitored,
     healthOf(counters, nowMs) {
       const ageMs = Math.round((elapsedNs() - Number(Atomics.load(heartbeatNs, 0))) / 1e6);
       return ageMs > STUCK_MS
         ? unhealthy(`the main thread is stuck: lastContactAgeMs=${ageMs}`)
-        : subject.healthOf(counters, nowMs);
+        : monitored.healthOf(counters, nowMs);
     },
   };
 }

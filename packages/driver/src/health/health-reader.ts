@@ -54,15 +54,15 @@ export interface HealthTarget<State extends Health = Health> {
 export class HealthReader<State extends Health = Health> {
   readonly #platform: Platform;
   readonly #aeronDirectoryName: string;
-  readonly #subject: HealthTarget<State>;
+  readonly #target: HealthTarget<State>;
   /** An open handle of the mapped CnC file. It is used to detect that a new driver has deleted that file. */
   #file: OpenFile | undefined;
   #cnc: CncFile | undefined;
 
-  constructor(platform: Platform, aeronDirectoryName: string, subject: HealthTarget<State>) {
+  constructor(platform: Platform, aeronDirectoryName: string, target: HealthTarget<State>) {
     this.#platform = platform;
     this.#aeronDirectoryName = aeronDirectoryName;
-    this.#subject = subject;
+    this.#target = target;
   }
 
   read(): State | Health {
@@ -81,12 +81,12 @@ export class HealthReader<State extends Health = Health> {
   async metrics(): Promise<string> {
     const health = this.read();
     const counters = health.isHealthy && this.#cnc !== undefined ? countersOf(this.#cnc) : undefined;
-    const own = this.#subject.metricLines(health, counters);
+    const targetLines = this.#target.metricLines(health, counters);
     const collected = await Promise.all(counters === undefined ? [] : driverMetrics(counters));
     const lines = collected
-      .filter(({ name, type }) => !own.includes(`# TYPE ${name} ${type}`))
+      .filter(({ name, type }) => !targetLines.includes(`# TYPE ${name} ${type}`))
       .flatMap(({ name, type, help, values }) => familyLines(name, type, help, samples(name, values)));
-    return `${[...own, ...this.#resourceLines(), ...lines].join('\n')}\n`;
+    return `${[...targetLines, ...this.#resourceLines(), ...lines].join('\n')}\n`;
   }
 
   /** Unmaps the file. The next `read` maps it again. */
@@ -108,7 +108,7 @@ export class HealthReader<State extends Health = Health> {
       gaugeLines(
         'aeron_disk_free_bytes',
         "Free space on the fullest disk that holds this process's data.",
-        minFreeBytes(this.#subject.directories),
+        minFreeBytes(this.#target.directories),
       ),
       gaugeLines(
         'aeron_shared_memory_free_bytes',
@@ -120,7 +120,7 @@ export class HealthReader<State extends Health = Health> {
   }
 
   #healthOf(cnc: CncFile, nowMs: number): State | Health {
-    const health = this.#subject.healthOf(countersOf(cnc), nowMs);
+    const health = this.#target.healthOf(countersOf(cnc), nowMs);
     return withProblems(
       health,
       findKeyProblem(health.problem ?? '', () => readErrors(cnc.errorLog, 'driver', nowMs)),

@@ -283,6 +283,6 @@ function createReceiver(resources: AgentResources, queues: DriverQueues): Receiv
 
 function networkPorts({ platform, counters, stateMemory, events, wakeFile }: AgentResources) {
   const { clock, datagrams, mapper } = platform;
-  const waking = { wakeFile, watches: threadWatches(platform), wakePipes: platform.wakePipes };
-  return { clock, datagrams, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...waking };
+  const wakePorts = { wakeFile, watches: threadWatches(platform), wakePipes: platform.wakePipes };
+  return { clock, datagrams, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...wakePorts };
 }

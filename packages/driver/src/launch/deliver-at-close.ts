@@ -63,18 +63,18 @@ export async function deliverAtClose(
       receipts.request();
       logWaitQueue(wakeFile, log.metadata, 'data').signal();
     }
-    let late = undeliveredStreams(streams, counters);
-    while (late.size > 0 && clock.nanoTime() < deadlineNs && !hasEnded()) {
+    let undelivered = undeliveredStreams(streams, counters);
+    while (undelivered.size > 0 && clock.nanoTime() < deadlineNs && !hasEnded()) {
       await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve, true));
-      late = undeliveredStreams(streams, counters);
+      undelivered = undeliveredStreams(streams, counters);
     }
-    for (const { log, position } of streams.filter((stream) => !late.has(stream))) {
+    for (const { log, position } of streams.filter((stream) => !undelivered.has(stream))) {
       if (position === positionOf(log)) {
         putEndOfStreamPosition(log.metadata, position);
         logWaitQueue(wakeFile, log.metadata, 'data').signal();
       }
     }
-    return Array.from(late, ([{ registrationId, position }, problem]) => {
+    return Array.from(undelivered, ([{ registrationId, position }, problem]) => {
       const details = withFields`registrationId=${registrationId} position=${position} closeTimeoutMs=${config.closeTimeoutNs / NS_PER_MS}`;
       return new AeronError(
         'NOT_DELIVERED',
@@ -116,25 +116,25 @@ function positionOf({ metadata, termLength }: LogBuffers): number {
 
 /** @returns the streams that are not delivered yet, each with the reason. */
 function undeliveredStreams(streams: readonly Stream[], counters: CountersReader): Map<Stream, string> {
-  const slowest = new Map<number, number>();
+  const minPositions = new Map<number, number>();
   const subscribers = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => ({
     registrationId: counters.getCounterReferenceId(id),
     position: counters.getCounterValue(id),
   }));
   for (const { registrationId, position } of subscribers) {
-    slowest.set(registrationId, Math.min(position, slowest.get(registrationId) ?? position));
+    minPositions.set(registrationId, Math.min(position, minPositions.get(registrationId) ?? position));
   }
-  const late = new Map<Stream, string>();
+  const undelivered = new Map<Stream, string>();
   for (const stream of streams) {
     const { receipts, registrationId, position } = stream;
-    const unreadLength = position - (slowest.get(registrationId) ?? position);
+    const unreadLength = position - (minPositions.get(registrationId) ?? position);
     if (unreadLength > 0) {
-      late.set(stream, `a subscriber has not read the last ${unreadLength} bytes of a stream`);
+      undelivered.set(stream, `a subscriber has not read the last ${unreadLength} bytes of a stream`);
     } else if (receipts.isSupported && receipts.isDeliveredAtClose && receipts.stateAt(position) !== 'delivered') {
       // `isDeliveredAtClose` is checked again, because a stream can end during the wait. The sender then clears that
       // flag, and no longer responds to receipt requests.
-      late.set(stream, 'a receiver has not acknowledged the end of a stream');
+      undelivered.set(stream, 'a receiver has not acknowledged the end of a stream');
     }
   }
-  return late;
+  return undelivered;
 }

@@ -109,20 +109,20 @@ export interface LaunchConfig {
 
 /** Resolves the launch options. @throws ConfigurationError, which names all invalid settings. */
 export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
-  const { settings, dependencies: given } = splitOptions(options, driverSettings, DEPENDENCIES);
-  checkOptions('suppliers', given.suppliers, SUPPLIERS);
-  const platform = given.platform ?? nodePlatform();
+  const { settings, dependencies: injected } = splitOptions(options, driverSettings, DEPENDENCIES);
+  checkOptions('suppliers', injected.suppliers, SUPPLIERS);
+  const platform = injected.platform ?? nodePlatform();
   const sources = {
     options: settings,
-    environment: given.environment ?? platform.host.environment,
-    properties: given.properties ?? {},
+    environment: injected.environment ?? platform.host.environment,
+    properties: injected.properties ?? {},
   };
   const clampWarnings: string[] = [];
   const warn = (text: string): void => void clampWarnings.push(text);
   const { config, warnings } = adjustSettings(resolveDriverConfig({ ...sources, warn }, platform));
-  checkTransferable(config, given);
-  const isCooperative = mustShareEventLoop(config, given);
-  const dependencies: DriverDependencies = isCooperative ? { ...given, callingThread: 'cooperative' } : given;
+  checkTransferable(config, injected);
+  const isCooperative = mustShareEventLoop(config, injected);
+  const dependencies: DriverDependencies = isCooperative ? { ...injected, callingThread: 'cooperative' } : injected;
   return {
     config,
     warnings: [
@@ -133,7 +133,7 @@ export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
         ...smallSpaceWarnings(config, platform),
       ].map((text) => ['SETTING_NOT_APPLIED', text] as const),
       ...(isCooperative
-        ? [['THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${BUNDLED}`] as const]
+        ? [['THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${MISSING_MODULES_REASON}`] as const]
         : []),
     ],
     platform: dependencies.platform ?? ownPlatform(config, dependencies),
@@ -141,7 +141,7 @@ export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
   };
 }
 
-const BUNDLED =
+const MISSING_MODULES_REASON =
   'its thread modules are missing from the bundle: mark @aeron/* as external (Next.js: serverExternalPackages)';
 
 /**
@@ -156,7 +156,7 @@ function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDepen
   }
   if (hasAgentThreads(config)) {
     throw new ConfigurationError(
-      withFields`the driver cannot use threadingMode=${config.threadingMode}, because ${BUNDLED}`,
+      withFields`the driver cannot use threadingMode=${config.threadingMode}, because ${MISSING_MODULES_REASON}`,
     );
   }
   return true;
@@ -164,8 +164,8 @@ function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDepen
 
 /** The platform of the calling thread. */
 function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
-  const isHost = config.threadingMode === 'SHARED' && callingThread !== 'owner';
-  return nodePlatform(isHost ? cooperativePlatformOptions(config) : platformOptions(config));
+  const sharesEventLoop = config.threadingMode === 'SHARED' && callingThread !== 'owner';
+  return nodePlatform(sharesEventLoop ? cooperativePlatformOptions(config) : platformOptions(config));
 }
 
 /** Rejects options that contain functions if another thread would need them: functions can't be sent to a thread. */

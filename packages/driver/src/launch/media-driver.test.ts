@@ -250,24 +250,24 @@ describe('a driver in INVOKER mode', () => {
     'prints errors that do not fit into its error log with the fallback logger %s',
     async (fallbackLogger, expected) => {
       const { platform } = newWorld();
-      const told: string[] = [];
+      const notified: string[] = [];
       let count = 0;
       const driver = await launch(platform, {
         fallbackLogger,
-        logger: warningLogger((text) => told.push(text)),
+        logger: warningLogger((text) => notified.push(text)),
         validateTermination: () => {
           throw new Error(`${count++} ${'x'.repeat(4096)}`);
         },
       });
-      told.length = 0;
+      notified.length = 0;
       // An error takes a little more than 4 KiB, so about a thousand fit in 4 MiB.
-      for (let i = 0; i < 1100 && told.length === 0; i++) {
+      for (let i = 0; i < 1100 && notified.length === 0; i++) {
         requestDriverTermination(platform, driver.aeronDirectoryName);
         driver.invoker.invoke();
       }
       expect(count).toBeGreaterThan(400);
-      expect(told).toHaveLength(expected);
-      expect(told.every((text) => text.startsWith('error log is full'))).toBe(true);
+      expect(notified).toHaveLength(expected);
+      expect(notified.every((text) => text.startsWith('error log is full'))).toBe(true);
     },
   );
 
@@ -420,23 +420,23 @@ describe('diagnostics channels of a driver', () => {
   const NAMES = ['launch', 'close', 'error', 'termination'].map((event) => `aeron:driver:${event}`);
 
   function listen(platform: SimulatedPlatform) {
-    const heard: [string, Readonly<Record<string, unknown>>][] = [];
+    const received: [string, Readonly<Record<string, unknown>>][] = [];
     for (const name of NAMES) {
-      platform.diagnostics.subscribe(name, (message) => heard.push([name, message as (typeof heard)[number][1]]));
+      platform.diagnostics.subscribe(name, (message) => received.push([name, message as (typeof received)[number][1]]));
     }
-    return heard;
+    return received;
   }
 
   it('publish its launch, a termination request, and its shutdown', async () => {
     const { platform } = newWorld();
-    const heard = listen(platform);
+    const received = listen(platform);
     const driver = await launch(platform, { validateTermination: () => true });
     const { aeronDirectoryName } = driver;
     requestDriverTermination(platform, aeronDirectoryName);
     driver.invoker.invoke();
     await driver.closed;
     const identity = { aeronDirectory: aeronDirectoryName, pid: platform.host.pid, threadingMode: 'INVOKER' };
-    expect(heard).toEqual(['launch', 'termination', 'close'].map((event) => [`aeron:driver:${event}`, identity]));
+    expect(received).toEqual(['launch', 'termination', 'close'].map((event) => [`aeron:driver:${event}`, identity]));
     expect(driver.toString()).toBe(
       `MediaDriver{aeronDirectory=${aeronDirectoryName} threadingMode=INVOKER isClosed=true}`,
     );
@@ -444,7 +444,7 @@ describe('diagnostics channels of a driver', () => {
 
   it('publish the errors that it counts', async () => {
     const { platform } = newWorld();
-    const heard = listen(platform);
+    const received = listen(platform);
     const errors: Error[] = [];
     const driver = await launch(platform, {
       errorHandler: (error) => errors.push(error),
@@ -455,8 +455,8 @@ describe('diagnostics channels of a driver', () => {
     requestDriverTermination(platform, driver.aeronDirectoryName);
     driver.invoker.invoke();
     await driver.close();
-    expect(heard.map(([name]) => name)).toEqual(['aeron:driver:launch', 'aeron:driver:error', 'aeron:driver:close']);
-    expect(heard[1]?.[1]['error']).toBe(errors[0]);
-    expect(heard[1]?.[1]).toMatchObject({ error: { message: expect.stringContaining('broken validator') } });
+    expect(received.map(([name]) => name)).toEqual(['aeron:driver:launch', 'aeron:driver:error', 'aeron:driver:close']);
+    expect(received[1]?.[1]['error']).toBe(errors[0]);
+    expect(received[1]?.[1]).toMatchObject({ error: { message: expect.stringContaining('broken validator') } });
   });
 });

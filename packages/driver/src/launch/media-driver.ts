@@ -66,30 +66,30 @@ export class MediaDriver implements AsyncDisposable {
    * prepared; the signal's reason.
    */
   static async launch(options: MediaDriverOptions = {}): Promise<MediaDriver> {
-    const plan = resolveLaunchConfig(options);
-    const { signal } = plan.dependencies;
+    const launch = resolveLaunchConfig(options);
+    const { signal } = launch.dependencies;
     signal?.throwIfAborted();
     let driver: MediaDriver | undefined;
     let isCloseRequested = false;
-    const diagnostics = new DriverDiagnostics(plan.platform.diagnostics, plan.platform.host.pid, plan.config);
-    const hooks = createHooks(plan, diagnostics, () => {
+    const diagnostics = new DriverDiagnostics(launch.platform.diagnostics, launch.platform.host.pid, launch.config);
+    const hooks = createHooks(launch, diagnostics, () => {
       isCloseRequested = true;
       void driver?.close();
     });
     const { logger } = hooks;
-    for (const [code, text] of plan.warnings) {
+    for (const [code, text] of launch.warnings) {
       logger.log(code, text);
     }
-    checkKeyFiles(plan.platform.files, plan.config);
-    const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, logger });
-    const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
+    checkKeyFiles(launch.platform.files, launch.config);
+    const socketBufferLimits = await probeSocketBuffers(launch.config, { ...launch.platform, logger });
+    const suppliers = { ...(await loadSuppliers(launch.config)), ...launch.dependencies.suppliers };
     checkSuppliers(suppliers);
     // Prepare the directory only after all settings were checked, so that a launch with invalid settings neither
     // deletes nor creates a directory.
-    const directory = await prepareDirectory(plan.platform, plan.config, { logger, signal });
-    const { platform, config } = plan;
+    const directory = await prepareDirectory(launch.platform, launch.config, { logger, signal });
+    const { platform, config } = launch;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
-    driver = new MediaDriver(setup, await startIn(directory, setup, plan.dependencies.callingThread));
+    driver = new MediaDriver(setup, await startIn(directory, setup, launch.dependencies.callingThread));
     await closeIfAborted(driver, signal);
     diagnostics.onLaunch(driver.closed);
     const details = withFields`pid=${platform.host.pid} aeronDirectory=${config.aeronDirectoryName} threadingMode=${config.threadingMode}`;

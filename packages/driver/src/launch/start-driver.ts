@@ -59,17 +59,17 @@ export async function startDriver(
 }
 
 /** Runs the driver in the calling thread, or only its conductor if the other agents have their own threads. */
-export async function startInCallingThread(setup: DriverSetup, use: ThreadSharing): ReturnType<typeof runServer> {
+export async function startInCallingThread(setup: DriverSetup, sharing: ThreadSharing): ReturnType<typeof runServer> {
   const platform = threadPlatform(setup.platform);
-  return runServer(await assembleDriverServer({ ...setup, platform }), platform, use);
+  return runServer(await assembleDriverServer({ ...setup, platform }), platform, sharing);
 }
 
 async function startInOwnThread(setup: DriverSetup): Promise<RunningDriver> {
   const { platform, config, hooks, socketBufferLimits } = setup;
   const names = hasAgentThreads(config) ? CONDUCTOR_NAMES : SHARED_NAMES;
   const data: DriverThreadData = { config, socketBufferLimits };
-  const plan = { name: names[config.threadNaming], module: driverThreadModule(), data };
-  const server = await startServerThread(platform, plan, {
+  const spec = { name: names[config.threadNaming], module: driverThreadModule(), data };
+  const server = await startServerThread(platform, spec, {
     onError: hooks.onError,
     logger: hooks.logger,
     onMessage: hooks.onTerminationRequested,
@@ -110,9 +110,9 @@ async function assembleDriverServer(setup: DriverSetup): Promise<Server> {
     (resources) => new DriverConductor(resources, threadQueues(queues, resources)),
   );
   const { config, stateMemory, resolverCounterIds, security, onError, logger } = driver.resources;
-  const plans = agentThreadSpecs({ config, queues, stateMemory, resolverCounterIds, security });
+  const specs = agentThreadSpecs({ config, queues, stateMemory, resolverCounterIds, security });
   try {
-    return openServer(driver, await AgentThreads.start(setup.platform, plans, onError, logger));
+    return openServer(driver, await AgentThreads.start(setup.platform, specs, onError, logger));
   } catch (error) {
     driver.discard();
     throw error;

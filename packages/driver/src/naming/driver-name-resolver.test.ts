@@ -45,11 +45,11 @@ describe('drivers that exchange names', () => {
     gossip.stop('dee');
     gossip.world.names.remove('dee');
     gossip.run(9 * S);
-    expect(gossip.nodes.get('bob')?.known('dee')).toBe(gossip.addressOf('dee'));
+    expect(gossip.nodes.get('bob')?.cachedAddress('dee')).toBe(gossip.addressOf('dee'));
     // News of it may be two rounds of gossip old, but carries its age: no driver keeps it longer than the time-out.
     gossip.run(2.5 * S);
     for (const node of gossip.nodes.values()) {
-      expect([node.known('dee'), node.neighborCount, node.cacheEntryCount]).toEqual(['pending', 2, 2]);
+      expect([node.cachedAddress('dee'), node.neighborCount, node.cacheEntryCount]).toEqual(['pending', 2, 2]);
     }
     gossip.run(20 * S);
     expect(gossip.isConverged(['ann', 'bob', 'cy'])).toBe(true);
@@ -66,7 +66,7 @@ describe('drivers that exchange names', () => {
     expect(gossip.isConverged(['ann', 'bob', 'cy'])).toBe(true);
     gossip.world.network.partition(gossip.addressOf('ann'), gossip.addressOf('cy'));
     gossip.run(12.5 * S);
-    expect(gossip.nodes.get('bob')?.known('cy')).toBe('pending');
+    expect(gossip.nodes.get('bob')?.cachedAddress('cy')).toBe('pending');
     expect(gossip.nodes.get('cy')?.cacheEntryCount).toBe(0);
     gossip.world.network.heal();
     expect(gossip.runUntil(() => gossip.isConverged(['ann', 'bob', 'cy']), 15 * S)).toBe(true);
@@ -86,7 +86,7 @@ describe('drivers that exchange names', () => {
     const seen = new Set<string | undefined>();
     for (let i = 0; i < 400; i++) {
       gossip.run(0.05 * S);
-      seen.add(gossip.nodes.get('bob')?.known('cy'));
+      seen.add(gossip.nodes.get('bob')?.cachedAddress('cy'));
     }
     expect([...seen]).toEqual([gossip.addressOf('elsewhere')]);
   });
@@ -94,9 +94,9 @@ describe('drivers that exchange names', () => {
   it('resolve their own name to their own address, and unknown names with the operating system', () => {
     const gossip = newGossip();
     const ann = gossip.start('ann', [], { resolverInterface: `${gossip.addressOf('ann')}:${GOSSIP_PORT}` });
-    expect(ann.known('ann')).toBe('pending');
+    expect(ann.cachedAddress('ann')).toBe('pending');
     gossip.run(S);
-    expect(ann.known('ann')).toBe(gossip.addressOf('ann'));
+    expect(ann.cachedAddress('ann')).toBe(gossip.addressOf('ann'));
     const other = ann.resolver.resolve('localhost', 'endpoint', false);
     gossip.run(S);
     expect(other.poll()).toEqual({ family: 'IPv4', address: '127.0.0.1' });
@@ -108,7 +108,7 @@ describe('drivers that exchange names', () => {
     const ann = gossip.start('ann');
     gossip.start('bob', ['ann'], { resolverName: 'ann', resolverInterface: '0.0.0.0:9000' });
     gossip.run(3 * S);
-    expect([ann.cacheEntryCount, ann.known('ann')]).toEqual([1, gossip.addressOf('bob')]);
+    expect([ann.cacheEntryCount, ann.cachedAddress('ann')]).toEqual([1, gossip.addressOf('bob')]);
   });
 
   it('use IPv6 if their interface has an IPv6 address', () => {
@@ -121,7 +121,7 @@ describe('drivers that exchange names', () => {
       resolverBootstrapNeighbor: [`[${v6('ann')}]:${GOSSIP_PORT}`],
     });
     gossip.run(4 * S);
-    expect([ann.known('bob'), bob.known('ann')]).toEqual([v6('bob'), v6('ann')]);
+    expect([ann.cachedAddress('bob'), bob.cachedAddress('ann')]).toEqual([v6('bob'), v6('ann')]);
   });
 });
 
@@ -216,7 +216,7 @@ describe('bootstrap neighbors', () => {
     gossip.stop('ann');
     gossip.start('new-home', [], { resolverName: 'ann' });
     gossip.world.names.set('ann', [gossip.addressOf('new-home')]);
-    expect(gossip.runUntil(() => bob.known('ann') === gossip.addressOf('new-home'), 25 * S)).toBe(true);
+    expect(gossip.runUntil(() => bob.cachedAddress('ann') === gossip.addressOf('new-home'), 25 * S)).toBe(true);
   });
 
   it('get the local name as soon as they are resolved', () => {
@@ -225,7 +225,7 @@ describe('bootstrap neighbors', () => {
     const ann = gossip.start('ann');
     gossip.start('bob', ['ann']);
     gossip.run(3.1 * S);
-    expect(ann.known('bob')).toBe(gossip.addressOf('bob'));
+    expect(ann.cachedAddress('bob')).toBe(gossip.addressOf('bob'));
   });
 });
 
@@ -290,7 +290,7 @@ describe('names from unknown hosts', () => {
     expect([ann.cacheEntryCount, ann.neighborCount]).toEqual([MAX_CACHE_ENTRIES, MAX_NEIGHBORS]);
     // All but those that fit into the neighbor table. Most of these did not fit into the cache either.
     expect(ann.value(INVALID_PACKETS)).toBe(5000 - (MAX_NEIGHBORS - 1));
-    expect(ann.known('bob')).toBe(gossip.addressOf('bob'));
+    expect(ann.cachedAddress('bob')).toBe(gossip.addressOf('bob'));
     gossip.run(12 * S);
     expect([ann.cacheEntryCount, ann.neighborCount]).toEqual([1, 1]);
   });

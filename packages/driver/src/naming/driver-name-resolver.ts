@@ -235,8 +235,8 @@ export class DriverNameResolver implements NameResolverAgent {
     { isSelf, address: bytes, udpPort: port }: ResolutionEntry,
     sourceAddress: string,
   ): SocketAddress | undefined {
-    const stated = resolvedAddress(bytes);
-    const address = isSelf && isWildcardAddress(stated.address) ? sourceAddress : stated.address;
+    const advertised = resolvedAddress(bytes);
+    const address = isSelf && isWildcardAddress(advertised.address) ? sourceAddress : advertised.address;
     if (isWildcardAddress(address) || isMulticastAddress(address)) {
       return undefined;
     }
@@ -252,8 +252,8 @@ export class DriverNameResolver implements NameResolverAgent {
     if (port !== local.port) {
       return false;
     }
-    const own = isWildcardAddress(local.address) ? this.#dependencies.datagrams.interfaces() : [local];
-    return own.some((each) => each.address === address);
+    const localAddresses = isWildcardAddress(local.address) ? this.#dependencies.datagrams.interfaces() : [local];
+    return localAddresses.some((each) => each.address === address);
   }
 
   #localAddress(): SocketAddress {
@@ -295,13 +295,13 @@ class BootstrapNeighbor {
 
   /** Polls the name resolution. @returns true if it has just completed, whether or not it succeeded. */
   poll(onError: (error: Error) => void): boolean {
-    const found = this.#resolution?.step() ?? undefined;
-    if (this.#resolution === undefined || found === 'pending') {
+    const resolved = this.#resolution?.step() ?? undefined;
+    if (this.#resolution === undefined || resolved === 'pending') {
       return false;
     }
     this.#resolution = undefined;
-    this.address = found;
-    if (found === undefined) {
+    this.address = resolved;
+    if (resolved === undefined) {
       const problem = unresolvedProblem('endpoint', this.text, this.#resolver);
       onError(new AeronError('NAME_UNRESOLVED', problem));
     }
@@ -356,9 +356,9 @@ export class NeighborTable {
    * @returns false if the table is full.
    */
   onActivity(address: SocketAddress, isSelf: boolean, timeOfLastActivityNs: number): boolean {
-    const known = this.#neighbors.get(neighborKey(address));
-    if (known !== undefined) {
-      known.timeOfLastActivityNs = isSelf ? timeOfLastActivityNs : known.timeOfLastActivityNs;
+    const existing = this.#neighbors.get(neighborKey(address));
+    if (existing !== undefined) {
+      existing.timeOfLastActivityNs = isSelf ? timeOfLastActivityNs : existing.timeOfLastActivityNs;
       return true;
     }
     if (this.size >= MAX_NEIGHBORS) {
@@ -373,7 +373,7 @@ export class NeighborTable {
 
   /** Removes inactive drivers. @returns the number removed. */
   expire(nowNs: number): number {
-    const before = this.size;
+    const sizeBefore = this.size;
     for (const [key, { address, timeOfLastActivityNs }] of this.#neighbors) {
       if (timeOfLastActivityNs + this.#timeoutNs <= nowNs) {
         this.#neighbors.delete(key);
@@ -382,7 +382,7 @@ export class NeighborTable {
         }
       }
     }
-    return before - this.size;
+    return sizeBefore - this.size;
   }
 }
 
@@ -438,11 +438,11 @@ export class ResolverCache {
    */
   update(entry: CacheEntry): boolean {
     const key = cacheKeyOf(entry.name, entry.address.length);
-    const known = this.#entries.get(key);
-    if (known === undefined && this.size >= MAX_CACHE_ENTRIES) {
+    const existing = this.#entries.get(key);
+    if (existing === undefined && this.size >= MAX_CACHE_ENTRIES) {
       return false;
     }
-    if (known === undefined || entry.timeOfLastActivityNs >= known.timeOfLastActivityNs) {
+    if (existing === undefined || entry.timeOfLastActivityNs >= existing.timeOfLastActivityNs) {
       this.#entries.set(key, entry);
     }
     return true;
@@ -450,13 +450,13 @@ export class ResolverCache {
 
   /** Removes expired names. @returns the number removed. */
   expire(nowNs: number): number {
-    const before = this.size;
+    const sizeBefore = this.size;
     for (const [key, { timeOfLastActivityNs }] of this.#entries) {
       if (timeOfLastActivityNs + this.#timeoutNs < nowNs) {
         this.#entries.delete(key);
       }
     }
-    return before - this.size;
+    return sizeBefore - this.size;
   }
 }
 

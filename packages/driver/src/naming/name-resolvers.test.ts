@@ -125,11 +125,11 @@ describe('a name table', () => {
     expect(node.counters.getCounterTypeId(first)).toBe(2001);
     const key = node.counters.getCounterKey(second);
     expect(key.getAscii(4, key.getInt32(0))).toBe('other');
-    expect([node.known('server'), node.known('other')]).toEqual(['10.0.0.1', '10.0.0.3']);
+    expect([node.cachedAddress('server'), node.cachedAddress('other')]).toEqual(['10.0.0.1', '10.0.0.3']);
     node.counters.setCounterValue(second, CsvToggle.RE_RESOLUTION_HOST);
-    expect([node.known('server'), node.known('other')]).toEqual(['10.0.0.1', '10.0.0.4']);
+    expect([node.cachedAddress('server'), node.cachedAddress('other')]).toEqual(['10.0.0.1', '10.0.0.4']);
     node.counters.setCounterValue(second, CsvToggle.DISABLED);
-    expect(node.known('other')).toBeUndefined();
+    expect(node.cachedAddress('other')).toBeUndefined();
     expect(node.resolver.doWork()).toBe(0);
     node.resolver.close();
   });

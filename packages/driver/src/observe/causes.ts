@@ -17,14 +17,14 @@ const INCIDENT_INDICATORS: readonly FindingCode[] = [
 ];
 
 /** The problem codes that a member reports when it can't reach other members. */
-const UNREACHABLE = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
+const UNREACHABLE_CODES = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
 
 /**
  * The incident indicators that may only be symptoms of another indicator, or of an earlier entry of this list. Every
  * unlisted indicator is a root cause. If there is no root cause, the first symptom found in this order is used instead.
  */
 const SYMPTOMS = [
-  ...UNREACHABLE,
+  ...UNREACHABLE_CODES,
   'LOG_STALLED',
   'NO_LEADER',
   'WAITING',
@@ -76,7 +76,7 @@ export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
  * @returns at most one error, formatted like a member's problem.
  */
 export function findKeyProblem(problem: string, errors: () => readonly LoggedError[]): string[] {
-  const recent = UNREACHABLE.some((code) => problem.includes(`[${code}]`))
+  const recent = UNREACHABLE_CODES.some((code) => problem.includes(`[${code}]`))
     ? errors().filter(({ ageMs }) => ageMs < RECENT_MS)
     : [];
   return KEY_ERRORS.flatMap((code) =>
@@ -96,10 +96,10 @@ export function groupByCause(
     flowKey === undefined
       ? INCIDENT_INDICATORS.includes(code) || (SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
       : internalKeys.has(flowKey);
-  const rest = new Set(findings);
+  const ungrouped = new Set(findings);
   const incidents = clusters.flatMap((cluster) => {
     const nodesOf = ({ driverId }: Finding) => cluster.nodes.filter(({ driver }) => driver.id === driverId);
-    const related = [...rest].filter((finding) =>
+    const related = [...ungrouped].filter((finding) =>
       nodesOf(finding).some(({ member }) =>
         finding.code === 'DISK_LOW'
           ? member.isDiskLow
@@ -108,11 +108,11 @@ export function groupByCause(
     );
     const causes = findRootCauses(related);
     for (const finding of causes.length > 0 ? related : []) {
-      rest.delete(finding);
+      ungrouped.delete(finding);
     }
     return withSymptoms(causes, related).map((cause) => withAllStopped(cause, cluster));
   });
-  return [...incidents, ...deduplicateErrors([...rest])];
+  return [...incidents, ...deduplicateErrors([...ungrouped])];
 }
 
 function findingKind({ code, reportedCode }: Finding): string {
@@ -122,8 +122,8 @@ function findingKind({ code, reportedCode }: Finding): string {
 /** @returns one finding for each distinct cause; none if the cluster has no incident. */
 function findRootCauses(related: readonly Finding[]): Finding[] {
   const indicators = INCIDENT_INDICATORS.flatMap((code) => related.filter((finding) => finding.code === code));
-  const firstOf = (kinds: readonly string[], among: readonly Finding[]): Finding[] =>
-    kinds.flatMap((kind) => among.filter((finding) => findingKind(finding) === kind)).slice(0, 1);
+  const firstOf = (kinds: readonly string[], candidates: readonly Finding[]): Finding[] =>
+    kinds.flatMap((kind) => candidates.filter((finding) => findingKind(finding) === kind)).slice(0, 1);
   const faults = indicators.filter((indicator) => !SYMPTOMS.includes(findingKind(indicator)));
   const isExplained = (fault: Finding): boolean =>
     GENERIC_FAULTS.includes(findingKind(fault)) &&
@@ -132,9 +132,9 @@ function findRootCauses(related: readonly Finding[]): Finding[] {
   if (causes.length > 0) {
     return [...new Set(causes.map(findingKind))].flatMap((kind) => firstOf([kind], causes));
   }
-  const isUnreachable = firstOf([...UNREACHABLE, 'MEMBER_UNREACHABLE'], indicators).length > 0;
-  const logged = isUnreachable ? firstOf([...KEY_ERRORS, 'CLUSTER_PEER_REJECTED'], related) : [];
-  return logged.length > 0 ? logged : firstOf(SYMPTOMS, indicators);
+  const isUnreachable = firstOf([...UNREACHABLE_CODES, 'MEMBER_UNREACHABLE'], indicators).length > 0;
+  const loggedCauses = isUnreachable ? firstOf([...KEY_ERRORS, 'CLUSTER_PEER_REJECTED'], related) : [];
+  return loggedCauses.length > 0 ? loggedCauses : firstOf(SYMPTOMS, indicators);
 }
 
 /** A symptom belongs to the cause of its kind, or else to a cause on its driver, or else to the first cause. */
@@ -169,13 +169,13 @@ function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
   if (cause.code !== 'DRIVER_STOPPED' || stopped.length < 2) {
     return cause;
   }
-  const { symptoms = [], ...own } = cause;
+  const { symptoms = [], ...original } = cause;
   const ids = stopped.map(({ memberId }) => memberId ?? '?').sort();
   const fatal = nodes.flatMap(({ driver }) => (driver.status === 'stopped' ? (fatalErrorOf(driver) ?? []) : []))[0];
   const reason =
     fatal === undefined ? 'Their drivers have stopped or are hung.' : `One of them logged: ${headlineOf(fatal)}`;
   const text = `Members ${ids.join(', ')} of cluster ${stopped[0]?.clusterId} are down. ${reason}`;
-  return { ...cause, text, symptoms: [own, ...symptoms] };
+  return { ...cause, text, symptoms: [original, ...symptoms] };
 }
 
 /** Merges logged errors whose messages differ only in their numbers. */

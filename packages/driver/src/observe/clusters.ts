@@ -59,9 +59,9 @@ export function groupIntoClusters(drivers: readonly DriverState[]): Cluster[] {
  */
 function incarnationOf(member: MemberState, all: readonly ClusterNode[]): string | null {
   const others = all.filter((each) => each.member.clusterId === member.clusterId && each.member.incarnationId !== null);
-  const [only = null, second] = new Set(others.map((each) => each.member.incarnationId));
+  const [firstId = null, secondId] = new Set(others.map((each) => each.member.incarnationId));
   const isTaken = others.some((each) => each.driver.status === 'running' && each.member.memberId === member.memberId);
-  return member.incarnationId ?? (second === undefined && !isTaken ? only : null);
+  return member.incarnationId ?? (secondId === undefined && !isTaken ? firstId : null);
 }
 
 function groupBy(nodes: readonly ClusterNode[], keyOf: (node: ClusterNode) => string): Map<string, ClusterNode[]> {
@@ -102,39 +102,39 @@ export interface ConsumerStatus {
 
 export function consumerStatusOf(consumer: ConsumerState): ConsumerStatus {
   const { lagMessages, overdueMs, instanceCount, retryingCount, delayedCount, done } = consumer;
-  const waited = `a message has been due for ${formatDuration(overdueMs)}`;
+  const overdueText = `a message has been due for ${formatDuration(overdueMs)}`;
   if (lagMessages === 0) {
     return { state: 'up to date', reason: instanceCount === 0 ? 'no instance is running' : '' };
   }
   if (instanceCount === 0) {
     return overdueMs >= ABANDONED_MS
-      ? { state: 'stuck', reason: `no instance is running, and ${waited}` }
+      ? { state: 'stuck', reason: `no instance is running, and ${overdueText}` }
       : { state: 'waiting', reason: 'no instance is running' };
   }
   if (overdueMs >= STUCK_MS && consumer.idleMs >= ABANDONED_MS) {
-    return { state: 'stuck', reason: `it is running but completes no messages, and ${waited}` };
+    return { state: 'stuck', reason: `it is running but completes no messages, and ${overdueText}` };
   }
   if (overdueMs >= BEHIND_MS) {
-    return { state: 'behind', reason: waited };
+    return { state: 'behind', reason: overdueText };
   }
-  const waits = [
+  const waitReasons = [
     retryingCount > 0 ? `${formatCount(retryingCount, 'message')} waiting for a retry` : [],
     delayedCount > 0 ? `${formatCount(delayedCount, 'message')} delayed` : [],
   ].flat();
-  return { state: waits.length > 0 && done.rate === 0 ? 'waiting' : 'working', reason: waits.join(', ') };
+  return { state: waitReasons.length > 0 && done.rate === 0 ? 'waiting' : 'working', reason: waitReasons.join(', ') };
 }
 
 export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): Generator<Diagnosis> {
   const { topic, name, deadLetterCount } = consumer;
   const { state, reason } = consumerStatusOf(consumer);
   const subject = `The consumer ${name} of the topic ${topic}`;
-  const where = `${clusterText(clusterKey)}: aeron-topics`;
+  const commandPrefix = `${clusterText(clusterKey)}: aeron-topics`;
   if (state === 'stuck' || state === 'behind') {
     yield {
       code: state === 'stuck' ? 'CONSUMER_STUCK' : 'CONSUMER_BEHIND',
       severity: state === 'stuck' ? 'critical' : 'warning',
       text: `${subject} is ${state}: ${reason}.`,
-      advice: `${where} why shows its instances and its oldest messages.`,
+      advice: `${commandPrefix} why shows its instances and its oldest messages.`,
     };
   }
   if ((deadLetterCount ?? 0) > 0) {
@@ -142,7 +142,7 @@ export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): 
       code: 'DEAD_LETTERS',
       severity: 'warning',
       text: `${subject} has dead-lettered ${formatCount(deadLetterCount ?? 0, 'message')}.`,
-      advice: `${where} dead shows them, and aeron-topics redrive redelivers them.`,
+      advice: `${commandPrefix} dead shows them, and aeron-topics redrive redelivers them.`,
     };
   }
 }

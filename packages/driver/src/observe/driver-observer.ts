@@ -150,7 +150,7 @@ function readAgents({ table, trends }: DriverSample, counters: DriverState['coun
     maxCycleNs: counters[`${agent}_MAX_CYCLE_TIME`]?.value ?? 0,
     slowCycles: counters[`${agent}_CYCLE_TIME_THRESHOLD_EXCEEDED`] ?? { value: 0, rate: 0, recent: 0 },
   }));
-  const ofServers = SERVER_AGENTS.flatMap(({ longest, slow, nameOf }) =>
+  const serverAgents = SERVER_AGENTS.flatMap(({ longest, slow, nameOf }) =>
     table
       .of(longest)
       .slice(0, SERVERS_MAX)
@@ -162,5 +162,5 @@ function readAgents({ table, trends }: DriverSample, counters: DriverState['coun
         return { name, maxCycleNs: counter.value, slowCycles: trends.count(`cycles ${counter.id}`, count?.value) };
       }),
   );
-  return [...driverAgents, ...ofServers];
+  return [...driverAgents, ...serverAgents];
 }

@@ -24,16 +24,22 @@ import { describeClient, describeDriver, describeMember, formatBytes, formatCoun
 export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = buildFlows(drivers)): Finding[] {
   const clusters = groupIntoClusters(drivers);
   const findings = [
-    ...clusters.flatMap(({ key, referenceMember: witness }) =>
-      (witness?.member.consumers ?? [])
+    ...clusters.flatMap(({ key, referenceMember: reference }) =>
+      (reference?.member.consumers ?? [])
         .toSorted((a, b) => b.overdueMs - a.overdueMs)
         .flatMap((consumer) => [...diagnoseConsumer(consumer, key)])
-        .map((found) => ({ ...found, driverId: witness?.driver.id ?? '' })),
+        .map((diagnosis) => ({ ...diagnosis, driverId: reference?.driver.id ?? '' })),
     ),
     ...flows.flatMap((flow) =>
-      [...diagnoseFlow(flow, drivers)].map((found) => ({ ...found, driverId: flow.driver.id, flowKey: flow.key })),
+      [...diagnoseFlow(flow, drivers)].map((diagnosis) => ({
+        ...diagnosis,
+        driverId: flow.driver.id,
+        flowKey: flow.key,
+      })),
     ),
-    ...drivers.flatMap((driver) => [...diagnoseDriver(driver)].map((found) => ({ ...found, driverId: driver.id }))),
+    ...drivers.flatMap((driver) =>
+      [...diagnoseDriver(driver)].map((diagnosis) => ({ ...diagnosis, driverId: driver.id })),
+    ),
   ];
   const rankOf = ({ code, reportedCode = '', severity }: Finding): number =>
     3 * SEVERITIES.indexOf(severity) + Number(code === 'LOSS') - Number(DIVERGENCE_CODES.includes(reportedCode));
@@ -102,20 +108,22 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       advice: 'Check that it exists, and that this user has permission to read it.',
     };
   } else if (driver.status === 'stopped') {
-    const losses = driver.members.map((member) => `${describeMember(member)} of cluster ${member.clusterId} is down. `);
+    const downTexts = driver.members.map(
+      (member) => `${describeMember(member)} of cluster ${member.clusterId} is down. `,
+    );
     const fatal = fatalErrorOf(driver);
     const reason = fatal === undefined ? '' : ` The ${fatal.source} logged: ${headlineOf(fatal)}`;
     yield {
       code: 'DRIVER_STOPPED',
       reportedCode: fatal && loggedErrorCode(fatal),
       severity: 'critical',
-      text: `${losses.join('')}The driver in process ${driver.pid} has exited or is hung.${reason}`,
+      text: `${downTexts.join('')}The driver in process ${driver.pid} has exited or is hung.${reason}`,
       advice: 'Its clients get DRIVER_TIMEOUT. Read its error log. If the process exited, restart it.',
     };
   } else {
     yield* driver.archives.flatMap(diagnoseArchive);
     for (const member of driver.members) {
-      yield* Array.from(diagnoseMember(member), (found) => ({ ...found, clusterId: member.clusterId }));
+      yield* Array.from(diagnoseMember(member), (diagnosis) => ({ ...diagnosis, clusterId: member.clusterId }));
     }
     yield* diagnoseRunning(driver);
   }
@@ -196,12 +204,12 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
   }
   const advice = 'A majority of the members must be running and able to reach each other.';
   if (member.electionState !== 'CLOSED') {
-    const since =
+    const electionText =
       member.electionMs === 0
         ? 'is in an election'
         : `has been in an election for at least ${formatDuration(member.electionMs)}`;
     const severity = member.electionMs >= LONG_ELECTION_MS ? 'critical' : 'warning';
-    yield { code: 'ELECTION', severity, text: `${subject} ${since}, in state ${member.electionState}.`, advice };
+    yield { code: 'ELECTION', severity, text: `${subject} ${electionText}, in state ${member.electionState}.`, advice };
   } else if (member.uncommittedMs >= MIN_DURATION_MS) {
     const text = `${subject} has new entries, but has committed none for ${formatDuration(member.uncommittedMs)}.`;
     yield { code: 'COMMIT_STALLED', severity: 'critical', text, advice };
@@ -222,9 +230,9 @@ const POLL_ADVICE =
   'Check that it is still polling. If missing messages is acceptable, subscribe with tether=false. If it is polling, a publisher may not have committed a claim: the driver skips the claim after aeron.publication.unblock.timeout.';
 
 function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
-  const dropped = largeDatagramsDropped(flow, drivers);
-  if (dropped !== undefined) {
-    yield dropped; // the other symptoms follow from it
+  const dropDiagnosis = largeDatagramsDropped(flow, drivers);
+  if (dropDiagnosis !== undefined) {
+    yield dropDiagnosis; // the other symptoms follow from it
     return;
   }
   const { publication, source } = flow;
@@ -268,7 +276,7 @@ function largeDatagramsDropped({ source, images }: Flow, drivers: readonly Drive
   const warning = (isStuck ? drivers : [])
     .flatMap(({ errors }) => errors.filter(({ ageMs }) => ageMs < RECENT_MS))
     .map(({ text }) => parseLargeDatagramsWarning(text))
-    .find((found) => found?.streamId === source.streamId && found.sessionId === source.sessionId);
+    .find((diagnosis) => diagnosis?.streamId === source.streamId && diagnosis.sessionId === source.sessionId);
   return (
     warning && {
       code: 'LARGE_DATAGRAMS_DROPPED',
@@ -304,12 +312,12 @@ function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
  */
 function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
   const { backlogBytes, stalledMs } = reader.subscriber;
-  const unseen = flow.publication === undefined ? "The publisher's driver was not observed. " : '';
+  const unobservedNote = flow.publication === undefined ? "The publisher's driver was not observed. " : '';
   return {
     code: 'RECEIVER_WINDOW_FULL',
     severity: 'warning',
     text: `${subscriberText(flow, reader)} ${formatThroughput(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
-    advice: `${unseen}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that it is still polling.' : SLOW_ADVICE}`,
+    advice: `${unobservedNote}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that it is still polling.' : SLOW_ADVICE}`,
   };
 }
 

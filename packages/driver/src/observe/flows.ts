@@ -73,19 +73,19 @@ function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: str
  * different times.
  */
 export function backlogOf({ source, publication, readers }: Flow): number {
-  const unsent = publication?.sender ? source.position.value - publication.sender.sent.value : 0;
+  const unsentBytes = publication?.sender ? source.position.value - publication.sender.sent.value : 0;
   return readers.reduce((most, { subscriber, image }) => {
     const waiting =
-      image === undefined ? subscriber.backlogBytes : unsent + image.highWaterMark - subscriber.consumed.value;
+      image === undefined ? subscriber.backlogBytes : unsentBytes + image.highWaterMark - subscriber.consumed.value;
     return Math.max(most, waiting);
-  }, unsent);
+  }, unsentBytes);
 }
 
 /**
  * The subscriber that a back-pressured publisher waits for. Undefined if the publisher waits for the network or for an
  * unknown machine.
  */
-export function bottleneckOf({ driver: sending, publication, readers }: Flow): FlowReader | undefined {
+export function bottleneckOf({ driver: senderDriver, publication, readers }: Flow): FlowReader | undefined {
   if (publication === undefined || publication.backPressuredMs === 0) {
     return undefined;
   }
@@ -97,7 +97,7 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
     if (image === undefined) {
       return consumed.value < sender.sent.value;
     }
-    const isComparable = driver === sending || sender.sent.rate === 0;
+    const isComparable = driver === senderDriver || sender.sent.rate === 0;
     return isComparable ? backlogBytes >= (sender.limit - consumed.value) / 2 : windowFullMs > 0;
   });
   // Prefer tethered subscribers. An untethered one that was left behind has the lowest position, but blocks nothing.
@@ -109,11 +109,11 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
 
 /** Describes which ends of the streams are on drivers that were not observed. Undefined if all ends were seen. */
 export function describeUnobservedEnds(flows: readonly Flow[]): string | undefined {
-  const unseen = {
+  const unobserved = {
     publishers: flows.filter(({ publication }) => publication === undefined),
     receivers: flows.filter(({ publication, images }) => publication?.sender?.limit && images.length === 0),
   };
-  const parts = Object.entries(unseen).flatMap(([end, { length }]) =>
+  const parts = Object.entries(unobserved).flatMap(([end, { length }]) =>
     length === 0 ? [] : `the ${end} of ${formatCount(length, 'stream')}`,
   );
   return parts.length === 0 ? undefined : `Not observed, because they are on other drivers: ${parts.join(', and ')}.`;

@@ -42,14 +42,14 @@ export class MachineObserver {
   sample(): DriverState[] {
     const { files, clock } = this.#platform;
     this.#searchProcesses();
-    const named = this.#roots.flatMap((root) => {
+    const rootFiles = this.#roots.flatMap((root) => {
       const found = findFilesBelow(files, root);
       // If a root has no files, use the path of its missing CnC file, so that the root is reported as unreadable.
       return found.length > 0 ? found : [cncFilePath(root)];
     });
-    const markPaths = new Set([...named, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
+    const markPaths = new Set([...rootFiles, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
     const marks = [...markPaths].flatMap((path) => readMarkFileInfo(files, path, clock.epochMs()) ?? []);
-    const directories = new Set(this.#roots.length > 0 ? this.#namedDrivers(named, marks) : this.#foundDrivers());
+    const directories = new Set(this.#roots.length > 0 ? this.#namedDrivers(rootFiles, marks) : this.#foundDrivers());
     for (const directory of this.#observers.keys()) {
       if (!directories.has(directory)) {
         this.#observers.delete(directory);
@@ -97,13 +97,13 @@ export class MachineObserver {
    */
   #foundDrivers(): string[] {
     const platform = this.#platform;
-    const known = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
+    const observed = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
     const running = [...defaultCncFiles(platform), ...this.#mappedFiles.filter(isCncFile)]
       .filter((path) => !this.#observers.has(parentOf(path)) && this.#exists(path))
       .filter((path) =>
         ifReadable(() => withFile(platform.files, path, (file) => readCncHeader(platform, file).isRunning)),
       );
-    return [...known, ...running.map((path) => this.#canonical(parentOf(path)))];
+    return [...observed, ...running.map((path) => this.#canonical(parentOf(path)))];
   }
 
   #observerOf(directory: string): DriverObserver {

@@ -46,7 +46,7 @@ export function readArchives(
           ? undefined
           : ifReadable(() => withFile(files, `${directory}/archive.catalog`, readCatalog));
       // A mark file can be on another disk than its archive, so use its directory only if the catalog is there too.
-      const home = catalog === undefined ? undefined : directory;
+      const archiveDir = catalog === undefined ? undefined : directory;
       const active = activeRecordings(sample, archiveId, catalog);
       const activeIds = new Set(active.map((recording) => recording.id));
       const stopped = [...(catalog?.values() ?? [])]
@@ -54,10 +54,10 @@ export function readArchives(
         .filter((recording) => !activeIds.has(recording.id));
       return {
         id,
-        directory: home ?? null,
-        freeBytes: home === undefined ? null : (ifReadable(() => files.usableSpace(home)) ?? null),
+        directory: archiveDir ?? null,
+        freeBytes: archiveDir === undefined ? null : (ifReadable(() => files.usableSpace(archiveDir)) ?? null),
         recordedBytes:
-          home === undefined ? null : [...active, ...stopped].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0),
+          archiveDir === undefined ? null : [...active, ...stopped].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0),
         written: total(
           ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES,
           active.map(({ recorded }) => recorded),

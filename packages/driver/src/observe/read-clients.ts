@@ -9,13 +9,13 @@ import type { ObserverPlatform } from './read-cnc.ts';
 
 export type Clients = ReadonlyMap<number, ClientState>;
 
-/** Reads the driver's clients. @param known the result for the previous sample. */
-export function readClients(platform: ObserverPlatform, table: CounterTable, known: Clients): Clients {
+/** Reads the driver's clients. @param previous the result for the previous sample. */
+export function readClients(platform: ObserverPlatform, table: CounterTable, previous: Clients): Clients {
   return new Map(
     table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {
       const id = counter.keyInt64(0);
       const name = clientNameInLabel(counter.label);
-      return [id, { id, name, pid: known.get(id)?.pid ?? processOf(platform, counter.referenceId) }];
+      return [id, { id, name, pid: previous.get(id)?.pid ?? processOf(platform, counter.referenceId) }];
     }),
   );
 }

@@ -33,14 +33,14 @@ export function readMarkFileInfo(files: Files, path: string, nowMs: number): Mar
         return undefined;
       }
       const log = copyUsed(file, MARK_HEADER_LENGTH, Math.min(header.errorBufferLength, ERROR_LOG_LENGTH_MAX));
-      const place = { directory: parentOf(path), driverDirectory: files.canonical(header.aeronDirectory) };
+      const paths = { directory: parentOf(path), driverDirectory: files.canonical(header.aeronDirectory) };
       if (header instanceof ArchiveMark) {
-        return { ...place, errors: readErrors(log, 'archive', nowMs), archiveId: String(header.archiveIdExact) };
+        return { ...paths, errors: readErrors(log, 'archive', nowMs), archiveId: String(header.archiveIdExact) };
       }
       const { clusterId, memberId, serviceId } = header;
       return path.endsWith('cluster-mark.dat')
-        ? { ...place, errors: readErrors(log, 'cluster node', nowMs), member: { clusterId, memberId } }
-        : { ...place, errors: readErrors(log, `service ${serviceId}`, nowMs) };
+        ? { ...paths, errors: readErrors(log, 'cluster node', nowMs), member: { clusterId, memberId } }
+        : { ...paths, errors: readErrors(log, `service ${serviceId}`, nowMs) };
     }),
   );
 }

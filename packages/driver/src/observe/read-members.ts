@@ -36,25 +36,25 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
     .slice(0, SERVERS_MAX)
     .map((state) => {
       const clusterId = state.keyInt32(0);
-      const all = (type: CounterType) => table.of(type).filter((counter) => counter.keyInt32(0) === clusterId);
-      const one = (type: CounterType) => all(type)[0]?.value ?? 0;
-      const electionState = ELECTION_STATE_NAMES[one(CLUSTER_COUNTERS.ELECTION_STATE)] ?? 'UNKNOWN';
-      const commitPosition = one(CLUSTER_COUNTERS.COMMIT_POSITION);
-      const incarnationId = one(CLUSTER_COUNTERS.INCARNATION_ID);
+      const countersOf = (type: CounterType) => table.of(type).filter((counter) => counter.keyInt32(0) === clusterId);
+      const counterValue = (type: CounterType) => countersOf(type)[0]?.value ?? 0;
+      const electionState = ELECTION_STATE_NAMES[counterValue(CLUSTER_COUNTERS.ELECTION_STATE)] ?? 'UNKNOWN';
+      const commitPosition = counterValue(CLUSTER_COUNTERS.COMMIT_POSITION);
+      const incarnationId = counterValue(CLUSTER_COUNTERS.INCARNATION_ID);
       const appendPosition = appendPositionOf(sample, streams, state.ownerId);
-      const heartbeats = [...all(CLUSTER_COUNTERS.HEARTBEAT), ...table.of(ARCHIVE_COUNTERS.HEARTBEAT)].map(
+      const heartbeats = [...countersOf(CLUSTER_COUNTERS.HEARTBEAT), ...table.of(ARCHIVE_COUNTERS.HEARTBEAT)].map(
         ({ label, value }) => [label.split(' ', 1)[0], value] as const,
       );
       return {
         clusterId,
         incarnationId: incarnationId > 0 ? incarnationId.toString(16).padStart(12, '0') : null,
         memberId: memberIdOf(sample, clusterId, state.ownerId),
-        role: ROLE_NAMES[one(CLUSTER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
+        role: ROLE_NAMES[counterValue(CLUSTER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
         moduleState: MODULE_STATE_NAMES[state.value] ?? 'UNKNOWN',
         electionState,
         electionMs: trends.conditionDurationMs(`election ${clusterId}`, electionState !== 'CLOSED'),
-        elections: trends.count(`elections ${clusterId}`, one(CLUSTER_COUNTERS.ELECTION_COUNT)),
-        termId: one(CLUSTER_COUNTERS.LEADERSHIP_TERM_ID),
+        elections: trends.count(`elections ${clusterId}`, counterValue(CLUSTER_COUNTERS.ELECTION_COUNT)),
+        termId: counterValue(CLUSTER_COUNTERS.LEADERSHIP_TERM_ID),
         commit: trends.reading(`commit ${clusterId}`, commitPosition),
         appendPosition,
         uncommittedMs: trends.conditionDurationMs(
@@ -64,17 +64,17 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
         ),
         problems: [
           ...findStuckAgents(heartbeats, sample.timeMs),
-          ...all(CLUSTER_COUNTERS.PROBLEMS)
+          ...countersOf(CLUSTER_COUNTERS.PROBLEMS)
             .filter(({ value }) => value > 0)
             .flatMap(({ label }) => problemInLabel(label).split(/(?<=\]); /)),
         ],
-        isDiskLow: one(CLUSTER_COUNTERS.DISK_LEVEL) > 0,
-        followers: all(CLUSTER_COUNTERS.FOLLOWER_LAST_CONTACT).flatMap(({ label, value }) => {
+        isDiskLow: counterValue(CLUSTER_COUNTERS.DISK_LEVEL) > 0,
+        followers: countersOf(CLUSTER_COUNTERS.FOLLOWER_LAST_CONTACT).flatMap(({ label, value }) => {
           const memberId = FOLLOWER_LABEL.exec(label)?.[1];
           return memberId === undefined ? [] : { memberId: Number(memberId), lastContactMs: value };
         }),
-        snapshotCount: one(CLUSTER_COUNTERS.SNAPSHOT_COUNT),
-        sessions: all(CLUSTER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
+        snapshotCount: counterValue(CLUSTER_COUNTERS.SNAPSHOT_COUNT),
+        sessions: countersOf(CLUSTER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
           id: value,
           description: label.replace(/^cluster-session:|- clusterId=.*/g, '').trim(),
         })),
@@ -123,10 +123,10 @@ function readTopics({ table, trends }: DriverSample, clusterId: number): Pick<Me
 
 /** Takes the member id from the mark file, or else from the default client name of the consensus module. */
 function memberIdOf({ markFiles: marks, clients }: DriverSample, clusterId: number, clientId: number): number | null {
-  const named = /^consensus-module.*\D(\d{1,9})$/.exec(clientOf(clients, clientId).name)?.[1];
+  const idInName = /^consensus-module.*\D(\d{1,9})$/.exec(clientOf(clients, clientId).name)?.[1];
   return (
     marks.find(({ member }) => member?.clusterId === clusterId)?.member?.memberId ??
-    (named === undefined ? null : Number(named))
+    (idInName === undefined ? null : Number(idInName))
   );
 }
 
@@ -138,11 +138,11 @@ function appendPositionOf({ table }: DriverSample, { publications, images }: Str
   // Java Aeron 1.47 does not report a publication's owner. If the driver has only one member, assume that it is the
   // owner.
   const isOnlyMember = table.of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE).length === 1;
-  const own = [
+  const moduleStreams = [
     ...publications.filter(({ client }) => client.id === clientId || (client.id === 0 && isOnlyMember)),
     ...images.filter(({ subscribers }) => subscribers.some(({ client }) => client.id === clientId)),
   ];
-  const sessionIds = new Set(own.map(({ sessionId }) => sessionId));
+  const sessionIds = new Set(moduleStreams.map(({ sessionId }) => sessionId));
   const log = table
     .of(ARCHIVE_COUNTERS.RECORDING_POSITION)
     .find(

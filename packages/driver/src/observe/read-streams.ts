@@ -31,7 +31,7 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
   const senderLimits = byRegistration(sample, DRIVER_COUNTERS.SENDER_LIMIT);
   const events = byRegistration(sample, DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS);
   const naks = byRegistration(sample, DRIVER_COUNTERS.SENDER_NAKS_RECEIVED);
-  const memories = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
+  const memoryCounters = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
   const subscribers = subscribersBySource(sample);
   return [...byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT)].map(([id, counter]) => {
     const readers = subscribers.get(id) ?? [];
@@ -39,7 +39,7 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
     const consumers = sender === undefined ? readers : [sender, ...readers];
     // The driver copies the publisher's position only periodically, so consumers can seem to be ahead of it.
     const published = consumers.reduce(
-      (front, { value }) => Math.max(front, value),
+      (max, { value }) => Math.max(max, value),
       Math.max(counter.value, positions.get(id) ?? 0),
     );
     const slowestPosition = consumers.reduce((least, { value }) => Math.min(least, value), published);
@@ -67,7 +67,7 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
               backPressure: trends.count(`events ${id}`, events.get(id)?.value),
             },
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
-      memoryBytes: memories.get(id)?.value ?? null,
+      memoryBytes: memoryCounters.get(id)?.value ?? null,
       backPressuredMs: trends.conditionDurationMs(`full ${id}`, isConnected && isFull && hasBacklog),
       blockedMs: trends.conditionDurationMs(
         `blocked ${id}`,
@@ -88,14 +88,14 @@ export function readImages(
   const { trends } = sample;
   const highWaterMarks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_HWM);
   const naks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_NAKS_SENT);
-  const memories = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
+  const memoryCounters = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
   const subscribers = subscribersBySource(sample);
   const cubicWindows = byRegistration(sample, DRIVER_COUNTERS.CUBIC_WINDOW, DRIVER_COUNTERS.CUBIC_WINDOW.label);
-  const lost = new Map(losses.map((loss) => [`${loss.streamId} ${loss.sessionId}`, loss.totalBytesLost]));
+  const lostBytes = new Map(losses.map((loss) => [`${loss.streamId} ${loss.sessionId}`, loss.totalBytesLost]));
   return [...byRegistration(sample, DRIVER_COUNTERS.RECEIVER_POSITION)].map(([id, counter]) => {
     const identity = streamIdentityOf(counter);
     const readers = subscribers.get(id) ?? [];
-    const received = readers.reduce((front, { value }) => Math.max(front, value), counter.value);
+    const received = readers.reduce((max, { value }) => Math.max(max, value), counter.value);
     const highWaterMark = Math.max(highWaterMarks.get(id)?.value ?? 0, received);
     const window = readers.some(({ value }) => value < received)
       ? receiverWindowOf(identity.channel, lengthsOf(id), cubicWindows.get(id)?.value)
@@ -107,8 +107,8 @@ export function readImages(
       highWaterMark,
       gapMs: trends.conditionDurationMs(`gap ${id}`, readers.length > 0 && highWaterMark > received, received),
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
-      memoryBytes: memories.get(id)?.value ?? null,
-      lostBytes: trends.count(`lost ${id}`, lost.get(`${identity.streamId} ${identity.sessionId}`)),
+      memoryBytes: memoryCounters.get(id)?.value ?? null,
+      lostBytes: trends.count(`lost ${id}`, lostBytes.get(`${identity.streamId} ${identity.sessionId}`)),
       subscribers: readers.map((reader) => readSubscriber(sample, reader, id, { position: received, window })),
     };
   });

@@ -39,9 +39,9 @@ export function streamPurposeOf(flow: Flow): string | undefined {
   // The driver of Java Aeron 1.47 does not report a publication's owner, so the module may be the unknown publisher.
   const isServiceStream = SERVICE_STREAM_IDS.includes(source.streamId) || publication?.client.id === 0;
   const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE.test(name)));
-  const known = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);
-  if (known !== undefined || !hasModule) {
-    return known;
+  const purpose = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);
+  if (purpose !== undefined || !hasModule) {
+    return purpose;
   }
   if (channelParameter(source.channel, 'alias') === 'reply-port') {
     return 'Cluster reply port';

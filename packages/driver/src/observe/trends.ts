@@ -44,8 +44,8 @@ export class Trends {
       return 0;
     }
     const before = this.#before.get(key);
-    const trace = before?.value === value ? before : { value, sinceMs: this.#nowMs, recent: 0 };
-    this.#current.set(key, trace);
-    return Math.round(this.#nowMs - trace.sinceMs);
+    const entry = before?.value === value ? before : { value, sinceMs: this.#nowMs, recent: 0 };
+    this.#current.set(key, entry);
+    return Math.round(this.#nowMs - entry.sinceMs);
   }
 }

@@ -189,10 +189,10 @@ describe('loss', () => {
       state.offerGap(INITIAL_TERM_ID, frame * 64, 64);
     }
     harness.run(5 * MS);
-    const asked = harness.peer
+    const requested = harness.peer
       .takeFields(FrameType.NAK)
       .map(({ termId, termOffset, length }) => [termId, termOffset, length]);
-    expect(asked).toEqual([1, 4, 9].map((frame) => [INITIAL_TERM_ID, frame * 64, 64]));
+    expect(requested).toEqual([1, 4, 9].map((frame) => [INITIAL_TERM_ID, frame * 64, 64]));
     expect(harness.counter('NAK_MESSAGES_SENT')).toBe(3);
     expect(harness.image.naksSent.get()).toBe(3);
     state.isRevoked = true;

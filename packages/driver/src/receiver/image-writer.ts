@@ -41,18 +41,18 @@ export class ImageWriter {
   /**
    * Inserts the frames of a validated packet that overlap no existing data.
    *
-   * @param covered the number of term bytes that the packet covers, including padding that is not transmitted.
+   * @param termBytes the number of term bytes that the packet covers, including padding that is not transmitted.
    */
-  insert(datagram: ReceivedDatagram, termCount: number, termOffset: number, covered: number): void {
+  insert(datagram: ReceivedDatagram, termCount: number, termOffset: number, termBytes: number): void {
     const term = this.#log.terms[indexByTermCount(termCount)];
     if (term === undefined) {
       return;
     }
     this.#position.value = termCount * this.#termLength + termOffset;
-    if (this.#missing.tryAppend(this.#position, covered)) {
+    if (this.#missing.tryAppend(this.#position, termBytes)) {
       insertFrames(term, termOffset, datagram.buffer, datagram.offset, datagram.length);
     } else {
-      this.#insertOutOfOrder(term, termOffset, datagram, covered);
+      this.#insertOutOfOrder(term, termOffset, datagram, termBytes);
     }
   }
 
@@ -69,14 +69,14 @@ export class ImageWriter {
     return true;
   }
 
-  #insertOutOfOrder(term: AtomicBuffer, termOffset: number, datagram: ReceivedDatagram, covered: number): void {
+  #insertOutOfOrder(term: AtomicBuffer, termOffset: number, datagram: ReceivedDatagram, termBytes: number): void {
     const { buffer, offset, length } = datagram;
     const missing = this.#missing;
     const position = this.#position;
     missing.discardBelow(this.floor);
-    if (missing.tryFill(position, covered)) {
+    if (missing.tryFill(position, termBytes)) {
       insertFrames(term, termOffset, buffer, offset, length);
-    } else if (missing.overlaps(position, covered)) {
+    } else if (missing.overlaps(position, termBytes)) {
       // A retransmission, or another destination's packet, can have different frame boundaries from the original.
       for (let at = 0; at < length; ) {
         const alignedLength = alignFrame(buffer.view.getInt32(offset + at + DATA_HEADER_FRAME_LENGTH_OFFSET, true));

@@ -47,7 +47,7 @@ class OffloadSocket extends FuzzSocket {
   }
 }
 
-class Scene {
+class Fixture {
   readonly harness = new ReceiverHarness();
   readonly socket = new OffloadSocket();
 
@@ -142,22 +142,22 @@ it.each([true, false])('readers see only validated frames that never change: rel
   let takenCount = 0;
   fc.assert(
     fc.property(fc.array(step, { minLength: 2, maxLength: 12 }), (steps) => {
-      const scene = new Scene(isReliable);
+      const fixture = new Fixture(isReliable);
       let before = new Map<number, string>();
       for (const { slot, specs, kind } of steps) {
-        const highest = scene.harness.image.hwmPosition.get();
+        const highest = fixture.harness.image.hwmPosition.get();
         const position = kind === 'offload at the end' && highest < START + SPAN ? highest : START + 32 * slot;
         const first = datagramOf(position, specs);
         if (kind === 'gap') {
-          scene.reportGap(position, first.length);
+          fixture.reportGap(position, first.length);
         } else {
-          scene.send(first, ...(kind === 'single' ? [] : [datagramOf(position + first.length, specs)]));
+          fixture.send(first, ...(kind === 'single' ? [] : [datagramOf(position + first.length, specs)]));
         }
-        const after = framesOf(scene.bytes());
+        const after = framesOf(fixture.bytes());
         expect([...before].filter(([at, frame]) => after.get(at) !== frame)).toEqual([]);
         before = after;
       }
-      takenCount += scene.socket.takenCount;
+      takenCount += fixture.socket.takenCount;
     }),
     { numRuns: 100 },
   );
@@ -169,8 +169,8 @@ it('fills the gaps from retransmissions that are split at other frame boundaries
   const packets = fc.array(fc.tuple(fc.nat(15), fc.integer({ min: 1, max: 6 })), { maxLength: 12 });
   fc.assert(
     fc.property(lengths, packets, (payloadLengths, ranges) => {
-      const scene = new Scene();
-      scene.send(padFrame(START, 1024));
+      const fixture = new Fixture();
+      fixture.send(padFrame(START, 1024));
       let position = START + 1024;
       const frames = payloadLengths.map((length, index) => {
         const frame = dataFrame(position, payloadOf(length, index));
@@ -180,12 +180,12 @@ it('fills the gaps from retransmissions that are split at other frame boundaries
       const sent = new Set<Uint8Array>();
       for (const [first, count] of [...ranges, [0, frames.length] as const]) {
         const packet = frames.slice(first % frames.length).slice(0, count);
-        scene.send(Buffer.concat(packet));
+        fixture.send(Buffer.concat(packet));
         for (const frame of packet) {
           sent.add(frame);
         }
         const expected = Buffer.concat(frames.map((frame) => (sent.has(frame) ? frame : frame.map(() => 0))));
-        expect(scene.bytes().toString('hex', 1024, 1024 + expected.length)).toBe(expected.toString('hex'));
+        expect(fixture.bytes().toString('hex', 1024, 1024 + expected.length)).toBe(expected.toString('hex'));
       }
     }),
     { numRuns: 60 },
@@ -193,11 +193,11 @@ it('fills the gaps from retransmissions that are split at other frame boundaries
 });
 
 it('does not turn the payload of an earlier datagram into a frame header', () => {
-  const scene = new Scene();
+  const fixture = new Fixture();
   const forged = dataFrame(START + 64, new Uint8Array(0));
   new AtomicBuffer(forged).putInt32(0, TERM_LENGTH / 2);
   const first = dataFrame(START + 32, Buffer.concat([forged, new Uint8Array(96)]));
-  scene.send(first);
-  scene.send(dataFrame(START, new Uint8Array(32)));
-  expect([...framesOf(scene.bytes())]).toEqual([[32, Buffer.from(first).toString('hex')]]);
+  fixture.send(first);
+  fixture.send(dataFrame(START, new Uint8Array(32)));
+  expect([...framesOf(fixture.bytes())]).toEqual([[32, Buffer.from(first).toString('hex')]]);
 });

@@ -56,7 +56,7 @@ export function packetTermLength(buffer: AtomicBuffer, offset: number, length: n
   const sessionId = view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
   const streamId = view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true);
   const termId = view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true);
-  const room = termLength - termOffset;
+  const termRemaining = termLength - termOffset;
   let covered = 0;
   let type: number;
   do {
@@ -65,7 +65,7 @@ export function packetTermLength(buffer: AtomicBuffer, offset: number, length: n
     type = view.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET, true);
     if (
       frameLength < DATA_HEADER_BLOCK_LENGTH ||
-      frameLength > room - covered ||
+      frameLength > termRemaining - covered ||
       (type !== FrameType.DATA && type !== FrameType.PAD) ||
       view.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + covered
     ) {

@@ -41,7 +41,7 @@ export class PathKeepalive {
     const target = this.#targets.get(name) ?? { name, endpoints: new Map(), address: undefined, resolvedNs: never };
     this.#targets.set(name, target);
     target.endpoints.set(endpoint, never);
-    this.#serve(target, endpoint, endpoint.now.ns);
+    this.#probeIfDue(target, endpoint, endpoint.now.ns);
   }
 
   /** Stops an endpoint from probing the named targets, or by default all targets. */
@@ -77,7 +77,7 @@ export class PathKeepalive {
       this.#nextTickNs = now.ns + TICK_NS;
       for (const target of this.#targets.values()) {
         for (const endpoint of target.endpoints.keys()) {
-          this.#serve(target, endpoint, now.ns);
+          this.#probeIfDue(target, endpoint, now.ns);
         }
       }
     }
@@ -87,7 +87,7 @@ export class PathKeepalive {
    * Sends a probe and starts a name lookup, if they are due. The name is looked up periodically, because probes get no
    * response, so nothing else reveals that its address has changed.
    */
-  #serve(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
+  #probeIfDue(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
     const { name, address, endpoints } = target;
     const rateFactor = endpoint.dispatcher.isMissingStream ? STARTUP_RATE_FACTOR : 1;
     const isStale = (nowNs - target.resolvedNs) * rateFactor >= DESTINATION_TIMEOUT_NS;

@@ -53,7 +53,7 @@ export class ReceiveChannelEndpoints {
     for (let i = this.#endpoints.length - 1; i >= 0; i--) {
       const endpoint = this.#endpoints[i];
       if (endpoint !== undefined) {
-        this.#settle(endpoint);
+        this.#pollOpening(endpoint);
         workCount += endpoint.onTimers(now);
       }
     }
@@ -179,9 +179,9 @@ export class ReceiveChannelEndpoints {
     }
   }
 
-  #settle(endpoint: ReceiveChannelEndpoint): void {
+  #pollOpening(endpoint: ReceiveChannelEndpoint): void {
     if (endpoint.transports.isOpening) {
-      endpoint.transports.settle(
+      endpoint.transports.pollOpening(
         (transport) => this.#onOpened(endpoint, transport),
         ({ destinationId, socket }) => this.#onFailed(endpoint, destinationId, socket.error),
       );

@@ -206,8 +206,8 @@ export class TransportTable implements TransportSlots {
    * destinations.
    */
   open(destinationId: number, channel: UdpChannel): ReceiveTransport {
-    const free = this.all.indexOf(undefined);
-    const index = free < 0 ? this.all.length : free;
+    const freeIndex = this.all.indexOf(undefined);
+    const index = freeIndex < 0 ? this.all.length : freeIndex;
     if (index >= MAX_RECEIVE_DESTINATIONS) {
       throw new AeronError('INSUFFICIENT_CAPACITY', withFields`too many destinations: max=${MAX_RECEIVE_DESTINATIONS}`);
     }
@@ -228,7 +228,7 @@ export class TransportTable implements TransportSlots {
   }
 
   /** Reports each socket that has opened or failed since the last call. */
-  settle(onOpen: (transport: ReceiveTransport) => void, onFailed: (transport: ReceiveTransport) => void): void {
+  pollOpening(onOpen: (transport: ReceiveTransport) => void, onFailed: (transport: ReceiveTransport) => void): void {
     for (let i = 0; this.#openingCount > 0 && i < this.all.length; i++) {
       const transport = this.all[i];
       if (transport === undefined || transport.isOpen) {

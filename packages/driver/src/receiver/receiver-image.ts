@@ -58,7 +58,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #termLength: number;
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
-  readonly #highest = new Int64Cell();
+  readonly #highWaterMark = new Int64Cell();
   /** A cached copy of the position up to which the log's memory is reserved. */
   readonly #reservedPosition = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
@@ -178,19 +178,19 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const { buffer, offset, length } = datagram;
     const { counters } = this.#dependencies.receiver;
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
-    const covered = isWhole ? length : packetTermLength(buffer, offset, length, this.#termLength);
-    if (termCount < 0 || covered === INVALID_PACKET) {
+    const termBytes = isWhole ? length : packetTermLength(buffer, offset, length, this.#termLength);
+    if (termCount < 0 || termBytes === INVALID_PACKET) {
       counters.invalidPackets.increment();
       return;
     }
     const termOffset = buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
     const position = termCount * this.#termLength + termOffset;
-    if (position + covered > feedback.overRunThreshold) {
+    if (position + termBytes > feedback.overRunThreshold) {
       counters.flowControlOverRuns.incrementRelease();
-      if (covered === HEARTBEAT_PACKET && termOffset === 0) {
+      if (termBytes === HEARTBEAT_PACKET && termOffset === 0) {
         this.#onHeartbeatAfterPadding(datagram, position);
       }
-    } else if (covered === HEARTBEAT_PACKET) {
+    } else if (termBytes === HEARTBEAT_PACKET) {
       this.#onHeartbeat(datagram, position);
     } else if (position < feedback.lastSmPosition) {
       counters.flowControlUnderRuns.incrementRelease();
@@ -209,15 +209,15 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       if (position + length <= this.#reservedPosition.value) {
         this.#hasNewData = true;
         this.#timestamp?.writeTo(buffer, offset, length);
-        this.#dependencies.writer.insert(datagram, termCount, termOffset, covered);
+        this.#dependencies.writer.insert(datagram, termCount, termOffset, termBytes);
       } else {
         // Drop the packet. It becomes a gap, which is requested again once the memory reservation has been extended.
         counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
       this.#isReportDue ||= position !== this.#packetEnd.value; // the packet opens or fills a gap
-      this.#unreportedLength += covered;
-      this.#packetEnd.value = position + covered;
+      this.#unreportedLength += termBytes;
+      this.#packetEnd.value = position + termBytes;
       this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
       this.job.wake();
     }
@@ -230,12 +230,12 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   canInsertAsOnePacket({ buffer, offset, length }: ReceivedDatagram): boolean {
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
     const position = termCount * this.#termLength + buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
-    this.#dependencies.hwmPosition.getInto(this.#highest);
+    this.#dependencies.hwmPosition.getInto(this.#highWaterMark);
     if (position + length > this.#reservedPosition.value) {
       this.#readReservedPosition();
     }
     return (
-      position === this.#highest.value &&
+      position === this.#highWaterMark.value &&
       position + length <= Math.min(this.feedback.overRunThreshold, this.#reservedPosition.value) &&
       this.#timestamp === undefined &&
       packetTermLength(buffer, offset, length, this.#termLength) === length

@@ -31,12 +31,12 @@ interface Frame {
 function makeStream(random: SeededRandom): Frame[] {
   const frames: Frame[] = [];
   for (let position = 0; position < STREAM_LENGTH; ) {
-    const room = TERM_LENGTH - (position % TERM_LENGTH);
+    const capacity = TERM_LENGTH - (position % TERM_LENGTH);
     const bytes = dataFrame(position, payloadOf(random.nextInt(1376), frames.length));
     const frame =
-      bytes.length <= room
+      bytes.length <= capacity
         ? { position, bytes, length: bytes.length }
-        : { position, bytes: padFrame(position, room), length: room };
+        : { position, bytes: padFrame(position, capacity), length: capacity };
     frames.push(frame);
     position += frame.length;
   }

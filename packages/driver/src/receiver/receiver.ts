@@ -104,7 +104,7 @@ export class Receiver implements Agent {
       this.#job.poll();
     }
     const sleepingNs =
-      security?.restNs(this.schedule, config.timerSlackNs) ??
+      security?.maxSleepNs(this.schedule, config.timerSlackNs) ??
       this.schedule.alignedNs(ENDPOINT_TIMERS_INTERVAL_NS, config.timerSlackNs);
     const dueNs = now.ns + (this.schedule.watches?.isWoken ? sleepingNs : NS_PER_MS);
     if (dueNs < this.#job.deadlineNs && (security !== undefined || !endpoints.isEmpty)) {

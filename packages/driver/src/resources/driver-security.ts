@@ -61,11 +61,11 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
   const counters: SecurityCounters = mapCounters((name) => new AtomicCounter(values, security.counterIds[name]));
   const sharedKeys = new SharedKeys(security.keyMemory);
   const isPortable = config.securityAead === 'portable';
-  const published = {
+  const portOptions = {
     publishedPorts: config.securityPublishedPorts,
     isPublishedToClients: config.securityPublishedToClients,
   };
-  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, logger, ...published });
+  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, logger, ...portOptions });
 }
 
 /**
@@ -75,7 +75,7 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
 export function keyReloader({ platform, onError, logger }: AgentResources, security: SharedSecurity): () => void {
   const sharedKeys = new SharedKeys(security.keyMemory);
   let watch: KeyFileWatch | undefined;
-  let unwritten: Keys | undefined;
+  let pendingKeys: Keys | undefined;
   let nextCheckNs = 0;
   return () => {
     const nowNs = platform.clock.nanoTime();
@@ -84,10 +84,10 @@ export function keyReloader({ platform, onError, logger }: AgentResources, secur
       watch = keys && new KeyFileWatch(platform, security.paths, keys, { onError, logger });
     } else if (nowNs >= nextCheckNs) {
       nextCheckNs = nowNs + KEY_FILE_CHECK_MS * NS_PER_MS;
-      unwritten = watch.check() ?? unwritten;
+      pendingKeys = watch.check() ?? pendingKeys;
     }
-    if (unwritten !== undefined && sharedKeys.write(unwritten)) {
-      unwritten = undefined;
+    if (pendingKeys !== undefined && sharedKeys.write(pendingKeys)) {
+      pendingKeys = undefined;
     }
   };
 }

@@ -46,7 +46,7 @@ export function inspectKeys(config: KeySettings, platform: Platform): KeyInspect
   const keys = readKeys(platform.files, paths);
   const { publicKey } = platform.cryptography.keyPair(decodeKey(keys.privateKey));
   const peers = keys.peers.filter(({ cluster }) => cluster === keys.cluster);
-  const countOf = (wanted: KeyRole): number => peers.filter(({ role }) => role === wanted).length;
+  const countOf = (targetRole: KeyRole): number => peers.filter(({ role }) => role === targetRole).length;
   return {
     fingerprint: fingerprintOf(platform.cryptography, publicKey),
     cluster: keys.cluster,

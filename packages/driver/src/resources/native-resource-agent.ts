@@ -177,11 +177,11 @@ export class NativeResourceAgent implements Agent {
   readonly #isPending = (resolution: Resolution): boolean => !this.#step(resolution);
 
   #resolve(): number {
-    const before = this.#resolutions.length;
-    if (before > 0) {
+    const countBefore = this.#resolutions.length;
+    if (countBefore > 0) {
       this.#resolutions = this.#resolutions.filter(this.#isPending);
     }
-    return before - this.#resolutions.length;
+    return countBefore - this.#resolutions.length;
   }
 
   /** Advances a resolution, and sends the response if it has finished. @returns whether it has finished. */
@@ -203,8 +203,8 @@ export class NativeResourceAgent implements Agent {
   }
 
   #retryDeletions(): number {
-    const before = this.#toFree.length;
-    if (before === 0) {
+    const countBefore = this.#toFree.length;
+    if (countBefore === 0) {
       return 0; // return early, because `splice` would allocate an array in each pass
     }
     for (const { log, deletion } of this.#toFree.splice(0, this.#freeLimit)) {
@@ -219,6 +219,6 @@ export class NativeResourceAgent implements Agent {
         this.#toFree.push({ log, deletion });
       }
     }
-    return before - this.#toFree.length;
+    return countBefore - this.#toFree.length;
   }
 }

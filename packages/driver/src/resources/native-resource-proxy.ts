@@ -121,10 +121,12 @@ export class NativeResourceProxy {
    */
   close(): void {
     this.#isClosed = true;
-    const left = this.#outbox.takeUnsent().flatMap((command) => (command.kind === 'free-log' ? [command.log] : []));
+    const unsentFrees = this.#outbox
+      .takeUnsent()
+      .flatMap((command) => (command.kind === 'free-log' ? [command.log] : []));
     const unclaimed = [...this.#pending.values()].flatMap(({ log }) => log ?? []);
     this.#pending.clear();
-    for (const log of [...left, ...unclaimed]) {
+    for (const log of [...unsentFrees, ...unclaimed]) {
       this.#freeFile(log);
     }
   }

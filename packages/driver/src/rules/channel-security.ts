@@ -43,12 +43,12 @@ export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: 
  */
 export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, config: Config): void {
   const hasOnlyTag = channel.tag !== undefined && !channel.hasExplicitEndpoint && !channel.hasExplicitControl;
-  const wanted = securityOf(channel, config);
+  const requested = securityOf(channel, config);
   const actual = securityOf(existing, config);
-  if (wanted !== actual && !(hasOnlyTag && channel.security === undefined)) {
+  if (requested !== actual && !(hasOnlyTag && channel.security === undefined)) {
     throwInvalidUri(
       channel.uri,
-      withFields`security=${wanted} does not match security=${actual} of channel=${existing.uri}`,
+      withFields`security=${requested} does not match security=${actual} of channel=${existing.uri}`,
     );
   }
 }
@@ -63,9 +63,9 @@ export function checkDestinationSecurity(
   config: Config,
 ): void {
   const actual = securityOf(channel, config);
-  const wanted = uriParameter(parseChannel(uri, 'udp'), 'security') ?? actual;
-  if (wanted !== actual) {
-    throwInvalidUri(uri, withFields`security=${wanted} does not match security=${actual} of the publication`);
+  const requested = uriParameter(parseChannel(uri, 'udp'), 'security') ?? actual;
+  if (requested !== actual) {
+    throwInvalidUri(uri, withFields`security=${requested} does not match security=${actual} of the publication`);
   }
   if (actual !== 'off' && address !== undefined && isMulticastAddress(address.address)) {
     throwInvalidUri(uri, MULTICAST_PROBLEM);

@@ -128,9 +128,9 @@ function remoteOwner(uri: ChannelUri): string | undefined {
 }
 
 function checkStreamId(uri: ChannelUri, streamId: number): void {
-  const stated = uriParameter(uri, 'streamId');
-  if (stated !== undefined && stated !== streamId) {
-    throwInvalidUri(uri, withFields`stream-id=${stated} does not match provided streamId=${streamId}`);
+  const uriStreamId = uriParameter(uri, 'streamId');
+  if (uriStreamId !== undefined && uriStreamId !== streamId) {
+    throwInvalidUri(uri, withFields`stream-id=${uriStreamId} does not match provided streamId=${streamId}`);
   }
 }
 

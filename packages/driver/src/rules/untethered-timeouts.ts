@@ -36,11 +36,11 @@ export function untetheredOverrides(uri: ChannelUri): UntetheredOverrides {
 }
 
 /** The timeouts of one subscription to a stream. */
-export function combinedTimeouts(own: UntetheredOverrides, stream: UntetheredTimeouts): UntetheredTimeouts {
+export function combinedTimeouts(overrides: UntetheredOverrides, stream: UntetheredTimeouts): UntetheredTimeouts {
   return {
-    windowLimitNs: own.windowLimitNs ?? stream.windowLimitNs,
-    lingerNs: own.lingerNs ?? own.windowLimitNs ?? stream.lingerNs,
-    restingNs: own.restingNs ?? stream.restingNs,
+    windowLimitNs: overrides.windowLimitNs ?? stream.windowLimitNs,
+    lingerNs: overrides.lingerNs ?? overrides.windowLimitNs ?? stream.lingerNs,
+    restingNs: overrides.restingNs ?? stream.restingNs,
   };
 }
 

@@ -11,20 +11,20 @@ const CASES = PAIRS.flatMap((pair) =>
 );
 
 it.each(CASES)('a forwarded client reaches only the cluster that its key names: %j', (row) => {
-  const scene = new SecureFixture(1);
-  const shop = { ...scene.key('shop', 'client'), cluster: row.client };
-  const node = { ...scene.key('node'), cluster: row.member };
+  const fixture = new SecureFixture(1);
+  const shop = { ...fixture.key('shop', 'client'), cluster: row.client };
+  const node = { ...fixture.key('node'), cluster: row.member };
   const peersAt = (cluster: string) => [shop, node].map((key) => (row.areLinesEdited ? { ...key, cluster } : key));
-  const client = scene.open('a', [shop, ...peersAt(row.client)]);
-  const member = scene.open('b', [node, ...peersAt(row.member)], { audience: 'clients', isPublishedToClients: true });
+  const client = fixture.open('a', [shop, ...peersAt(row.client)]);
+  const member = fixture.open('b', [node, ...peersAt(row.member)], { audience: 'clients', isPublishedToClients: true });
   const called = { ...member.address, address: row.address };
-  scene.world.host('stranger', { addresses: [row.address] });
-  scene.tap.onDatagram = (datagram) => {
+  fixture.world.host('stranger', { addresses: [row.address] });
+  fixture.tap.onDatagram = (datagram) => {
     const isFromClient = datagram.target.address === row.address;
-    scene.tap.inject({ ...datagram, ...(isFromClient ? { target: member.address } : { source: called }) });
+    fixture.tap.inject({ ...datagram, ...(isFromClient ? { target: member.address } : { source: called }) });
     return 'drop';
   };
   client.send('pay 30', called);
-  scene.elapse(50);
+  fixture.elapse(50);
   expect(member.received).toEqual(row.client !== '' && row.client === row.member ? ['pay 30'] : []);
 });

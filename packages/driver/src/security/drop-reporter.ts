@@ -50,7 +50,7 @@ interface WatchedPeer {
   readonly firstMs: number;
   lastMs: number;
   count: number;
-  isCleared: boolean;
+  hasTriedOwnKey: boolean;
 }
 
 export class DropReporter {
@@ -68,22 +68,22 @@ export class DropReporter {
    * @param details `name=value` pairs. They must omit the UDP ports of peers, which change and would make each message
    * distinct.
    */
-  report(subject: DropReason, nowMs: number, details: MessageText): void {
-    const state = this.#reasons.get(subject) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
-    this.#reasons.set(subject, state);
+  report(reason: DropReason, nowMs: number, details: MessageText): void {
+    const state = this.#reasons.get(reason) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
+    this.#reasons.set(reason, state);
     const text =
       state.texts.has(plainText(details)) || state.texts.size < MAX_DISTINCT_MESSAGES ? details : 'other peers';
     const lastMs = state.texts.get(plainText(text));
     if (lastMs === undefined || (nowMs - lastMs >= REPEAT_INTERVAL_MS && nowMs - state.lastMs >= MIN_LOG_INTERVAL_MS)) {
       state.lastMs = nowMs;
       state.texts.set(plainText(text), nowMs);
-      this.#onError(new AeronError(subject, withFields`${DROP_REASONS[subject]}: ${text}`));
+      this.#onError(new AeronError(reason, withFields`${DROP_REASONS[reason]}: ${text}`));
     }
   }
 
   /** Whether these details were logged. Only a bounded number of details is ever logged. */
-  hasReported(subject: DropReason, details: string): boolean {
-    return this.#reasons.get(subject)?.texts.has(details) === true;
+  hasReported(reason: DropReason, details: string): boolean {
+    return this.#reasons.get(reason)?.texts.has(details) === true;
   }
 
   /**
@@ -97,21 +97,21 @@ export class DropReporter {
     if (watched !== undefined) {
       watched.lastMs = nowMs;
       watched.count++;
-      watched.isCleared ||= isForOwnKey;
+      watched.hasTriedOwnKey ||= isForOwnKey;
     } else if (this.#watchedPeers.size < WATCHED_PEERS_MAX) {
-      this.#watchedPeers.set(name, { address, firstMs: nowMs, lastMs: nowMs, count: 1, isCleared: isForOwnKey });
+      this.#watchedPeers.set(name, { address, firstMs: nowMs, lastMs: nowMs, count: 1, hasTriedOwnKey: isForOwnKey });
     }
   }
 
-  onTick(nowMs: number, own: object): void {
+  onTick(nowMs: number, ownKey: object): void {
     if (this.#watchedPeers.size === 0) {
       return;
     }
-    for (const [name, { address, firstMs, lastMs, count, isCleared }] of this.#watchedPeers) {
+    for (const [name, { address, firstMs, lastMs, count, hasTriedOwnKey }] of this.#watchedPeers) {
       if (nowMs - firstMs >= KEY_MISMATCH_WINDOW_MS) {
         this.#watchedPeers.delete(name);
-        if (!isCleared && count >= MIN_KEY_MISMATCHES && lastMs - firstMs >= KEY_MISMATCH_WINDOW_MS / 2) {
-          this.report('SECURITY_KEY_MISMATCH', nowMs, withFields`address=${address} ownKey=${own}`);
+        if (!hasTriedOwnKey && count >= MIN_KEY_MISMATCHES && lastMs - firstMs >= KEY_MISMATCH_WINDOW_MS / 2) {
+          this.report('SECURITY_KEY_MISMATCH', nowMs, withFields`address=${address} ownKey=${ownKey}`);
         }
       }
     }

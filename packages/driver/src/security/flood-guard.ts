@@ -97,13 +97,13 @@ interface Source {
 
 export class FloodGuard {
   readonly #limitClasses = {
-    stranger: new RateLimitClass(),
+    unknownAddress: new RateLimitClass(),
     knownAddress: new RateLimitClass(new TokenBucket(RESERVED_RATE)),
     connected: new RateLimitClass(new TokenBucket(RESERVED_RATE)),
   };
   readonly #knownAddresses = new Set<string>();
   readonly #crypto: Cryptography;
-  readonly #open = new TokenBucket(COOKIELESS_RATE);
+  readonly #cookieless = new TokenBucket(COOKIELESS_RATE);
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
   /**
    * The number of handshakes of each host in the current second. The map's size is bounded, because each new entry
@@ -115,8 +115,8 @@ export class FloodGuard {
    * size is bounded, because each new entry costs a token from a token bucket.
    */
   readonly #sources = new Map<string, Source>();
-  #turn = 0;
-  #second = 0;
+  #windowIndex = 0;
+  #currentSecond = 0;
   #secret: Uint8Array | undefined;
   #secretMs = 0;
 
@@ -134,7 +134,7 @@ export class FloodGuard {
 
   limitClassOf(address: string, isPeerPort: boolean): RateLimitClass {
     if (!this.#knownAddresses.has(address)) {
-      return this.#limitClasses.stranger;
+      return this.#limitClasses.unknownAddress;
     }
     return isPeerPort ? this.#limitClasses.connected : this.#limitClasses.knownAddress;
   }
@@ -143,8 +143,8 @@ export class FloodGuard {
    * Whether an initiation may be checked. Each source has its own quota, so one source can't use up its class's budget.
    */
   mayCheck(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
-    if (this.#turn !== Math.floor(nowMs / WINDOW_MS)) {
-      this.#turn = Math.floor(nowMs / WINDOW_MS);
+    if (this.#windowIndex !== Math.floor(nowMs / WINDOW_MS)) {
+      this.#windowIndex = Math.floor(nowMs / WINDOW_MS);
       this.#sources.clear();
     }
     const name = sourceName(address, port);
@@ -176,7 +176,7 @@ export class FloodGuard {
    * peer.
    */
   onFailedHandshake(): void {
-    this.#open.charge(FAILED_HANDSHAKE_COST - 1);
+    this.#cookieless.charge(FAILED_HANDSHAKE_COST - 1);
   }
 
   /** Decides what to do with an initiation. @param initiation a datagram whose mac1 is valid. */
@@ -187,14 +187,14 @@ export class FloodGuard {
     port: number,
     nowMs: number,
   ): 'read' | 'send-cookie' | 'drop' {
-    if (this.#open.take(nowMs)) {
+    if (this.#cookieless.take(nowMs)) {
       return 'read';
     }
     if (!hasMac(this.#crypto, this.#cookieFor(address, port, nowMs), initiation, INITIATION_MAC2_OFFSET)) {
       return 'send-cookie';
     }
-    if (this.#second !== Math.floor(nowMs / 1000)) {
-      this.#second = Math.floor(nowMs / 1000);
+    if (this.#currentSecond !== Math.floor(nowMs / 1000)) {
+      this.#currentSecond = Math.floor(nowMs / 1000);
       this.#countsByHost.clear();
     }
     const host = canonicalHost(address);
@@ -212,11 +212,11 @@ export class FloodGuard {
    * Builds the reply that carries a cookie. The reply is shorter than the initiation. A salt gives each reply its own
    * key, which replaces WireGuard's long random nonce.
    */
-  cookieReply(own: PeerKey, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
+  cookieReply(ownKey: PeerKey, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
     const crypto = this.#crypto;
     const salt = crypto.randomBytes(COOKIE_SALT_LENGTH);
     const cookie = this.#cookieFor(address, port, nowMs);
-    const encrypted = crypto.encrypt(crypto.hmac(own.cookieKey, salt), 0, mac1Of(initiation), cookie);
+    const encrypted = crypto.encrypt(crypto.hmac(ownKey.cookieKey, salt), 0, mac1Of(initiation), cookie);
     return concatBytes(header(Kind.COOKIE, getInt32(initiation, 0)), salt, encrypted);
   }
 

@@ -81,8 +81,8 @@ export class HandshakeInitiator {
   /** Sends the initiations that are due. */
   advance(link: Link): void {
     const { keyring, nowMs, keyGuesses: guesses } = this.#table.dependencies;
-    const { own } = keyring;
-    if (own === undefined || nowMs < link.nextAttemptMs || !link.needsHandshake(nowMs, own)) {
+    const { own: ownKey } = keyring;
+    if (ownKey === undefined || nowMs < link.nextAttemptMs || !link.needsHandshake(nowMs, ownKey)) {
       return;
     }
     let isFirst = link.candidates.length === 0;
@@ -97,7 +97,7 @@ export class HandshakeInitiator {
         break;
       }
       link.candidates.pop();
-      this.#initiate(link, own, peer);
+      this.#initiate(link, ownKey, peer);
     }
     const [minMs, maxMs] = this.#isUnverified(link)
       ? [UNVERIFIED_RETRY_MIN_MS, UNVERIFIED_RETRY_MAX_MS]
@@ -113,8 +113,8 @@ export class HandshakeInitiator {
     if (pending === undefined) {
       return;
     }
-    const { link, own, peer, noise } = pending;
-    const response = hasMac(dependencies.crypto, own.peer.macKey, datagram, RESPONSE_MAC1_OFFSET)
+    const { link, own: ownKey, peer, noise } = pending;
+    const response = hasMac(dependencies.crypto, ownKey.peer.macKey, datagram, RESPONSE_MAC1_OFFSET)
       ? noise.readResponse(datagram.subarray(HEADER_LENGTH, RESPONSE_MAC1_OFFSET))
       : undefined;
     if (response === undefined) {
@@ -136,7 +136,7 @@ export class HandshakeInitiator {
     const info = {
       index: getInt32(datagram, 0),
       remoteIndex: reply.index,
-      own,
+      own: ownKey,
       peer,
       peerSendsForClients: reply.sendsForClients,
       isInitiator: true,
@@ -215,25 +215,31 @@ export class HandshakeInitiator {
     }
   }
 
-  #initiate(link: Link, own: OwnKey, peer: PeerKey): void {
+  #initiate(link: Link, ownKey: OwnKey, peer: PeerKey): void {
     const table = this.#table;
     const { dependencies } = table;
     const last = this.pending.get(link.initiations.get(peer) ?? 0);
-    const isUsable = last?.link === link && last.own === own && last.replyCount < REPLIES_MAX;
+    const isUsable = last?.link === link && last.own === ownKey && last.replyCount < REPLIES_MAX;
     if (isUsable && dependencies.nowMs - last.sentMs < INITIATION_REUSE_MS) {
       this.#send(last);
       return;
     }
     const index = table.newIndex(this.pending);
     const start = header(Kind.INITIATION, index);
-    const offer = encodeInitiationPayload({
+    const payload = encodeInitiationPayload({
       timestamp: dependencies.nextTimestamp(),
       previousIndex: link.current?.info.remoteIndex ?? 0,
       sendsForClients: table.sendsForClients(peer),
       targetHost: canonicalHost(link.name.address),
       targetPort: link.name.port,
     });
-    const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start, own.cluster), offer);
+    const noise = initiate(
+      dependencies.crypto,
+      ownKey.pair,
+      peer.publicKey,
+      prologueOf(start, ownKey.cluster),
+      payload,
+    );
     if (noise === undefined) {
       dependencies.explain(
         'SECURITY_REJECTED',
@@ -243,7 +249,7 @@ export class HandshakeInitiator {
     }
     const datagram = concatBytes(start, noise.message, new Uint8Array(2 * MAC_LENGTH));
     putMac(dependencies.crypto, peer.macKey, datagram, INITIATION_MAC1_OFFSET);
-    const pending = { link, own, peer, noise, datagram, sentMs: dependencies.nowMs, replyCount: 0 };
+    const pending = { link, own: ownKey, peer, noise, datagram, sentMs: dependencies.nowMs, replyCount: 0 };
     this.pending.set(index, pending);
     link.initiations.set(peer, index);
     this.#send(pending);

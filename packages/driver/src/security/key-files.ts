@@ -42,18 +42,18 @@ export interface Keys extends KeyFile {
 
 /** Reads both key files. @throws ConfigurationError if one is missing, malformed, or accessible to other users. */
 export function readKeys(files: Files, paths: KeyPaths): Keys {
-  const own = readPrivateKey(files, paths.securityKeyFile);
+  const keyFile = readPrivateKey(files, paths.securityKeyFile);
   const { peers, problems } = parsePeers(readPeersText(files, paths.securityPeersFile));
   if (problems.length > 0) {
     throw new ConfigurationError(peersProblem(paths.securityPeersFile, problems));
   }
   const clusters = distinctClusters(peers);
-  if (clusters.length > 0 && !clusters.includes(own.cluster)) {
-    const details = `clusterOfKey=${describeCluster(own.cluster)} clustersInFile=${clusters.map(describeCluster)}`;
+  if (clusters.length > 0 && !clusters.includes(keyFile.cluster)) {
+    const details = `clusterOfKey=${describeCluster(keyFile.cluster)} clustersInFile=${clusters.map(describeCluster)}`;
     const problem = `the file has no key for the cluster of ${paths.securityKeyFile}: ${details}`;
     throw new ConfigurationError(peersProblem(paths.securityPeersFile, [problem]));
   }
-  return { ...own, peers };
+  return { ...keyFile, peers };
 }
 
 /** Reads the private key file. @throws ConfigurationError as `readKeys`. */
@@ -169,15 +169,15 @@ export class KeyFileWatch {
   #logChanges(before: readonly PeerEntry[], now: readonly PeerEntry[]): void {
     const log = (what: string, entry: PeerEntry): void =>
       this.#hooks.logger.log('KEYS_CHANGED', `key ${what}: ${describePeer(this.#platform.cryptography, entry)}`);
-    const left = new Map(before.map((entry) => [entry.key, entry]));
+    const removed = new Map(before.map((entry) => [entry.key, entry]));
     for (const entry of now) {
-      const old = left.get(entry.key);
-      left.delete(entry.key);
+      const old = removed.get(entry.key);
+      removed.delete(entry.key);
       if (old === undefined || formatPeer(old) !== formatPeer(entry)) {
         log(old === undefined ? 'added' : 'changed', entry);
       }
     }
-    for (const entry of left.values()) {
+    for (const entry of removed.values()) {
       log('revoked', entry);
     }
   }
@@ -189,7 +189,7 @@ export class KeyFileWatch {
  * to be replaced while it is open.
  */
 function detectReplacedFiles(files: Files, setting: string, path: string): string[] {
-  const hasName = (): boolean => {
+  const isLinked = (): boolean => {
     let file: OpenFile | undefined;
     try {
       file = files.open(path, 'read');
@@ -203,7 +203,7 @@ function detectReplacedFiles(files: Files, setting: string, path: string): strin
   const problem =
     'the mounted file was replaced on the host, so this driver sees no changes or revocations. ' +
     'Restart the container, and mount the directory instead of the file (in Kubernetes: without subPath)';
-  return hasName() || hasName() ? [] : [`${setting}=${path}: ${problem}`];
+  return isLinked() || isLinked() ? [] : [`${setting}=${path}: ${problem}`];
 }
 
 function readPeersText(files: Files, path: string): string {

@@ -114,8 +114,8 @@ export class Keyring {
   /**
    * Replaces the trusted keys. Keys of other clusters are ignored, so that sharing a peers file does not link clusters.
    */
-  update({ privateKey, cluster, peers: listed }: Keys): void {
-    const peers = listed.filter((entry) => entry.cluster === cluster);
+  update({ privateKey, cluster, peers: entries }: Keys): void {
+    const peers = entries.filter((entry) => entry.cluster === cluster);
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
     const ownKey = encodeKey(pair.publicKey);
     const before = this.#peers;
@@ -225,14 +225,14 @@ export class TimestampWindow {
   /** The accepted timestamps, in ascending order. */
   readonly #seen: number[] = [];
   #floor = Number.NEGATIVE_INFINITY;
-  #nextOldMs = 0;
+  #nextOldAcceptMs = 0;
 
   /** Records an initiation's timestamp. @returns whether to respond to the initiation. */
   accept(timestamp: number, nowMs: number): boolean {
     const seen = this.#seen;
     if (timestamp <= this.#floor) {
-      const isDue = nowMs >= this.#nextOldMs;
-      this.#nextOldMs = isDue ? nowMs + OLD_TIMESTAMP_INTERVAL_MS : this.#nextOldMs;
+      const isDue = nowMs >= this.#nextOldAcceptMs;
+      this.#nextOldAcceptMs = isDue ? nowMs + OLD_TIMESTAMP_INTERVAL_MS : this.#nextOldAcceptMs;
       return isDue;
     }
     let at = seen.length;

@@ -122,8 +122,8 @@ export class HandshakeResponder {
       counters.replayed.increment(); // this socket's own initiation was sent back to it
       return false;
     }
-    const lane = guard.limitClassOf(address, this.#table.peerPorts.has(port));
-    if (!guard.mayCheck(lane, address, port, nowMs)) {
+    const limitClass = guard.limitClassOf(address, this.#table.peerPorts.has(port));
+    if (!guard.mayCheck(limitClass, address, port, nowMs)) {
       counters.throttled.increment();
       return false;
     }
@@ -133,8 +133,8 @@ export class HandshakeResponder {
       counters.otherKey.increment();
       return false;
     }
-    const decision = guard.admit(datagram, lane, address, port, nowMs);
-    if (decision === 'send-cookie' && guard.maySendCookie(lane, address, port, nowMs)) {
+    const decision = guard.admit(datagram, limitClass, address, port, nowMs);
+    if (decision === 'send-cookie' && guard.maySendCookie(limitClass, address, port, nowMs)) {
       const reply = guard.cookieReply(own.peer, datagram, address, port, nowMs);
       this.#table.send(reply, reply.length, socketAddress(address, port));
     }
@@ -148,9 +148,9 @@ export class HandshakeResponder {
     const table = this.#table;
     const { dependencies } = table;
     const { peer, address, remoteIndex } = origin;
-    const offer = decodeInitiationPayload(initiation.payload);
-    const renews = this.#renewedLink(offer, origin);
-    if (!this.#isAcceptable(offer, origin, renews)) {
+    const payload = decodeInitiationPayload(initiation.payload);
+    const renews = this.#renewedLink(payload, origin);
+    if (!this.#isAcceptable(payload, origin, renews)) {
       return;
     }
     const index = table.newIndex(this.#initiator.pending);
@@ -159,7 +159,7 @@ export class HandshakeResponder {
       dependencies.counters.forged.increment();
       return;
     }
-    const { sendsForClients: peerSendsForClients, timestamp } = offer;
+    const { sendsForClients: peerSendsForClients, timestamp } = payload;
     const createdMs = dependencies.nowMs;
     const info = { ...origin, index, peerSendsForClients, isInitiator: false, timestamp, renews, createdMs };
     const session = table.addSession(info, response.keys);
@@ -169,29 +169,29 @@ export class HandshakeResponder {
     this.#sent.set(remoteIndex, { initiation: bytes, response: datagram, session, count: 1 });
   }
 
-  #isAcceptable(offer: InitiationPayload, { own, peer, address }: Origin, renews: Link | undefined): boolean {
+  #isAcceptable(payload: InitiationPayload, { own, peer, address }: Origin, renews: Link | undefined): boolean {
     const { dependencies, policy } = this.#table;
-    const who = withFields`key=${peer} address=${address.address}`;
+    const peerFields = withFields`key=${peer} address=${address.address}`;
     const source = canonicalHost(address.address);
     const rejection =
       peer.sessionCount >= SESSIONS_PER_KEY
         ? `the peer's key already has ${SESSIONS_PER_KEY} sessions`
-        : dependencies.keyring.rejection(peer, policy, [renews?.host ?? source, source], offer.sendsForClients);
+        : dependencies.keyring.rejection(peer, policy, [renews?.host ?? source, source], payload.sendsForClients);
     if (rejection !== undefined) {
       dependencies.reject(
         'SECURITY_REJECTED',
-        withFields`${rejection}: ${who} localPort=${this.#table.socket.localAddress?.port}`,
+        withFields`${rejection}: ${peerFields} localPort=${this.#table.socket.localAddress?.port}`,
       );
       return false;
     }
-    if (renews === undefined && !this.#isTarget(offer, own) && !this.#isPublished(own, peer)) {
+    if (renews === undefined && !this.#isTarget(payload, own) && !this.#isPublished(own, peer)) {
       dependencies.reject(
         'SECURITY_MISDIRECTED',
-        withFields`sentTo=${formatHost(offer.targetHost)} port=${offer.targetPort} ${who}`,
+        withFields`sentTo=${formatHost(payload.targetHost)} port=${payload.targetPort} ${peerFields}`,
       );
       return false;
     }
-    const isNew = peer.timestamps.accept(offer.timestamp, dependencies.nowMs);
+    const isNew = peer.timestamps.accept(payload.timestamp, dependencies.nowMs);
     if (!isNew) {
       dependencies.counters.replayed.increment();
     }
@@ -206,8 +206,8 @@ export class HandshakeResponder {
   #renewedLink({ previousIndex }: InitiationPayload, { peer, address }: Origin): Link | undefined {
     const previous = this.#table.sessions.get(previousIndex);
     const link = previous?.link;
-    const isThere = link?.address.address === address.address && link.address.port === address.port;
-    return previous?.info.peer === peer || isThere ? link : undefined;
+    const isFromLinkAddress = link?.address.address === address.address && link.address.port === address.port;
+    return previous?.info.peer === peer || isFromLinkAddress ? link : undefined;
   }
 
   /**

@@ -164,12 +164,12 @@ export class SecureSocketDependencies {
     this.#unresponsivePeers.end(details.text, withFields`the peer responded to a handshake: ${details}`);
   }
 
-  explain(subject: DropReason, details: MessageText): void {
-    this.dropReporter.report(subject, this.nowMs, details);
+  explain(reason: DropReason, details: MessageText): void {
+    this.dropReporter.report(reason, this.nowMs, details);
   }
 
-  reject(subject: DropReason, details: MessageText): void {
+  reject(reason: DropReason, details: MessageText): void {
     this.counters.rejected.increment();
-    this.explain(subject, details);
+    this.explain(reason, details);
   }
 }

@@ -30,11 +30,11 @@ const YEAR_MS = 365 * 86_400_000;
 const ELSEWHERE: SocketAddress = { family: 'IPv4', address: '10.9.9.9', port: 999 };
 
 function pair(seed = 1, aOptions?: SecureEndpointOptions, bOptions?: SecureEndpointOptions) {
-  const scene = new SecureFixture(seed);
-  const keys = { a: scene.key('a'), b: scene.key('b') };
-  const a = scene.open('a', [keys.a, keys.b], aOptions);
-  const b = scene.open('b', [keys.b, keys.a], bOptions);
-  return { scene, tap: scene.tap, keys, a, b };
+  const fixture = new SecureFixture(seed);
+  const keys = { a: fixture.key('a'), b: fixture.key('b') };
+  const a = fixture.open('a', [keys.a, keys.b], aOptions);
+  const b = fixture.open('b', [keys.b, keys.a], bOptions);
+  return { scene: fixture, tap: fixture.tap, keys, a, b };
 }
 
 function connected(seed = 1) {
@@ -51,58 +51,58 @@ const sentBy = ({ tap }: SecureFixture, { address }: SocketAddress) =>
 
 describe('a session', () => {
   it('carries datagrams in both directions, 32 bytes longer and unreadable', () => {
-    const { scene, tap, a, b } = connected();
+    const { scene: fixture, tap, a, b } = connected();
     b.send('a secret answer', a.address);
-    scene.elapse(2);
+    fixture.elapse(2);
     expect([a.received, a.sources]).toEqual([['a secret answer'], ['10.0.0.2:4000']]);
     expect(tap.seen.at(-1)?.content.length).toBe('a secret answer'.length + 32);
     expect(tap.seen.filter(({ content }) => /hello|secret/.test(Buffer.from(content).toString('latin1')))).toEqual([]);
   });
 
   it('ends immediately if its responder closes before the first data', () => {
-    const { scene, a, b } = pair();
+    const { scene: fixture, a, b } = pair();
     a.send('hello', b.address);
-    while (sentBy(scene, b.address).length === 0) {
-      scene.elapse(1);
+    while (sentBy(fixture, b.address).length === 0) {
+      fixture.elapse(1);
     }
     b.socket.close();
-    scene.elapse(5);
+    fixture.elapse(5);
     expect([a.counts.handshakes, b.received, a.socket.keyNameAt(b.address)]).toEqual([1, [], undefined]);
   });
 
   it('sends a batch that is larger than its buffer', () => {
-    const { scene, a, b } = connected();
+    const { scene: fixture, a, b } = connected();
     const texts = ['p', 'q', 'r'].map((letter) => letter.repeat(60_000));
     const lengths = Int32Array.from(texts, ({ length }) => length);
     expect(a.socket.sendBatch(encodeString(`-${texts.join('')}`), 1, lengths, 3, b.address)).toBe(3);
-    scene.elapse(10);
+    fixture.elapse(10);
     expect(b.received.map((text, i) => text === texts[i])).toEqual([true, true, true]);
   });
 
   it('is renewed every two minutes without a loss, and old keys are erased', () => {
-    const { scene, a, b } = connected();
-    scene.elapse(400_000, () => a.send('x', b.address), 100);
+    const { scene: fixture, a, b } = connected();
+    fixture.elapse(400_000, () => a.send('x', b.address), 100);
     expect(b.received.length).toBe(4000);
     expect([a.counts.handshakes, a.sessionCount, b.sessionCount]).toEqual([4, 2, 2]);
-    scene.elapse(181_000, undefined, 1000);
+    fixture.elapse(181_000, undefined, 1000);
     expect([a.counts.handshakes, a.sessionCount, b.sessionCount]).toEqual([4, 0, 0]);
   });
 
   it('is renewed after its share of datagrams, and never wraps its counter', () => {
     const encrypt = jest.spyOn(SecureSession.prototype, 'encrypt');
-    const { scene, tap, a, b } = connected();
+    const { scene: fixture, tap, a, b } = connected();
     const sessionOfA = (): SecureSession => {
       a.send('x', b.address);
       return encrypt.mock.contexts.at(-1) as SecureSession;
     };
     sessionOfA().counter = REKEY_AFTER_DATAGRAMS;
-    scene.elapse(20);
+    fixture.elapse(20);
     expect(a.counts.handshakes).toBe(2);
     sessionOfA().counter = REJECT_AFTER_DATAGRAMS;
     const before = tap.seen.length;
     a.send('waits', b.address);
     expect(tap.seen.slice(before).map(kind)).toEqual([Kind.INITIATION]);
-    scene.elapse(5);
+    fixture.elapse(5);
     expect(b.received).toEqual(['x', 'x', 'waits']);
     encrypt.mockRestore();
   });
@@ -111,14 +111,14 @@ describe('a session', () => {
     ['is killed', 1200],
     ['closes its socket', 20],
   ])('recovers after the peer %s', (how, limitMs) => {
-    const { scene, keys, a, b } = connected();
+    const { scene: fixture, keys, a, b } = connected();
     if (how !== 'is killed') {
       b.socket.close();
     }
-    scene.kill(b);
-    const again = scene.open('b', [keys.b, keys.a]);
-    scene.elapse(limitMs, () => a.send('x', b.address), 10);
-    scene.elapse(5);
+    fixture.kill(b);
+    const again = fixture.open('b', [keys.b, keys.a]);
+    fixture.elapse(limitMs, () => a.send('x', b.address), 10);
+    fixture.elapse(5);
     expect(again.received.length).toBeGreaterThan(0);
   });
 
@@ -126,56 +126,56 @@ describe('a session', () => {
     ['was a year ahead', YEAR_MS, -YEAR_MS],
     ['is a year behind', 0, -YEAR_MS],
   ])('recovers after a restart with a clock that %s', (_, firstStepMs, secondStepMs) => {
-    const { scene, keys, a, b } = connected();
-    const host = scene.world.host('a');
+    const { scene: fixture, keys, a, b } = connected();
+    const host = fixture.world.host('a');
     const { timestamps } = b.security.socketDependencies.keyring.find(decodeKey(keys.a.key)) as PeerKey;
     host.setClockBy(firstStepMs);
     for (let i = 0; i <= TIMESTAMPS_KEPT; i++) {
       timestamps.accept(a.security.socketDependencies.nextTimestamp(), 0); // as by the handshakes of some hours
     }
-    scene.kill(a);
+    fixture.kill(a);
     host.setClockBy(secondStepMs);
     for (const port of [4000, 4001, 4002]) {
-      scene.open('a', [keys.a, keys.b], { port }).send('again', b.address);
-      scene.elapse(5);
+      fixture.open('a', [keys.a, keys.b], { port }).send('again', b.address);
+      fixture.elapse(5);
     }
     expect(b.received).toEqual(['again', 'again', 'again']);
   });
 
   it('starts although the round trip takes eight seconds', () => {
-    const { scene, a, b } = pair();
-    scene.world.network.setDefaultLink({ delayNs: 4000e6 });
-    scene.elapse(13_000, () => a.send('x', b.address), 50);
+    const { scene: fixture, a, b } = pair();
+    fixture.world.network.setDefaultLink({ delayNs: 4000e6 });
+    fixture.elapse(13_000, () => a.send('x', b.address), 50);
     expect(b.received.length).toBeGreaterThan(0);
   });
 
   it('starts with one key agreement if responses are lost', () => {
-    const { scene, tap, a, b } = pair();
+    const { scene: fixture, tap, a, b } = pair();
     let lostCount = 0;
     tap.onDatagram = (datagram) => (kind(datagram) === Kind.RESPONSE && lostCount++ < 3 ? 'drop' : 'pass');
-    scene.elapse(400, () => a.send('x', b.address), 5);
+    fixture.elapse(400, () => a.send('x', b.address), 5);
     expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
   });
 
   it('starts right after a short loss of responses, also if its initiations were hastened', () => {
-    const { scene, tap, a, b } = pair();
+    const { scene: fixture, tap, a, b } = pair();
     const invite = (): void => {
       a.socket.retryHandshakeNow(b.address);
       a.send('x', b.address);
     };
     tap.onDatagram = (datagram) => (kind(datagram) === Kind.RESPONSE ? 'drop' : 'pass');
-    scene.elapse(500, invite, 10);
+    fixture.elapse(500, invite, 10);
     tap.onDatagram = () => 'pass';
-    scene.elapse(600, () => a.send('x', b.address), 10);
+    fixture.elapse(600, () => a.send('x', b.address), 10);
     expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
   });
 
   it('works if both ends start simultaneously, on a bad network', () => {
     for (let seed = 1; seed <= 10; seed++) {
-      const { scene, a, b } = pair(seed);
-      scene.world.network.setDefaultLink({ lossRate: 0.3, duplicateRate: 0.3, reorderRate: 0.3, delayNs: 40e6 });
+      const { scene: fixture, a, b } = pair(seed);
+      fixture.world.network.setDefaultLink({ lossRate: 0.3, duplicateRate: 0.3, reorderRate: 0.3, delayNs: 40e6 });
       let count = 0;
-      scene.elapse(5000, () => [a.send(`${++count}`, b.address), b.send(`${count}`, a.address)], 20);
+      fixture.elapse(5000, () => [a.send(`${++count}`, b.address), b.send(`${count}`, a.address)], 20);
       for (const { received } of [a, b]) {
         expect(received.length).toBeGreaterThan(50);
         expect(new Set(received).size).toBe(received.length);
@@ -184,13 +184,13 @@ describe('a session', () => {
   });
 
   it('follows the peer only on its latest authentic datagram', () => {
-    const { scene, tap, a, b } = connected();
+    const { scene: fixture, tap, a, b } = connected();
     const targetOfB = (): SocketAddress | undefined => {
-      scene.elapse(2);
+      fixture.elapse(2);
       b.send('x', a.address);
       return tap.seen.at(-1)?.target;
     };
-    const elsewhere = { ...ELSEWHERE, address: scene.world.host('c').addresses[0] ?? '' };
+    const elsewhere = { ...ELSEWHERE, address: fixture.world.host('c').addresses[0] ?? '' };
     tap.onDatagram = () => 'drop';
     const [older, newer] = ['1', '2'].map((text) => {
       a.send(text, b.address);
@@ -212,10 +212,10 @@ describe('a session', () => {
 
 describe('bad datagrams', () => {
   it('are counted, and get no response', () => {
-    const { scene, tap, a, b } = connected();
-    scene.elapse(300);
+    const { scene: fixture, tap, a, b } = connected();
+    fixture.elapse(300);
     const [initiation, data] = [Kind.INITIATION, Kind.DATA].map((wanted) =>
-      sentBy(scene, a.address).find((each) => kind(each) === wanted),
+      sentBy(fixture, a.address).find((each) => kind(each) === wanted),
     ) as [SeenDatagram, SeenDatagram];
     const before = { ...b.counts };
     const seenCount = tap.seen.length;
@@ -231,7 +231,7 @@ describe('bad datagrams', () => {
     for (const content of contents) {
       tap.inject({ ...data, content });
     }
-    scene.elapse(1000);
+    fixture.elapse(1000);
     expect(b.counts).toEqual({ ...before, replayed: 2, forged: 4, sessionless: 1, plain: 1 });
     expect([b.received, b.sessionCount, tap.seen.length]).toEqual([[], 1, seenCount]);
     expect(b.errors).toEqual([
@@ -241,25 +241,25 @@ describe('bad datagrams', () => {
   });
 
   it('do not make a socket talk to itself', () => {
-    const { scene, tap, a, b } = pair();
+    const { scene: fixture, tap, a, b } = pair();
     tap.onDatagram = ({ content, source, target }) => {
       tap.inject({ content, source: target, target: source });
       return 'drop';
     };
-    scene.elapse(2000, () => a.send('x', b.address), 10);
+    fixture.elapse(2000, () => a.send('x', b.address), 10);
     expect([a.received, a.sessionCount, a.counts.replayed > 0]).toEqual([[], 0, true]);
   });
 
   it('from a capture deliver nothing after a restart', () => {
-    const { scene, tap, keys, a, b } = connected();
-    scene.kill(a);
-    scene.kill(b);
-    const ends = [scene.open('a', [keys.a, keys.b]), scene.open('b', [keys.b, keys.a])];
+    const { scene: fixture, tap, keys, a, b } = connected();
+    fixture.kill(a);
+    fixture.kill(b);
+    const ends = [fixture.open('a', [keys.a, keys.b]), fixture.open('b', [keys.b, keys.a])];
     for (const datagram of [...tap.seen, ...tap.seen]) {
       tap.inject(datagram);
-      scene.elapse(2);
+      fixture.elapse(2);
     }
-    scene.elapse(HANDSHAKE_TIMEOUT_MS + 100, undefined, 10);
+    fixture.elapse(HANDSHAKE_TIMEOUT_MS + 100, undefined, 10);
     expect(
       ends.map(({ received, sessionCount, counts }) => [received.length, sessionCount, counts.handshakes]),
     ).toEqual([
@@ -269,28 +269,28 @@ describe('bad datagrams', () => {
   });
 
   it.each(['host', 'port'])('do not connect a socket to another %s than it has named', (other) => {
-    const scene = new SecureFixture();
-    const [ka, kb, kc] = ['a', 'b', 'c'].map((name) => scene.key(name)) as [never, never, never];
-    const a = scene.open('a', [ka, kb, kc]);
-    const b = scene.open('b', [kb, ka]);
-    const c = other === 'host' ? scene.open('c', [kc, ka]) : scene.open('b', [kb, ka], { port: 4001 });
-    scene.tap.onDatagram = (datagram) => {
-      scene.tap.inject(datagram.source.address === a.address.address ? { ...datagram, target: c.address } : datagram);
+    const fixture = new SecureFixture();
+    const [ka, kb, kc] = ['a', 'b', 'c'].map((name) => fixture.key(name)) as [never, never, never];
+    const a = fixture.open('a', [ka, kb, kc]);
+    const b = fixture.open('b', [kb, ka]);
+    const c = other === 'host' ? fixture.open('c', [kc, ka]) : fixture.open('b', [kb, ka], { port: 4001 });
+    fixture.tap.onDatagram = (datagram) => {
+      fixture.tap.inject(datagram.source.address === a.address.address ? { ...datagram, target: c.address } : datagram);
       return 'drop';
     };
-    scene.elapse(500, () => a.send('x', b.address), 10);
+    fixture.elapse(500, () => a.send('x', b.address), 10);
     expect([c.received, c.sessionCount]).toEqual([[], 0]);
     expect(c.errors[0]).toMatch(/sent to a different address.*sentTo=10.0.0.2 port=4000/);
   });
 
   it('in a flood take bounded work, and neither stop a session nor a further socket of the peer', () => {
-    const { scene, tap, keys, a, b } = connected();
-    const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
+    const { scene: fixture, tap, keys, a, b } = connected();
+    const late = fixture.open('a', [keys.a, keys.b], { port: 4001 });
     const { crypto, keyring } = b.security.socketDependencies;
     const agree = jest.spyOn(keyring.own?.pair as { agree(key: Uint8Array): unknown }, 'agree');
     const { macKey } = new PeerKey(crypto, keys.b.key);
     let count = 0;
-    scene.elapse(500, () => {
+    fixture.elapse(500, () => {
       for (let i = 0; i < 10; i++) {
         const content = concatBytes(header(Kind.INITIATION, ++count), crypto.randomBytes(INITIATION_LENGTH - 8));
         putMac(crypto, macKey, content, INITIATION_MAC1_OFFSET);
@@ -307,7 +307,7 @@ describe('bad datagrams', () => {
   });
 
   it('in a greater flood are dropped unread, and sessions are still renewed', () => {
-    const { scene, tap, keys, a, b } = connected();
+    const { scene: fixture, tap, keys, a, b } = connected();
     const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const source = { ...a.address, port: 999 };
     const hmac = jest.spyOn(b.security.socketDependencies.crypto, 'hmac');
@@ -317,35 +317,35 @@ describe('bad datagrams', () => {
       }
       a.send('x', b.address);
     };
-    b.setKeys(keys.b, keys.a, scene.key('next'));
-    scene.elapse(50, flood);
-    a.setKeys(scene.key('next'), keys.b);
+    b.setKeys(keys.b, keys.a, fixture.key('next'));
+    fixture.elapse(50, flood);
+    a.setKeys(fixture.key('next'), keys.b);
     hmac.mockClear();
-    scene.elapse(50, flood);
+    fixture.elapse(50, flood);
     expect([b.received.length, b.counts.handshakes]).toEqual([100, 2]);
     expect(hmac.mock.calls.length).toBeLessThan(50 * 60);
     expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThan(250);
   });
 
   it('from one port take little work, and leave the checks to other ports of that address', () => {
-    const { scene, tap, keys, a, b } = connected();
-    const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
+    const { scene: fixture, tap, keys, a, b } = connected();
+    const late = fixture.open('a', [keys.a, keys.b], { port: 4001 });
     const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const flood = (): void => {
       for (let i = 0; i < 40; i++) {
         tap.inject({ content, source: { ...a.address, port: 999 }, target: b.address });
       }
     };
-    scene.elapse(200, flood);
+    fixture.elapse(200, flood);
     expect(b.counts.forged).toBeLessThan(10);
     expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThanOrEqual(30);
     late.send('new', b.address);
-    scene.elapse(20, flood);
+    fixture.elapse(20, flood);
     expect(b.received).toContain('new');
   });
 
   it('in a flood do not delay the data of a receiver whose passes are rare', () => {
-    const { scene, tap, a, b } = connected();
+    const { scene: fixture, tap, a, b } = connected();
     const content = b.withMac(concatBytes(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const flood = (): void => {
       for (let i = 0; i < 200; i++) {
@@ -353,12 +353,12 @@ describe('bad datagrams', () => {
       }
       a.send('x', b.address);
     };
-    scene.elapse(100, flood, 10);
+    fixture.elapse(100, flood, 10);
     expect(b.received).toHaveLength(10);
   });
 
   it.each(['forged', 'empty', 'long'])('that are %s end a poll early, because they are costly', (sort) => {
-    const { scene, tap, a, b } = connected();
+    const { scene: fixture, tap, a, b } = connected();
     tap.onDatagram = () => 'drop';
     for (let i = 0; i < 66; i++) {
       a.send('', b.address);
@@ -367,28 +367,28 @@ describe('bad datagrams', () => {
         sort === 'long' ? new Uint8Array(2049) : concatBytes(content, encodeString(sort === 'forged' ? 'x' : ''));
       tap.inject({ content: bad, source: a.address, target: b.address });
     }
-    scene.world.step(1);
+    fixture.world.step(1);
     b.socket.poll(() => undefined, 0, 1);
     expect(b.socket.hasBacklog).toBe(true);
   });
 
   it('between good ones do not keep a caller reading, who polls again after each full poll', () => {
-    const { scene, tap, a, b } = connected();
+    const { scene: fixture, tap, a, b } = connected();
     let pollCount = 0;
     do {
       for (let i = 0; i < 100; i++) {
         tap.inject({ content: new Uint8Array(0), source: ELSEWHERE, target: b.address });
       }
       a.send('x', b.address);
-      scene.world.step(1e6);
+      fixture.world.step(1e6);
     } while (b.socket.poll(() => undefined, 0, 1) > 0 && ++pollCount < 30);
     expect([pollCount, b.socket.hasBacklog]).toEqual([20, true]);
-    scene.elapse(1);
+    fixture.elapse(1);
     expect(b.received).toEqual(['x']);
   });
 
   it('with cookies for many addresses do not keep a session from being renewed', () => {
-    const { scene, tap, keys, a, b } = connected();
+    const { scene: fixture, tap, keys, a, b } = connected();
     const { crypto, guard, nowMs } = b.security.socketDependencies;
     const peer = new PeerKey(crypto, keys.b.key);
     const datagrams = Array.from({ length: 20 }, (_, i) => {
@@ -404,18 +404,18 @@ describe('bad datagrams', () => {
       }
       a.send('x', b.address);
     };
-    b.setKeys(keys.b, keys.a, scene.key('next'));
-    scene.elapse(20, flood);
-    a.setKeys(scene.key('next'), keys.b);
-    scene.elapse(200, flood);
+    b.setKeys(keys.b, keys.a, fixture.key('next'));
+    fixture.elapse(20, flood);
+    a.setKeys(fixture.key('next'), keys.b);
+    fixture.elapse(200, flood);
     expect([b.counts.handshakes, b.counts.forged > HANDSHAKE_BURST * 3]).toEqual([2, true]);
   });
 
   it('from many addresses fill no error log', () => {
-    const { scene, tap, b } = pair();
+    const { scene: fixture, tap, b } = pair();
     for (let i = 0; i < 200; i++) {
       tap.inject({ content: new Uint8Array(32), source: { ...ELSEWHERE, address: `10.9.9.${i}` }, target: b.address });
-      scene.elapse(1);
+      fixture.elapse(1);
     }
     expect([b.counts.plain, b.errors.length]).toEqual([200, 17]);
   });
@@ -423,31 +423,31 @@ describe('bad datagrams', () => {
 
 describe('keys', () => {
   it('are not blamed while the network drops the responses', () => {
-    const scene = new SecureFixture();
-    const [keyA, keyB, keyC] = [scene.key('a'), scene.key('b'), scene.key('c')];
-    const [a, b] = [scene.open('a', [keyA, keyB, keyC]), scene.open('b', [keyB, keyA])];
-    scene.world.network.partitionOneWay(b.address.address, a.address.address);
+    const fixture = new SecureFixture();
+    const [keyA, keyB, keyC] = [fixture.key('a'), fixture.key('b'), fixture.key('c')];
+    const [a, b] = [fixture.open('a', [keyA, keyB, keyC]), fixture.open('b', [keyB, keyA])];
+    fixture.world.network.partitionOneWay(b.address.address, a.address.address);
     // With uneven delays, all initiations that arrive within some seconds can be duplicates.
     for (let i = 0; i < 600; i++) {
-      scene.world.network.setDefaultLink({ delayNs: scene.world.random.nextInt(400) * 1e6 });
-      scene.elapse(490, () => a.send('x', b.address), 70);
+      fixture.world.network.setDefaultLink({ delayNs: fixture.world.random.nextInt(400) * 1e6 });
+      fixture.elapse(490, () => a.send('x', b.address), 70);
     }
     expect([b.errors, a.errors]).toEqual([[], [expect.stringContaining('the network may be dropping')]]);
   });
 
   it('that one side lacks are explained on both sides', () => {
-    const scene = new SecureFixture();
-    const keys = { a: scene.key('a'), b: scene.key('b') };
-    const [a, b] = [scene.open('a', [keys.a, keys.b]), scene.open('b', [keys.b])];
-    const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 50);
+    const fixture = new SecureFixture();
+    const keys = { a: fixture.key('a'), b: fixture.key('b') };
+    const [a, b] = [fixture.open('a', [keys.a, keys.b]), fixture.open('b', [keys.b])];
+    const tryFor = (durationMs: number) => fixture.elapse(durationMs, () => a.send('x', b.address), 50);
     tryFor(11_000);
     expect(b.errors).toEqual([expect.stringMatching(/not in the peers file: key=[0-9a-f]{12} address=10.0.0.1$/)]);
     tryFor(50_000);
     expect(a.errors).toEqual([expect.stringMatching(/is not responding to handshakes.*address=10.0.0.2 port=4000/)]);
-    b.setKeys(scene.key('unexpected'), keys.a);
+    b.setKeys(fixture.key('unexpected'), keys.a);
     tryFor(13_000);
     expect(b.errors.at(-1)).toMatch(/this driver's key is missing/);
-    expect([b.received, sentBy(scene, b.address)]).toEqual([[], []]);
+    expect([b.received, sentBy(fixture, b.address)]).toEqual([[], []]);
   });
 
   it('are not reported as missing for a few stray handshakes that were meant for another driver', () => {
@@ -467,8 +467,8 @@ describe('keys', () => {
   ] as const)(
     'with the role %s get a warning after %d ms without a response, and a notice of recovery',
     (role, limitMs) => {
-      const { scene, keys, a, b } = pair();
-      const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 100);
+      const { scene: fixture, keys, a, b } = pair();
+      const tryFor = (durationMs: number) => fixture.elapse(durationMs, () => a.send('x', b.address), 100);
       a.setKeys(keys.a, keys.b, ...(role === undefined ? [] : [{ ...keys.a, role }]));
       b.setKeys(keys.b);
       tryFor(limitMs - 1000);
@@ -482,9 +482,9 @@ describe('keys', () => {
   );
 
   it('of clients work at neither end of a channel for members', () => {
-    const { scene, keys, a, b } = pair();
+    const { scene: fixture, keys, a, b } = pair();
     a.setKeys(keys.a, { ...keys.b, role: 'client' });
-    scene.elapse(1000, () => [a.send('x', b.address), b.send('x', a.address)], 10);
+    fixture.elapse(1000, () => [a.send('x', b.address), b.send('x', a.address)], 10);
     expect([a.received, b.received, a.sessionCount]).toEqual([[], [], 0]);
     expect(a.errors[0]).toMatch(/the peer is a client, and the channel is for members.*key=b /);
   });
@@ -493,19 +493,19 @@ describe('keys', () => {
     [undefined, 1],
     ['b', 0],
   ])('of a client that has exited cause a warning only if it has not requested the stream: %s', (keyName, count) => {
-    const { scene, a, b } = pair(1, { audience: 'clients', isPublisher: true, keyName });
+    const { scene: fixture, a, b } = pair(1, { audience: 'clients', isPublisher: true, keyName });
     b.socket.close();
-    scene.elapse(61_000, () => a.send('x', b.address), 100);
+    fixture.elapse(61_000, () => a.send('x', b.address), 100);
     expect(a.errors).toHaveLength(count);
   });
 
   it('of clients are found among many', () => {
-    const { scene, keys, a, b } = pair(1, { audience: 'clients', isPublisher: true });
-    const others = Array.from({ length: 100 }, (_, i) => scene.key(`other${i}`, 'client'));
+    const { scene: fixture, keys, a, b } = pair(1, { audience: 'clients', isPublisher: true });
+    const others = Array.from({ length: 100 }, (_, i) => fixture.key(`other${i}`, 'client'));
     a.setKeys(keys.a, { ...keys.b, role: 'client' }, ...others);
-    scene.elapse(20);
+    fixture.elapse(20);
     a.send('x', b.address);
-    scene.elapse(300);
+    fixture.elapse(300);
     expect([b.received, b.errors, b.counts.otherKey > 99]).toEqual([['x'], [], true]);
   });
 
@@ -513,24 +513,24 @@ describe('keys', () => {
     ['members', 0],
     ['replies', 2],
   ] as const)('of a member that publishes for clients reach security=%s %i times', (audience, count) => {
-    const { scene, a, b } = pair(1, { audience: 'clients', isPublisher: true }, { audience });
+    const { scene: fixture, a, b } = pair(1, { audience: 'clients', isPublisher: true }, { audience });
     b.send('subscribe', a.address);
-    scene.elapse(10);
+    fixture.elapse(10);
     a.send('x', b.address);
-    scene.elapse(10);
+    fixture.elapse(10);
     expect(a.received.length + b.received.length).toBe(count);
   });
 
   it('with addresses work only there, and keep other keys away', () => {
-    const { scene, keys, a, b } = pair();
+    const { scene: fixture, keys, a, b } = pair();
     const arrives = (): boolean => {
-      scene.elapse(20);
-      scene.elapse(700, () => a.send('x', b.address), 10);
+      fixture.elapse(20);
+      fixture.elapse(700, () => a.send('x', b.address), 10);
       return b.received.splice(0).length > 0;
     };
     a.setKeys(keys.a, { ...keys.b, addresses: ['10.0.0.7'] });
     expect(arrives()).toBe(false);
-    a.setKeys(keys.a, keys.b, scene.key('c', 'member', ['10.0.0.2']));
+    a.setKeys(keys.a, keys.b, fixture.key('c', 'member', ['10.0.0.2']));
     expect(arrives()).toBe(false);
     a.setKeys(keys.a, { ...keys.b, addresses: ['10.0.0.2'] });
     expect(arrives()).toBe(true);
@@ -542,25 +542,25 @@ describe('keys', () => {
   });
 
   it('that a driver has itself, but does not list, work only on its machine', () => {
-    const { scene, keys, a, b } = pair();
-    const local = scene.open('a', [keys.a], { port: 4001 });
-    const talk = () => scene.elapse(200, () => [b.send('copy', a.address), local.send('local', a.address)], 10);
+    const { scene: fixture, keys, a, b } = pair();
+    const local = fixture.open('a', [keys.a], { port: 4001 });
+    const talk = () => fixture.elapse(200, () => [b.send('copy', a.address), local.send('local', a.address)], 10);
     b.setKeys(keys.a, keys.a);
     a.setKeys(keys.a, keys.a);
     talk();
     expect(new Set(a.received)).toEqual(new Set(['copy', 'local']));
     a.setKeys(keys.a);
-    scene.elapse(20);
+    fixture.elapse(20);
     a.received.length = 0;
     talk();
     expect(new Set(a.received)).toEqual(new Set(['local']));
   });
 
   it('are logged by name: once when they are accepted, and when they are rejected after a revocation', () => {
-    const { scene, keys, a, b } = connected();
+    const { scene: fixture, keys, a, b } = connected();
     const arrives = (): boolean => {
-      scene.elapse(20);
-      scene.elapse(3000, () => a.send('x', b.address), 50);
+      fixture.elapse(20);
+      fixture.elapse(3000, () => a.send('x', b.address), 50);
       return b.received.splice(0).length > 0;
     };
     b.setKeys(keys.b);
@@ -580,13 +580,13 @@ describe('keys', () => {
     ['renew a session', Kind.INITIATION],
     ['answer a handshake', Kind.RESPONSE],
   ])('with addresses do not %s from elsewhere', (_, movedKind) => {
-    const { scene, tap, keys, a, b } = pair();
+    const { scene: fixture, tap, keys, a, b } = pair();
     const [moved, other] = movedKind === Kind.INITIATION ? [a, b] : [b, a];
-    const elsewhere = { ...ELSEWHERE, address: scene.world.host('c').addresses[0] ?? '' };
+    const elsewhere = { ...ELSEWHERE, address: fixture.world.host('c').addresses[0] ?? '' };
     const listed = [keys.a, keys.b].map((key, i) => ({ ...key, addresses: [`10.0.0.${i + 1}`] }));
     a.setKeys(keys.a, ...listed);
     b.setKeys(keys.b, ...listed);
-    scene.elapse(20, () => a.send('x', b.address));
+    fixture.elapse(20, () => a.send('x', b.address));
     tap.onDatagram = (datagram) => {
       if (kind(datagram) === movedKind && datagram.source.address === moved.address.address) {
         tap.inject({ ...datagram, source: elsewhere });
@@ -594,7 +594,7 @@ describe('keys', () => {
       }
       return kind(datagram) === Kind.DATA ? 'drop' : 'pass';
     };
-    scene.elapse(1200, () => a.send('x', b.address), 10);
+    fixture.elapse(1200, () => a.send('x', b.address), 10);
     const responses = tap.seen.filter(({ target }) => target.port === elsewhere.port);
     expect([other.counts.handshakes, responses.length]).toEqual([1, 0]);
     expect(other.errors).toEqual([
@@ -607,8 +607,8 @@ describe('keys', () => {
     [4001, ['x']],
     [4002, []],
   ])('work behind a translated address that the driver lists, if the port stays or is listed: %i', (port, received) => {
-    const { scene, tap, keys, a, b } = pair(1, {}, { publishedPorts: ['4001:4000', '4002:4003'] });
-    const outside = { ...ELSEWHERE, port, address: scene.world.host('router').addresses[0] ?? '' };
+    const { scene: fixture, tap, keys, a, b } = pair(1, {}, { publishedPorts: ['4001:4000', '4002:4003'] });
+    const outside = { ...ELSEWHERE, port, address: fixture.world.host('router').addresses[0] ?? '' };
     tap.onDatagram = (datagram) => {
       tap.inject(
         datagram.target.address === outside.address
@@ -618,9 +618,9 @@ describe('keys', () => {
       return 'drop';
     };
     b.setKeys(keys.b, keys.a, { ...keys.b, addresses: [outside.address] });
-    scene.elapse(20);
+    fixture.elapse(20);
     a.send('x', outside);
-    scene.elapse(5);
+    fixture.elapse(5);
     expect(b.received).toEqual(received);
   });
 
@@ -633,9 +633,9 @@ describe('keys', () => {
   ] as const)('admit %s through a port that was not declared', (_, differences, received) => {
     const usual = { isPublishedToClients: true, role: 'client', address: '203.0.113.1', addresses: [] } as const;
     const { isPublishedToClients, role, address, addresses } = { ...usual, ...differences };
-    const { scene, tap, keys, a, b } = pair(1, {}, { audience: 'clients', isPublishedToClients });
+    const { scene: fixture, tap, keys, a, b } = pair(1, {}, { audience: 'clients', isPublishedToClients });
     const outside = { ...ELSEWHERE, port: 14_000, address };
-    scene.world.host('router', { addresses: [address] });
+    fixture.world.host('router', { addresses: [address] });
     tap.onDatagram = (datagram) => {
       tap.inject({
         ...datagram,
@@ -644,18 +644,18 @@ describe('keys', () => {
       return 'drop';
     };
     b.setKeys(keys.b, { ...keys.a, role }, { ...keys.b, addresses });
-    scene.elapse(20);
+    fixture.elapse(20);
     a.send('x', outside);
-    scene.elapse(5);
+    fixture.elapse(5);
     expect(b.received).toEqual(received);
   });
 
   it.each(['a', 'b'] as const)('of %s rotate without a loss, and stop working when they are revoked', (name) => {
     const parts = connected();
-    const { scene, keys, a, b } = parts;
+    const { scene: fixture, keys, a, b } = parts;
     const otherName = name === 'a' ? 'b' : 'a';
-    const [rotating, other, next] = [parts[name], parts[otherName], scene.key('next')];
-    const talk = () => scene.elapse(100, () => [a.send('x', b.address), b.send('x', a.address)]);
+    const [rotating, other, next] = [parts[name], parts[otherName], fixture.key('next')];
+    const talk = () => fixture.elapse(100, () => [a.send('x', b.address), b.send('x', a.address)]);
     other.setKeys(keys[otherName], keys[name], next);
     talk();
     rotating.setKeys(next, keys[otherName]);
@@ -664,7 +664,7 @@ describe('keys', () => {
     talk();
     expect([a.received.length, b.received.length]).toEqual([300, 300]);
     other.setKeys(keys[otherName]);
-    scene.elapse(20);
+    fixture.elapse(20);
     talk();
     expect([a.received.length, b.received.length, other.sessionCount]).toEqual([300, 300, 0]);
   });

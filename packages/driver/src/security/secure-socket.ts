@@ -63,7 +63,7 @@ export class SecureSocket implements DatagramSocket {
   #handler: DatagramHandler | undefined = undefined;
   #arrivedCount = 0;
   #deliveredCount = 0;
-  #openedCount = 0;
+  #decryptedCount = 0;
   /** The costly datagrams of this poll. They include all delivered datagrams. */
   #costlyCount = 0;
   /**
@@ -125,14 +125,14 @@ export class SecureSocket implements DatagramSocket {
     this.#handler = handler;
     this.#arrivedCount = 0;
     this.#deliveredCount = 0;
-    this.#openedCount = 0;
+    this.#decryptedCount = 0;
     this.#costlyCount = 0;
     let bytesReceived = 0;
     for (;;) {
-      const wanted = limit - this.#deliveredCount;
+      const remaining = limit - this.#deliveredCount;
       const arrivedBefore = this.#arrivedCount;
-      bytesReceived += this.#socket.poll(this.#onDatagram, context, wanted);
-      const isEmpty = this.#arrivedCount - arrivedBefore < wanted;
+      bytesReceived += this.#socket.poll(this.#onDatagram, context, remaining);
+      const isEmpty = this.#arrivedCount - arrivedBefore < remaining;
       const isFull = this.#deliveredCount >= limit;
       const skippedCount = this.#skippedBefore + this.#arrivedCount - this.#deliveredCount;
       const mustYield =
@@ -140,7 +140,7 @@ export class SecureSocket implements DatagramSocket {
       if (isEmpty || isFull || mustYield) {
         this.#skippedBefore = isFull ? skippedCount : 0;
         this.hasBacklog = !isEmpty;
-        return bytesReceived - this.#openedCount * SECURITY_OVERHEAD;
+        return bytesReceived - this.#decryptedCount * SECURITY_OVERHEAD;
       }
     }
   }
@@ -268,8 +268,8 @@ export class SecureSocket implements DatagramSocket {
   }
 
   #linkOf(address: SocketAddress): Link {
-    const known = this.#linksByTarget.get(address);
-    return known === undefined || known.isClosed ? this.#find(address) : known;
+    const cached = this.#linksByTarget.get(address);
+    return cached === undefined || cached.isClosed ? this.#find(address) : cached;
   }
 
   /** @cold */
@@ -355,7 +355,7 @@ export class SecureSocket implements DatagramSocket {
     }
     const isLatest = counter > window.highest;
     window.accept(counter);
-    this.#openedCount++;
+    this.#decryptedCount++;
     const link = session.link ?? this.#table.establish(session);
     this.sender = session.info.peer;
     link.awaitingReplySinceMs = NEVER;
@@ -400,11 +400,11 @@ export class SecureSocket implements DatagramSocket {
     } else {
       dependencies.counters.forged.increment();
       const { magic, version } = FORMATS.security;
-      const found = versionOfInitiation(bytes, offset, length);
-      if (found > version) {
+      const peerVersion = versionOfInitiation(bytes, offset, length);
+      if (peerVersion > version) {
         dependencies.explain(
           'SECURITY_NEWER_PEER',
-          withFields`format=${magic} version=${found} supportedVersion=${version} address=${address}`,
+          withFields`format=${magic} version=${peerVersion} supportedVersion=${version} address=${address}`,
         );
       }
     }

@@ -62,7 +62,7 @@ export class TransportSecurity {
   }
 
   /** The time until the agent must run its next duty cycle. Only handshakes have short timers. */
-  restNs(schedule: Schedule, slackNs: number): number {
+  maxSleepNs(schedule: Schedule, slackNs: number): number {
     const tickNs = TICK_MS * NS_PER_MS;
     const mayIdle = !this.#isHandshaking && schedule.watches?.isWoken === true;
     return mayIdle ? schedule.alignedNs(Math.max(2 * slackNs, tickNs), slackNs) : tickNs;

@@ -55,14 +55,14 @@ export interface ResponsePayload {
  * Encodes an initiation payload. The fields, each with its offset and its length in bytes, are: timestamp (0, 8),
  * previous index (8, 4), flag (12, 1), a zero byte (13, 1), port (14, 2), address (16, 16).
  */
-export function encodeInitiationPayload(offer: InitiationPayload): Uint8Array {
+export function encodeInitiationPayload(payload: InitiationPayload): Uint8Array {
   const bytes = new Uint8Array(32);
   const view = toDataView(bytes);
-  view.setBigUint64(0, BigInt(offer.timestamp), true);
-  view.setInt32(8, offer.previousIndex, true);
-  view.setUint8(12, Number(offer.sendsForClients));
-  view.setUint16(14, offer.targetPort, true);
-  bytes.set(offer.targetHost.match(/../g)?.map((digits) => Number.parseInt(digits, 16)) ?? [], 16);
+  view.setBigUint64(0, BigInt(payload.timestamp), true);
+  view.setInt32(8, payload.previousIndex, true);
+  view.setUint8(12, Number(payload.sendsForClients));
+  view.setUint16(14, payload.targetPort, true);
+  bytes.set(payload.targetHost.match(/../g)?.map((digits) => Number.parseInt(digits, 16)) ?? [], 16);
   return bytes;
 }
 

@@ -86,8 +86,8 @@ export class ControlTransportPoller {
     return endpoint.poll(this.#handler, this.#counters);
   }
 
-  #onDatagram(receiver: SendChannelEndpoint, bytes: Uint8Array, offset: number, length: number): void {
-    const buffer = receiver.onDatagram(bytes);
+  #onDatagram(socketOwner: SendChannelEndpoint, bytes: Uint8Array, offset: number, length: number): void {
+    const buffer = socketOwner.onDatagram(bytes);
     if (this.#events.isOn.FRAME_IN) {
       this.#events.logFrame('FRAME_IN', this.#sourceAddress, this.#sourcePort, buffer, offset, length);
     }
@@ -97,7 +97,7 @@ export class ControlTransportPoller {
       return;
     }
     const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
-    const endpoint = receiver.acceptsPaths ? this.#route(receiver, type, buffer, offset) : receiver;
+    const endpoint = socketOwner.acceptsPaths ? this.#route(socketOwner, type, buffer, offset) : socketOwner;
     if (endpoint === undefined) {
       return;
     }
@@ -149,7 +149,7 @@ export class ControlTransportPoller {
     this.#counters.statusMessagesReceived.incrementRelease();
     const isSetupRequest = message.sendSetupFlag;
     const report = this.#reportOf(message);
-    publication?.locate(report, message.consumptionTermId, message.consumptionTermOffset);
+    publication?.setReportPosition(report, message.consumptionTermId, message.consumptionTermOffset);
     if (publication !== undefined && !isSetupRequest && !publication.isPositionPlausible(report)) {
       this.#counters.statusMessagesRejected.incrementRelease();
       return;

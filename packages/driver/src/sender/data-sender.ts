@@ -54,7 +54,7 @@ export class DataSender {
   readonly #position: AtomicCounter;
   readonly #limit: AtomicCounter;
   readonly #backPressureEvents: AtomicCounter;
-  readonly #run: TermBatch;
+  readonly #batch: TermBatch;
   readonly #cell = new Int64Cell();
   /** The term of the next frame if the last `send` found no data; undefined if that term does not exist yet. */
   #awaitedTerm: AtomicBuffer | undefined = undefined;
@@ -68,7 +68,7 @@ export class DataSender {
     this.#mtuLength = options.mtuLength;
     this.#maxSendsPerPass = options.maxSendsPerPass;
     this.#output = options.output;
-    this.#run = new TermBatch(options.output.maxBatchSize);
+    this.#batch = new TermBatch(options.output.maxBatchSize);
     this.#counters = options.counters;
     this.#position = options.position;
     this.#limit = options.limit;
@@ -93,7 +93,7 @@ export class DataSender {
     let length = 0; // the length of the sent data plus trailing padding
     let bytesSent = 0;
     let isBackPressured = false;
-    const run = this.#run;
+    const batch = this.#batch;
     const burst = this.#output.burstLength;
     this.#awaitedTerm = undefined;
     for (let i = this.#maxSendsPerPass; i > 0; i--) {
@@ -109,16 +109,16 @@ export class DataSender {
         partitionIndex = nextPartitionIndex(partitionIndex);
       }
       const term = this.#terms[partitionIndex] as AtomicBuffer;
-      const count = run.collect(term, termOffset, Math.min(window, burst) - length, this.#mtuLength);
-      isBackPressured = run.isBackPressured && window <= burst;
+      const count = batch.collect(term, termOffset, Math.min(window, burst) - length, this.#mtuLength);
+      isBackPressured = batch.isBackPressured && window <= burst;
       if (count === 0) {
         this.#awaitedTerm = isBackPressured || termOffset === termLength ? undefined : term;
         this.#awaitedOffset = termOffset;
         break;
       }
-      const sentCount = this.#output.sendBatch(term, termOffset, run);
-      const sentLength = run.lengthOf(sentCount);
-      const advance = sentLength + (sentCount === count ? run.padding : 0);
+      const sentCount = this.#output.sendBatch(term, termOffset, batch);
+      const sentLength = batch.lengthOf(sentCount);
+      const advance = sentLength + (sentCount === count ? batch.padding : 0);
       bytesSent += sentLength;
       length += advance;
       termOffset += advance;

@@ -29,7 +29,7 @@ export interface DestinationSocket {
   /** Sends one datagram. @returns the number of bytes accepted. */
   sendDatagram(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
   /** Sends a batch. @returns the number of datagrams accepted. */
-  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number;
+  sendDatagrams(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress): number;
 }
 
 interface Destination {
@@ -84,7 +84,7 @@ export class MultiDestination {
     for (let i = 0, index = start; i < count; i++) {
       const destination = this.#destinations[index] as Destination;
       const { address } = destination;
-      if (this.mode === 'dynamic' && this.#isSilent(destination)) {
+      if (this.mode === 'dynamic' && this.#isInactive(destination)) {
         hasInactive = true;
       } else if (address !== undefined) {
         result = Math.min(result, socket.sendDatagram(buffer, offset, length, address));
@@ -103,19 +103,19 @@ export class MultiDestination {
    * @returns the lowest number of datagrams that a destination accepted; all of them if there is no resolved
    * destination.
    */
-  sendBatch(socket: DestinationSocket, buffer: AtomicBuffer, offset: number, run: TermBatch): number {
+  sendBatch(socket: DestinationSocket, buffer: AtomicBuffer, offset: number, batch: TermBatch): number {
     const count = this.#destinations.length;
     const start = this.#startIndex < count ? this.#startIndex : 0;
     this.#startIndex = start + 1;
-    let result = run.count;
+    let result = batch.count;
     let hasInactive = false;
     for (let i = 0, index = start; i < count; i++) {
       const destination = this.#destinations[index] as Destination;
       const { address } = destination;
-      if (this.mode === 'dynamic' && this.#isSilent(destination)) {
+      if (this.mode === 'dynamic' && this.#isInactive(destination)) {
         hasInactive = true;
       } else if (address !== undefined) {
-        result = Math.min(result, socket.sendDatagrams(buffer, offset, run, address));
+        result = Math.min(result, socket.sendDatagrams(buffer, offset, batch, address));
       }
       index = index + 1 === count ? 0 : index + 1;
     }
@@ -222,7 +222,7 @@ export class MultiDestination {
       return;
     }
     for (const destination of this.#destinations) {
-      if (this.#isSilent(destination)) {
+      if (this.#isInactive(destination)) {
         destination.lastActivityNs = this.#clock.nanoTime();
         onInactive(destination.destinationId, destination.endpoint, destination.address);
       }
@@ -277,13 +277,13 @@ export class MultiDestination {
     this.#publishCount();
   }
 
-  #isSilent(destination: Destination): boolean {
+  #isInactive(destination: Destination): boolean {
     return destination.lastActivityNs + DESTINATION_TIMEOUT_NS < this.#clock.nanoTime();
   }
 
   #removeInactive(): void {
     for (let i = this.#destinations.length - 1; i >= 0; i--) {
-      if (this.#isSilent(this.#destinations[i] as Destination)) {
+      if (this.#isInactive(this.#destinations[i] as Destination)) {
         this.#removeAt(i);
       }
     }

@@ -142,7 +142,7 @@ export class ReplyPaths<User> {
 
   /** Returns the path for a new endpoint. The receiver may make contact before or after this call. @cold */
   take(keyName: string, id: bigint, user: User): ReplyPath<User> {
-    const path = this.#named(keyName, id);
+    const path = this.#getOrCreate(keyName, id);
     path.user = user;
     this.#unused.delete(path);
     return path;
@@ -181,8 +181,8 @@ export class ReplyPaths<User> {
     }
     const isProbe = status.sendSetupFlag && status.streamId === 0;
     if (path === undefined || !path.isNamedBy(status)) {
-      path = this.#named(keyName, status.groupTag);
-      if (isProbe && !this.#prefers(path, socket, status.sessionId)) {
+      path = this.#getOrCreate(keyName, status.groupTag);
+      if (isProbe && !this.#shouldMove(path, socket, status.sessionId)) {
         return undefined;
       }
       this.#move(path, socket, socketAddress(address, port));
@@ -240,17 +240,17 @@ export class ReplyPaths<User> {
    *
    * @cold
    */
-  #prefers(path: ReplyPath<User>, { localAddress }: DatagramSocket, routeId: number): boolean {
+  #shouldMove(path: ReplyPath<User>, { localAddress }: DatagramSocket, routeId: number): boolean {
     const isDirect = localAddress !== undefined && routeId === routeIdOf(localAddress);
-    return routeId === path.routeId || this.#isSilent(path) || (isDirect && path.user === undefined);
+    return routeId === path.routeId || this.#isInactive(path) || (isDirect && path.user === undefined);
   }
 
-  #isSilent({ address, lastContactNs }: ReplyPath<User>): boolean {
+  #isInactive({ address, lastContactNs }: ReplyPath<User>): boolean {
     return address === undefined || this.#now.ns - lastContactNs > ROUTE_TIMEOUT_NS;
   }
 
   /** @cold */
-  #named(keyName: string, id: bigint): ReplyPath<User> {
+  #getOrCreate(keyName: string, id: bigint): ReplyPath<User> {
     const name = `${id} ${keyName}`;
     let path = this.#byName.get(name);
     if (path === undefined) {
@@ -266,7 +266,7 @@ export class ReplyPaths<User> {
   #sweep(): void {
     for (let i = 0; i < SWEEP_COUNT && this.#unused.size > 0; i++) {
       const path = this.#unused.values().next().value as ReplyPath<User>;
-      const isDropped = this.#isSilent(path) || this.#unused.size >= MAX_UNUSED_PATHS;
+      const isDropped = this.#isInactive(path) || this.#unused.size >= MAX_UNUSED_PATHS;
       this.#unused.delete(path);
       if (isDropped) {
         this.#releaseAddress(path);

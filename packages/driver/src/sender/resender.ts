@@ -66,7 +66,7 @@ export class LossRepair {
   readonly #retransmits: RetransmitHandler;
   readonly #resender: Resender;
   readonly #resend: Resend;
-  readonly #needed = new Int64Cell();
+  readonly #neededPosition = new Int64Cell();
   #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
   /**
    * One requested range is monitored to see whether it is stuck. These fields hold its start, the time of the last NAK
@@ -143,14 +143,14 @@ export class LossRepair {
   #publishResendStart(now: CycleTime): void {
     const { spec, state, position, liveness, setup } = this.#options;
     const { start } = this.#resender;
-    const needed = this.#needed;
+    const neededPosition = this.#neededPosition;
     this.#resendStartDeadlineNs = now.ns + RESEND_START_INTERVAL_NS;
-    position.getInto(needed);
-    this.#resender.followSender(needed);
-    needed.value -= spec.isMulticastSemantics ? GROUP_RESEND_LENGTH : 0;
-    liveness.clampToSlowest(needed, start);
-    setup.clampToSetupPosition(needed, now);
-    start.value = Math.max(start.value, needed.value);
+    position.getInto(neededPosition);
+    this.#resender.followSender(neededPosition);
+    neededPosition.value -= spec.isMulticastSemantics ? GROUP_RESEND_LENGTH : 0;
+    liveness.clampToSlowest(neededPosition, start);
+    setup.clampToSetupPosition(neededPosition, now);
+    start.value = Math.max(start.value, neededPosition.value);
     state.putResendStart(start);
   }
 
@@ -207,10 +207,10 @@ class Resender {
     const term = this.#terms[indexByPosition(position, this.#termLength)] as AtomicBuffer;
     const endOffset = termOffset + Math.min(length, senderPosition - position);
     const index = this.#starts.indexOf(position | 0);
-    const isShort = index >= 0 && this.#resendCounts[index] === FULL_RESEND_COUNT;
+    const useSmallDatagrams = index >= 0 && this.#resendCounts[index] === FULL_RESEND_COUNT;
     let offset = termOffset;
     while (offset < endOffset && isFrameOf(term, offset, termId)) {
-      const available = this.#scan(term, offset, Math.min(this.#mtuLength, endOffset - offset), isShort);
+      const available = this.#scan(term, offset, Math.min(this.#mtuLength, endOffset - offset), useSmallDatagrams);
       if (available <= 0) {
         break;
       }
@@ -238,8 +238,12 @@ class Resender {
     return isFrameOf(term, termOffset, termId) ? this.#scan(term, termOffset, maxLength, true) : 0;
   }
 
-  #scan(term: AtomicBuffer, offset: number, maxLength: number, isShort: boolean): number {
-    const available = this.#scanner.scan(term, offset, isShort ? Math.min(maxLength, SMALL_DATAGRAM_BYTES) : maxLength);
+  #scan(term: AtomicBuffer, offset: number, maxLength: number, useSmallDatagrams: boolean): number {
+    const available = this.#scanner.scan(
+      term,
+      offset,
+      useSmallDatagrams ? Math.min(maxLength, SMALL_DATAGRAM_BYTES) : maxLength,
+    );
     return available < 0 && -available <= maxLength ? this.#scanner.scan(term, offset, -available) : available;
   }
 

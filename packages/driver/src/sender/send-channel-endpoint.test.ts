@@ -565,12 +565,12 @@ describe('a unicast name', () => {
     const message = expect.stringMatching(/re-resolve endpoint channel error - ENETUNREACH: aeron:udp/);
     expect(harness.take('agent-error')).toEqual([expect.objectContaining({ message })]);
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(false)], 0]);
-    const asked: unknown[] = [];
+    const requested: unknown[] = [];
     for (let i = 0; i < 6; i++) {
       peer.sendStatusMessage();
-      asked.push(...times(harness, 1));
+      requested.push(...times(harness, 1));
     }
-    expect(asked).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // so that any address is new
+    expect(requested).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // so that any address is new
     resolve(RECEIVER_ADDRESS);
     end();
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(true)], 1]);

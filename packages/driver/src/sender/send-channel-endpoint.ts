@@ -86,7 +86,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   /** The address to which the socket is being reconnected. */
   #nextAddress: SocketAddress | undefined = undefined;
   /** Whether the last reconnect failed, so that the socket has no valid destination. */
-  #isCutOff = false;
+  #isDisconnected = false;
   #lastResolutionNs: number;
   #lastErrorNs = Number.NEGATIVE_INFINITY;
   /** A scratch batch for loss simulation: the datagrams between two dropped ones. */
@@ -153,36 +153,36 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** Sends a batch of datagrams. @returns how many were accepted, counted from the first. */
-  sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number {
-    return this.#sendBatch(buffer, offset, run, undefined);
+  sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number {
+    return this.#sendBatch(buffer, offset, batch, undefined);
   }
 
   /** Like `sendBatch`, but to the given address. */
-  sendBatchTo(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number {
-    return this.#sendBatch(buffer, offset, run, address);
+  sendBatchTo(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress): number {
+    return this.#sendBatch(buffer, offset, batch, address);
   }
 
   /** Sends a batch to one address, or along the reply path. @returns the number of datagrams accepted. */
-  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermBatch, named: SocketAddress): number {
+  sendDatagrams(buffer: AtomicBuffer, offset: number, batch: TermBatch, channelAddress: SocketAddress): number {
     const path = this.#path;
-    const address = path?.socket === undefined ? named : path.target;
+    const address = path?.socket === undefined ? channelAddress : path.target;
     if (address === undefined || (path?.socket !== undefined && !path.isValidated)) {
-      return run.count; // The address is unknown or unvalidated, so drop the batch as if the network had lost it.
+      return batch.count; // The address is unknown or unvalidated, so drop the batch as if the network had lost it.
     }
     if (this.#events.isOn.FRAME_OUT) {
-      this.#logBatch(buffer, offset, run, address);
+      this.#logBatch(buffer, offset, batch, address);
     }
     try {
-      return (path?.socket ?? this.sockets.data).sendBatch(buffer.bytes, offset, run.lengths, run.count, address);
+      return (path?.socket ?? this.sockets.data).sendBatch(buffer.bytes, offset, batch.lengths, batch.count, address);
     } catch (error) {
       this.#onSendError(error, address);
       return 0;
     }
   }
 
-  sendDatagram(buffer: AtomicBuffer, offset: number, length: number, named: SocketAddress): number {
+  sendDatagram(buffer: AtomicBuffer, offset: number, length: number, channelAddress: SocketAddress): number {
     const path = this.#path;
-    const address = path?.socket === undefined ? named : path.target;
+    const address = path?.socket === undefined ? channelAddress : path.target;
     if (address === undefined || (path?.socket !== undefined && !path.trySpendCredit(length))) {
       return length;
     }
@@ -315,13 +315,13 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (!isNamed || channel.endpointText === undefined || this.#lastResolutionNs + DESTINATION_TIMEOUT_NS >= nowNs) {
       return;
     }
-    const isSilent = this.#publications.every(
+    const isInactive = this.#publications.every(
       ({ lastStatusMessageNs }) => lastStatusMessageNs + DESTINATION_TIMEOUT_NS < nowNs,
     );
-    if (isSilent || this.#isCutOff) {
+    if (isInactive || this.#isDisconnected) {
       this.#lastResolutionNs = nowNs;
       // While disconnected, treat any resolved address as changed.
-      this.#requestResolution(NO_DESTINATION, channel.endpointText, this.#isCutOff ? undefined : this.#address);
+      this.#requestResolution(NO_DESTINATION, channel.endpointText, this.#isDisconnected ? undefined : this.#address);
     }
   }
 
@@ -364,7 +364,7 @@ export class SendChannelEndpoint implements DestinationSocket {
       const message = `re-resolve endpoint channel error - ${describeSendFailure(reconnectError)}: ${this.channel.uri}`;
       this.#outbox.onError(new AeronError('CHANNEL_ENDPOINT', message, { cause: reconnectError }));
     }
-    this.#isCutOff = !isConnected;
+    this.#isDisconnected = !isConnected;
     this.#nextAddress = undefined;
     this.#outbox.send({ kind: 'send-endpoint-moved', endpointId: this.endpointId, isConnected });
     return isConnected ? 'moved' : 'failed';
@@ -383,43 +383,43 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** Sends a batch to `address`, or to the endpoint's destinations if `address` is undefined. */
-  #sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress | undefined): number {
+  #sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress | undefined): number {
     if (!this.isOpen) {
       return 0;
     }
-    if (run.count === 1) {
-      const length = run.lengths[0] as number;
+    if (batch.count === 1) {
+      const length = batch.lengths[0] as number;
       const sent =
         address === undefined ? this.send(buffer, offset, length) : this.sendTo(buffer, offset, length, address);
       return sent === length ? 1 : 0;
     }
     return this.#dataLoss === undefined
-      ? this.#sendWhole(buffer, offset, run, address)
-      : this.#sendUndropped(buffer, offset, run, address);
+      ? this.#sendWhole(buffer, offset, batch, address)
+      : this.#sendUndropped(buffer, offset, batch, address);
   }
 
-  #sendWhole(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress | undefined): number {
-    this.#timestampBatch(buffer, offset, run);
+  #sendWhole(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress | undefined): number {
+    this.#timestampBatch(buffer, offset, batch);
     return this.destinations === undefined || address !== undefined
-      ? this.sendDatagrams(buffer, offset, run, address ?? this.#address)
-      : this.destinations.sendBatch(this, buffer, offset, run);
+      ? this.sendDatagrams(buffer, offset, batch, address ?? this.#address)
+      : this.destinations.sendBatch(this, buffer, offset, batch);
   }
 
   /** Asks the loss generator about each datagram, and sends the datagrams between two dropped ones together. */
-  #sendUndropped(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress | undefined): number {
+  #sendUndropped(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress | undefined): number {
     const part = this.#part;
     const target = address ?? this.#address;
     let at = offset;
     let partOffset = offset;
     part.count = 0;
-    for (let i = 0; i < run.count; i++) {
-      const length = run.lengths[i] as number;
+    for (let i = 0; i < batch.count; i++) {
+      const length = batch.lengths[i] as number;
       const isLost = this.#isLost(buffer, at, length, target);
       if (!isLost) {
         part.lengths[part.count++] = length;
       }
       at += length;
-      if (isLost || i + 1 === run.count) {
+      if (isLost || i + 1 === batch.count) {
         const sentCount = part.count === 0 ? 0 : this.#sendWhole(buffer, partOffset, part, address);
         if (sentCount !== part.count) {
           return i + (isLost ? 0 : 1) - part.count + sentCount;
@@ -428,26 +428,26 @@ export class SendChannelEndpoint implements DestinationSocket {
         part.count = 0;
       }
     }
-    return run.count;
+    return batch.count;
   }
 
   /** @cold */
-  #logBatch(buffer: AtomicBuffer, offset: number, run: TermBatch, { address, port }: SocketAddress): void {
+  #logBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch, { address, port }: SocketAddress): void {
     let at = offset;
-    for (let i = 0; i < run.count; i++) {
-      const length = run.lengths[i] as number;
+    for (let i = 0; i < batch.count; i++) {
+      const length = batch.lengths[i] as number;
       this.#events.logFrame('FRAME_OUT', address, port, buffer, at, length);
       at += length;
     }
   }
 
-  #timestampBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): void {
+  #timestampBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): void {
     const timestamp = this.#timestamp;
     if (timestamp !== undefined) {
       let at = offset;
-      for (let i = 0; i < run.count; i++) {
-        timestamp.writeTo(buffer, at, run.lengths[i] as number);
-        at += run.lengths[i] as number;
+      for (let i = 0; i < batch.count; i++) {
+        timestamp.writeTo(buffer, at, batch.lengths[i] as number);
+        at += batch.lengths[i] as number;
       }
     }
   }

@@ -352,10 +352,10 @@ export class SenderCommands {
 function checkLog({ termLength, initialTermId, registrationId }: SenderPublicationSpec, log: LogBuffers): void {
   if (log.termLength !== termLength || log.initialTermId !== initialTermId) {
     const expected = withFields`termLength=${termLength} initialTermId=${initialTermId}`;
-    const found = withFields`termLength=${log.termLength} initialTermId=${log.initialTermId}`;
+    const actual = withFields`termLength=${log.termLength} initialTermId=${log.initialTermId}`;
     throw new AeronError(
       'LOG_BUFFER_CORRUPT',
-      withFields`log buffer belongs to another publication: registrationId=${registrationId} ${expected} found ${found}`,
+      withFields`log buffer belongs to another publication: registrationId=${registrationId} ${expected} found ${actual}`,
     );
   }
 }

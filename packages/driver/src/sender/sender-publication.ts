@@ -220,9 +220,9 @@ export class SenderPublication {
     const isConnected = this.#setup.hasConnected;
     const heartbeatNs = this.#heartbeats.dueNs;
     if (job.hasUnarmedQueue) {
-      const isResting = this.#setup.isIdle && !mustPoll;
+      const isIdle = this.#setup.isIdle && !mustPoll;
       const checkNs = Math.min(now.ns + IDLE_CHECK_INTERVAL_NS, isConnected ? heartbeatNs : Number.POSITIVE_INFINITY);
-      this.#nextCheckNs = isResting ? checkNs : Number.NEGATIVE_INFINITY;
+      this.#nextCheckNs = isIdle ? checkNs : Number.NEGATIVE_INFINITY;
       this.#isSendBlocked = !isConnected || (!hasSent && this.#state.isEndOfStream);
       return;
     }
@@ -259,7 +259,7 @@ export class SenderPublication {
   }
 
   /** Computes `report.position` from a term id and a term offset. */
-  locate(report: ReceiverReport, termId: number, termOffset: number): void {
+  setReportPosition(report: ReceiverReport, termId: number, termOffset: number): void {
     report.position = computePosition(termId, termOffset, this.termLength, this.#log.initialTermId);
   }
 

@@ -115,9 +115,9 @@ export class Sender implements Agent {
     if (this.#reResolutionDeadlineNs + 1 < job.deadlineNs) {
       job.wakeAt(this.#reResolutionDeadlineNs + 1, 2 * config.timerSlackNs);
     }
-    const restNs = security?.restNs(this.schedule, config.timerSlackNs);
-    if (restNs !== undefined && now.ns + restNs < job.deadlineNs) {
-      job.wakeAt(now.ns + restNs, config.timerSlackNs);
+    const idleTimeNs = security?.maxSleepNs(this.schedule, config.timerSlackNs);
+    if (idleTimeNs !== undefined && now.ns + idleTimeNs < job.deadlineNs) {
+      job.wakeAt(now.ns + idleTimeNs, config.timerSlackNs);
     }
     return workCount;
   }

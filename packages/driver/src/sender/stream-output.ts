@@ -23,8 +23,8 @@ export interface OutputEndpoint {
   readonly maxBatchSize: number;
   send(buffer: AtomicBuffer, offset: number, length: number): number;
   sendTo(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
-  sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number;
-  sendBatchTo(buffer: AtomicBuffer, offset: number, run: TermBatch, address: SocketAddress): number;
+  sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number;
+  sendBatchTo(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress): number;
   retryHandshakesNow(addresses: readonly SocketAddress[]): void;
   removePublication(publication: { readonly spec: SenderPublicationSpec }): void;
 }
@@ -60,12 +60,12 @@ export class StreamOutput {
   }
 
   /** Sends a batch of datagrams. @returns how many were accepted; fewer than all is a short send. */
-  sendBatch(buffer: AtomicBuffer, offset: number, run: TermBatch): number {
+  sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number {
     if (!this.isResponse) {
-      return this.endpoint.sendBatch(buffer, offset, run);
+      return this.endpoint.sendBatch(buffer, offset, batch);
     }
     const requester = this.#requester;
-    return requester === undefined ? 0 : this.endpoint.sendBatchTo(buffer, offset, run, requester);
+    return requester === undefined ? 0 : this.endpoint.sendBatchTo(buffer, offset, batch, requester);
   }
 
   /** Called when a receiver requests a SETUP. A response publication sends to it from now on. */

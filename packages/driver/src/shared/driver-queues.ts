@@ -80,7 +80,7 @@ export const ERROR_INTERVAL_NS = 1_000_000_000;
 /** @source aeron-driver/DriverConductorProxy */
 export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   readonly #role: string;
-  #explanations: DropReporter | undefined;
+  #dropReporter: DropReporter | undefined;
 
   /** @param role the name of the sending agent, for error messages. @param job the job that flushes the outbox. */
   constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, job: Job) {
@@ -105,8 +105,8 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   /** Logs an explanation if an invalid packet is a handshake from a driver with transport security. */
   onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
     if (isInitiation(bytes, offset, length)) {
-      this.#explanations ??= new DropReporter((error) => this.onError(error, true));
-      this.#explanations.report('SECURITY_ENCRYPTED_PEER', nowNs / NS_PER_MS, withFields`address=${address}`);
+      this.#dropReporter ??= new DropReporter((error) => this.onError(error, true));
+      this.#dropReporter.report('SECURITY_ENCRYPTED_PEER', nowNs / NS_PER_MS, withFields`address=${address}`);
     }
   }
 }

@@ -135,9 +135,9 @@ export async function prepareDirectory(
  * driver delete the user's files.
  */
 function checkNoForeignFiles(files: Files, directory: string): void {
-  const others = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
-  if (others.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
-    const text = withFields`refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${others[0]}`;
+  const foreignNames = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
+  if (foreignNames.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
+    const text = withFields`refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${foreignNames[0]}`;
     throw new AeronError('FILE_ACCESS', text);
   }
 }
@@ -165,8 +165,9 @@ async function inspectOldDriver(
   try {
     const hasHeartbeat = cnc !== undefined && isDriverRunning(platform, cnc, config.driverTimeoutMs, log);
     if (previousDriver === 'active' || (previousDriver === 'unknown' && hasHeartbeat)) {
-      const isSeen = previousDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
-      const hint = cnc === undefined ? STARTING_HINT : isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
+      const isProcessAlive = previousDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
+      const hint =
+        cnc === undefined ? STARTING_HINT : isProcessAlive ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
       const details = withFields`pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
       throw new AeronError('ACTIVE_DRIVER', withFields`active media driver detected: ${details}: ${hint}`);
     }

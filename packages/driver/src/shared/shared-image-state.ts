@@ -98,18 +98,18 @@ export class SharedImageState {
   /**
    * Returns the change number of all fields that the conductor writes. Read it before those fields.
    *
-   * @param seen the result of the previous call. While the number stays the same, the method needs only a non-atomic
-   * load.
+   * @param lastSeen the result of the previous call. While the number stays the same, the method needs only a
+   * non-atomic load.
    */
-  conductorChange(seen: number): number {
+  conductorChange(lastSeen: number): number {
     const at = this.#start + CONDUCTOR_CHANGE_OFFSET;
-    return this.#buffer.int32[at >> 2] === seen ? seen : this.#buffer.getInt32Volatile(at);
+    return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
   }
 
   /** Returns the change number of the fields that the receiver writes. It does not cover times and counts. */
-  receiverChange(seen: number): number {
+  receiverChange(lastSeen: number): number {
     const at = this.#start + RECEIVER_CHANGE_OFFSET;
-    return this.#buffer.int32[at >> 2] === seen ? seen : this.#buffer.getInt32Volatile(at);
+    return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
   }
 
   /** Conductor: sets the contents of the next status message. */
@@ -259,10 +259,10 @@ export class SharedImageState {
    *
    * @returns whether it differs from the value that the cell had.
    */
-  readLastPacketTime(seen: Int64Cell): boolean {
-    const before = seen.value;
-    loadInt64VolatileCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, seen);
-    return seen.value !== before;
+  readLastPacketTime(lastSeen: Int64Cell): boolean {
+    const before = lastSeen.value;
+    loadInt64VolatileCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, lastSeen);
+    return lastSeen.value !== before;
   }
 
   /** Receiver: sets `lastPacketTimeNs`. */

@@ -66,7 +66,7 @@ export function logClientMessage(
 /** Returns a copy of a terminate command without the token, which is a secret. The copy keeps the token's length. */
 function redactToken(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
   const copy = AtomicBuffer.allocate(length);
-  const kept = Math.min(length, TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET + 4);
-  copy.putBytes(0, buffer, offset, kept);
+  const prefixLength = Math.min(length, TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET + 4);
+  copy.putBytes(0, buffer, offset, prefixLength);
   return copy;
 }

@@ -101,34 +101,34 @@ export const DATAGRAM_TRANSPORT_COUNTER = {
 } as const;
 
 /** The datagram transports, slowest first. A transport's index is the value of the counter. */
-const BY_SPEED: readonly string[] = [...DATAGRAM_TRANSPORTS].reverse();
+const TRANSPORTS_BY_SPEED: readonly string[] = [...DATAGRAM_TRANSPORTS].reverse();
 
 export function allocateDatagramTransportCounter(counters: CountersManager, transport: string): void {
   const { typeId, label } = DATAGRAM_TRANSPORT_COUNTER;
   const counter = counters.newCounter(`${label}: ${transport}`, typeId);
   counters.setCounterOwnerId(counter.id, NO_OWNER);
-  counter.set(Math.max(0, BY_SPEED.indexOf(transport)));
+  counter.set(Math.max(0, TRANSPORTS_BY_SPEED.indexOf(transport)));
 }
 
 // The names of the driver's limit counters. Their counter ids are fixed, so that every thread can find them.
 
-const NAMES = limitsOf('driver');
+const LIMIT_NAMES = limitsOf('driver');
 /**
  * The id of the first limit counter. The limit counters follow the system counters and the datagram transport counter.
  */
-const FIRST_ID = SYSTEM_COUNTERS.length + 1;
+const FIRST_LIMIT_ID = SYSTEM_COUNTERS.length + 1;
 
 export type LimitCounterLookup = (name: LimitOf<'driver'>) => { increment(): unknown };
 
 export function allocateLimitCounters(counters: CountersManager): LimitCounterLookup {
-  for (const [index, name] of NAMES.entries()) {
+  for (const [index, name] of LIMIT_NAMES.entries()) {
     const { id } = counters.newCounter(limitLabel(name), LIMIT_COUNTER_TYPE_ID);
-    assert(id === FIRST_ID + index, `unexpected id for limit counter: name=${name} counterId=${id}`);
+    assert(id === FIRST_LIMIT_ID + index, `unexpected id for limit counter: name=${name} counterId=${id}`);
     counters.setCounterOwnerId(id, NO_OWNER);
   }
   return (name) => limitCounter(counters.valuesBuffer, name);
 }
 
 export function limitCounter(values: AtomicBuffer, name: LimitOf<'driver'>): AtomicCounter {
-  return new AtomicCounter(values, FIRST_ID + NAMES.indexOf(name));
+  return new AtomicCounter(values, FIRST_LIMIT_ID + LIMIT_NAMES.indexOf(name));
 }

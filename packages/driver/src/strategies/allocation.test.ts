@@ -13,9 +13,9 @@ describe('window loss detector', () => {
   it('allocates nothing for losses and repairs', () => {
     const term = AtomicBuffer.allocate(TERM_LENGTH);
     const state = { rebuildPosition: 0, hwmPosition: 0, initialTermId: 0 };
-    let asked = 0;
+    let requested = 0;
     const ask = () => {
-      asked++;
+      requested++;
       return true;
     };
     const detector = new WindowLossDetector(new StaticDelayGenerator(0, RETRY_NS), { request: ask, requestAgain: ask });
@@ -37,6 +37,6 @@ describe('window loss detector', () => {
     };
     // The time may be boxed when it is passed to a function: numbers of 16 bytes.
     expect(allocationPerCall(scan, 20_000)).toBeLessThan(56);
-    expect(asked).toBeGreaterThan((3 * pass) / 2);
+    expect(requested).toBeGreaterThan((3 * pass) / 2);
   });
 });

@@ -59,12 +59,12 @@ describe('the flow control of a publication', () => {
     expect([configured.name, configured.receiverCount, configured.hasRequiredReceivers]).toEqual(['tagged', 1, true]);
     configured.onIdle(0, 1001);
     expect(configured.hasRequiredReceivers).toBe(false);
-    const asked = createFlowControl(request(true, 'tagged,g:8/0,t:5us'), config);
-    asked.onStatusMessage(report(7n), 0, 0);
-    expect([asked.receiverCount, asked.hasRequiredReceivers]).toEqual([0, true]);
-    asked.onStatusMessage(report(8n), 0, 0);
-    asked.onIdle(0, 1001);
-    expect(asked.receiverCount).toBe(1);
+    const requested = createFlowControl(request(true, 'tagged,g:8/0,t:5us'), config);
+    requested.onStatusMessage(report(7n), 0, 0);
+    expect([requested.receiverCount, requested.hasRequiredReceivers]).toEqual([0, true]);
+    requested.onStatusMessage(report(8n), 0, 0);
+    requested.onIdle(0, 1001);
+    expect(requested.receiverCount).toBe(1);
   });
 
   it('rejects invalid parameters', () => {

@@ -10,7 +10,7 @@
  * @hot
  */
 import {
-  completeOffset,
+  contiguousEnd,
   DATA_HEADER_TERM_ID_OFFSET,
   DATA_HEADER_TERM_OFFSET_OFFSET,
   FRAME_ALIGNMENT,
@@ -28,7 +28,7 @@ export class FrameGapScanner {
    * @returns the offset at which the gap starts. If there is no gap, the result is `limitOffset` or more.
    */
   scan(term: AtomicBuffer, termId: number, termOffset: number, limitOffset: number): number {
-    const gapOffset = completeOffset(term, termOffset, limitOffset);
+    const gapOffset = contiguousEnd(term, termOffset, limitOffset);
     let offset = gapOffset;
     if (offset < limitOffset) {
       do {

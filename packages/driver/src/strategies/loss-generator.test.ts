@@ -4,7 +4,7 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import {
   FixedLossGenerator,
   type LossGenerator,
-  MAX_FOLLOWED_STREAMS,
+  MAX_TRACKED_STREAMS,
   MultiGapLossGenerator,
   RandomLossGenerator,
 } from './loss-generator.ts';
@@ -60,7 +60,7 @@ describe('fixed loss', () => {
     expect(drops(generator, 0, 64, { type: FrameType.SM })).toBe(false);
     expect(drops(generator, 0, 28)).toBe(false);
     expect(drops(generator, 0, 32, { frameLength: 0 })).toBe(false); // heartbeat
-    for (let i = 0; i < MAX_FOLLOWED_STREAMS; i++) {
+    for (let i = 0; i < MAX_TRACKED_STREAMS; i++) {
       expect(drops(generator, 0, 64, { sessionId: i })).toBe(true);
     }
     expect(drops(generator, 0, 64, { sessionId: -1 })).toBe(false);

@@ -33,7 +33,7 @@ export const NO_LOSS: EndpointLoss = { data: undefined, control: undefined };
 /** The value of the seed setting that selects a random seed. */
 export const RANDOM_SEED = -1;
 /** Maximum number of streams that one generator tracks. Further streams have no loss. */
-export const MAX_FOLLOWED_STREAMS = 4096;
+export const MAX_TRACKED_STREAMS = 4096;
 
 /** Drops each datagram with the same probability. @source aeron-driver/RandomLossGenerator */
 export class RandomLossGenerator implements LossGenerator {
@@ -173,7 +173,7 @@ class DroppedOffsets {
   isFirstSent(streamId: number, sessionId: number, termOffset: number, endOffset: number): boolean {
     let endBySession = this.#endBySessionByStream.get(streamId);
     const droppedEnd = endBySession?.get(sessionId);
-    if (droppedEnd === undefined && this.#count >= MAX_FOLLOWED_STREAMS) {
+    if (droppedEnd === undefined && this.#count >= MAX_TRACKED_STREAMS) {
       return false;
     }
     if (droppedEnd !== undefined && droppedEnd > termOffset) {

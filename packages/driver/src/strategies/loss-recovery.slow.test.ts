@@ -151,7 +151,9 @@ class Recovery {
     }
     this.#room--;
     if (!this.#random.chance(this.#path.nakLossRate)) {
-      const flowControl = { maxRetransmissionLength: (_, asked) => asked } as Partial<FlowControl> as FlowControl;
+      const flowControl = {
+        maxRetransmissionLength: (_, requested) => requested,
+      } as Partial<FlowControl> as FlowControl;
       const resend = (...range: [number, number, number]) => this.#resend(...range);
       const nak = { termId, termOffset, length };
       this.#after(() => this.#handler.onNak(nak, TERM_LENGTH, flowControl, resend, { ns: this.nowNs }));

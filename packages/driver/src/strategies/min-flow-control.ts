@@ -77,22 +77,22 @@ export class MinFlowControl implements FlowControl {
   onStatusMessage(report: ReceiverReport, senderLimit: number, nowNs: number): number {
     const matches = this.#matches(report);
     const windowEnd = report.position + report.windowLength;
-    const known = matches ? this.#find(report.receiverIdLow, report.receiverIdHigh) : undefined;
-    if (known !== undefined) {
-      known.windowEnd = windowEnd;
-      known.lastReportNs = nowNs;
-      known.isLeaving = report.isEndOfStream;
+    const tracked = matches ? this.#find(report.receiverIdLow, report.receiverIdHigh) : undefined;
+    if (tracked !== undefined) {
+      tracked.windowEnd = windowEnd;
+      tracked.lastReportNs = nowNs;
+      tracked.isLeaving = report.isEndOfStream;
     }
-    let slowest = this.#slowest(nowNs);
-    if (known === undefined && matches && !report.isEndOfStream && this.#mayJoin(windowEnd, slowest, report)) {
+    let minWindowEnd = this.#minWindowEnd(nowNs);
+    if (tracked === undefined && matches && !report.isEndOfStream && this.#mayJoin(windowEnd, minWindowEnd, report)) {
       this.#add(report, windowEnd, nowNs);
-      slowest = Math.min(slowest, windowEnd);
+      minWindowEnd = Math.min(minWindowEnd, windowEnd);
     }
     if (!this.hasRequiredReceivers) {
       return senderLimit;
     }
     // No receiver is tracked: any status message opens the window.
-    return Math.max(senderLimit, this.#receivers.length === 0 ? windowEnd : slowest);
+    return Math.max(senderLimit, this.#receivers.length === 0 ? windowEnd : minWindowEnd);
   }
 
   onSetupTriggered(report: ReceiverReport): void {
@@ -125,7 +125,7 @@ export class MinFlowControl implements FlowControl {
         this.#removeAt(i, receiver);
       }
     }
-    return receivers.length === 0 || !this.hasRequiredReceivers ? senderLimit : this.#slowest(nowNs);
+    return receivers.length === 0 || !this.hasRequiredReceivers ? senderLimit : this.#minWindowEnd(nowNs);
   }
 
   maxRetransmissionLength(termOffset: number, resendLength: number, termLength: number): number {
@@ -153,9 +153,9 @@ export class MinFlowControl implements FlowControl {
    * Whether to start tracking a receiver. A receiver that is too far behind must first catch up by retransmission,
    * before the group waits for it.
    */
-  #mayJoin(windowEnd: number, slowest: number, report: ReceiverReport): boolean {
+  #mayJoin(windowEnd: number, minWindowEnd: number, report: ReceiverReport): boolean {
     const count = this.#receivers.length;
-    return count === 0 || (count < MAX_TRACKED_RECEIVERS && windowEnd >= slowest - report.windowLength);
+    return count === 0 || (count < MAX_TRACKED_RECEIVERS && windowEnd >= minWindowEnd - report.windowLength);
   }
 
   /** @cold */
@@ -178,14 +178,14 @@ export class MinFlowControl implements FlowControl {
    * sender limit that was saved when a new receiver was sent a SETUP. Returns Infinity if there is neither a receiver
    * nor such a limit.
    */
-  #slowest(nowNs: number): number {
+  #minWindowEnd(nowNs: number): number {
     if (this.#heldLimit !== NO_HELD_LIMIT && this.#heldSinceNs + this.#options.receiverTimeoutNs < nowNs) {
       this.#heldLimit = NO_HELD_LIMIT;
     }
-    let slowest = this.#heldLimit === NO_HELD_LIMIT ? Number.POSITIVE_INFINITY : this.#heldLimit;
+    let minWindowEnd = this.#heldLimit === NO_HELD_LIMIT ? Number.POSITIVE_INFINITY : this.#heldLimit;
     for (let i = 0; i < this.#receivers.length; i++) {
-      slowest = Math.min(slowest, (this.#receivers[i] as Receiver).windowEnd);
+      minWindowEnd = Math.min(minWindowEnd, (this.#receivers[i] as Receiver).windowEnd);
     }
-    return slowest;
+    return minWindowEnd;
   }
 }

@@ -49,18 +49,18 @@ export class GapTable {
   }
 
   /** Appends a part of a gap. The part inherits the NAK state of the whole gap. */
-  appendPart(start: number, end: number, whole: GapTable, index: number): number {
+  appendPart(start: number, end: number, source: GapTable, index: number): number {
     const at = this.append(start, end);
-    this.nakCounts[at] = whole.nakCounts[index] as number;
-    this.measured[at] = whole.measured[index] as number;
-    this.nakNumbers[at] = whole.nakNumbers[index] as number;
-    this.knownLost[at] = whole.knownLost[index] as number;
-    this.timeoutCounts[at] = whole.timeoutCounts[index] as number;
-    this.firstNakNs[at] = whole.firstNakNs[index] as number;
-    this.lastNakNs[at] = whole.lastNakNs[index] as number;
-    this.dueNs[at] = whole.dueNs[index] as number;
-    this.retryAtNs[at] = whole.retryAtNs[index] as number;
-    this.retryDelaysNs[at] = whole.retryDelaysNs[index] as number;
+    this.nakCounts[at] = source.nakCounts[index] as number;
+    this.measured[at] = source.measured[index] as number;
+    this.nakNumbers[at] = source.nakNumbers[index] as number;
+    this.knownLost[at] = source.knownLost[index] as number;
+    this.timeoutCounts[at] = source.timeoutCounts[index] as number;
+    this.firstNakNs[at] = source.firstNakNs[index] as number;
+    this.lastNakNs[at] = source.lastNakNs[index] as number;
+    this.dueNs[at] = source.dueNs[index] as number;
+    this.retryAtNs[at] = source.retryAtNs[index] as number;
+    this.retryDelaysNs[at] = source.retryDelaysNs[index] as number;
     return at;
   }
 }

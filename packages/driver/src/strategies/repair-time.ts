@@ -95,7 +95,7 @@ export class RepairTime {
     } else {
       times[MEAN] = meanNs + (elapsedNs - meanNs) * EARLY_GAIN;
     }
-    this.#expect((times[MEAN] as number) + DEVIATIONS * (times[DEVIATION] as number));
+    this.#setEstimate((times[MEAN] as number) + DEVIATIONS * (times[DEVIATION] as number));
   }
 
   /**
@@ -107,7 +107,7 @@ export class RepairTime {
    */
   onLateRepair(elapsedNs: number): void {
     const { estimateNs } = this;
-    this.#expect(Math.max(estimateNs, Math.min(2 * estimateNs, elapsedNs)));
+    this.#setEstimate(Math.max(estimateNs, Math.min(2 * estimateNs, elapsedNs)));
   }
 
   /**
@@ -124,7 +124,7 @@ export class RepairTime {
     }
   }
 
-  #expect(repairNs: number): void {
+  #setEstimate(repairNs: number): void {
     this.#times[ESTIMATE] = Math.max(this.#minNs, Math.min(repairNs, MAX_REPAIR_NS));
   }
 }

@@ -23,7 +23,7 @@
  * @hot
  * @source aeron-driver/LossDetector
  */
-import { completeOffset } from '@aeron/codecs/internal';
+import { contiguousEnd } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 import type { FeedbackDelayGenerator } from './feedback-delay.ts';
 import { FrameGapScanner } from './frame-gap-scanner.ts';
@@ -97,7 +97,7 @@ export class WindowLossDetector implements ImageLossDetector {
     // NAKs.
     const isLastTerm = termCount === Math.floor(hwmPosition / termLength);
     const limitOffset = isLastTerm ? hwmPosition & (termLength - 1) : termLength;
-    this.completeOffset = completeOffset(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
+    this.completeOffset = contiguousEnd(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
     if (this.scannedOffset === this.scanStopOffset && limitOffset > this.scanStopOffset) {
       // The last scan stopped at the reserved position, so the last gap may end inside a frame. A sender resends only
@@ -108,14 +108,14 @@ export class WindowLossDetector implements ImageLossDetector {
     }
     this.scanStopOffset = state.isScanTruncated === true ? limitOffset : NONE;
     this.scanNewData(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, now);
-    this.completeOffset = completeOffset(termBuffer, this.completeOffset, limitOffset);
+    this.completeOffset = contiguousEnd(termBuffer, this.completeOffset, limitOffset);
     if (this.completeOffset < this.firstMissingOffset) {
       // What seemed to be the frame after a gap was payload that looks like a frame header (see FrameGapScanner). So
       // the gaps are searched again.
       this.gaps.clear();
       this.scanNewData(termBuffer, this.completeOffset, limitOffset, now);
     }
-    this.ask(termBuffer, now);
+    this.sendDueNaks(termBuffer, now);
     return this.completeOffset;
   }
 
@@ -142,20 +142,20 @@ export class WindowLossDetector implements ImageLossDetector {
     this.scannedOffset = offset;
   }
 
-  private ask(termBuffer: AtomicBuffer, now: CycleTime): void {
+  private sendDueNaks(termBuffer: AtomicBuffer, now: CycleTime): void {
     const { table } = this.gaps;
     if (table === undefined) {
       return;
     }
-    let hasRoom = true;
-    for (let i = 0; i < table.count && hasRoom; i++) {
+    let canSend = true;
+    for (let i = 0; i < table.count && canSend; i++) {
       const isNew = table.nakCounts[i] === 0;
       const isLingering = !isNew && this.isLingering(table.starts[i] as number);
       const waitNs = isNew && i > 0 ? this.repairTime.reorderingNs : 0;
       if ((table.dueNs[i] as number) + waitNs <= now.ns) {
-        hasRoom = (!isLingering || this.resetSenderLinger(termBuffer)) && this.request(table, i, now);
+        canSend = (!isLingering || this.resetSenderLinger(termBuffer)) && this.request(table, i, now);
       } else if (isLingering && table.count === 1 && (table.retryAtNs[i] as number) <= now.ns) {
-        hasRoom = this.repeat(table, i, now);
+        canSend = this.repeat(table, i, now);
       }
     }
   }
@@ -169,12 +169,12 @@ export class WindowLossDetector implements ImageLossDetector {
     const start = table.starts[index] as number;
     const length = (table.ends[index] as number) - start;
     const nakCount = (table.nakCounts[index] as number) + 1;
-    const isTaken =
+    const isQueued =
       nakCount === 1 ? requests.request(termId, start, length) : requests.requestAgain(termId, start, length);
-    if (!isTaken) {
+    if (!isQueued) {
       return false;
     }
-    this.remember(start, start + length);
+    this.setLastNakRange(start, start + length);
     this.gaps.onNak(index, now);
     table.dueNs[index] = now.ns + retryDelayNs(table.timeoutCounts[index] as number, this.repairTime.estimateNs);
     const retryDelaysNs = this.delays.retryDelayNs();
@@ -207,11 +207,11 @@ export class WindowLossDetector implements ImageLossDetector {
     if (!this.requests.requestAgain(this.termId, lastEnd, RESET_NAK_BYTES)) {
       return false;
     }
-    this.remember(lastEnd, lastEnd + RESET_NAK_BYTES);
+    this.setLastNakRange(lastEnd, lastEnd + RESET_NAK_BYTES);
     return true;
   }
 
-  private remember(start: number, end: number): void {
+  private setLastNakRange(start: number, end: number): void {
     this.lastTermId = this.termId;
     this.lastStart = start;
     this.lastEnd = end;

@@ -31,7 +31,7 @@ const LOST_LENGTH = 1056;
 const PASSES_PER_RANGE = 150;
 
 /** A socket that discards everything. It can deliver a status message and a NAK at each poll. */
-function feedbackSocket(frames: AtomicBuffer, isAsked: () => boolean): DatagramSocket {
+function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): DatagramSocket {
   return {
     state: 'open',
     error: undefined,
@@ -45,7 +45,7 @@ function feedbackSocket(frames: AtomicBuffer, isAsked: () => boolean): DatagramS
     burstLength: UNBOUNDED_BURST,
     sendBatch: (_source, _offset, _lengths, count) => count,
     poll: (handler, context) => {
-      if (!isAsked()) {
+      if (!hasFeedback()) {
         return 0;
       }
       const bytes = frames.bytes;
@@ -84,11 +84,11 @@ function feedbackFrames(): AtomicBuffer {
 
 /** Creates a sender that always has data to send. @param flowControl the `fc` parameter of a multicast stream. */
 export function busySender(channel: UdpChannel, termCount: number, flowControl?: string) {
-  let isAsked = false;
+  let hasFeedback = false;
   const frames = feedbackFrames();
   const nak = new NakFlyweight().wrap(frames, FEEDBACK_LENGTH);
   let feedbackCount = 0;
-  const datagrams = { open: () => feedbackSocket(frames, () => isAsked) } as never;
+  const datagrams = { open: () => feedbackSocket(frames, () => hasFeedback) } as never;
   let nowNs = 2 ** 40;
   const clock = { nanoTime: () => nowNs, epochMs: () => 1_700_000_000_000 };
   const harness = new SenderHarness({ resources: { datagrams, clock } });
@@ -124,9 +124,9 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
       nowNs += 2 * RETRANSMIT_LINGER_NS;
       feedbackCount = (feedbackCount + 1) % (2 * PASSES_PER_RANGE);
       nak.termOffset = feedbackCount < PASSES_PER_RANGE ? 0 : LOST_LENGTH;
-      isAsked = true;
+      hasFeedback = true;
       harness.sender.doWork();
-      isAsked = false;
+      hasFeedback = false;
     },
     position,
     retransmits: new AtomicCounter(harness.values, SystemCounterId.RETRANSMITS_SENT),

@@ -52,16 +52,16 @@ export class ClientFuzzer {
   }
 
   act(): void {
-    const rng = this.#random.nextFloat();
-    if (rng < 0.7) {
+    const roll = this.#random.nextFloat();
+    if (roll < 0.7) {
       this.#sendCommand();
-    } else if (rng < 0.8) {
+    } else if (roll < 0.8) {
       this.#sendRandomBytes();
-    } else if (rng < 0.9) {
+    } else if (roll < 0.9) {
       this.driver.world.step(this.#pick([1_000_000, 250_000_000, 1_100_000_000]));
-    } else if (rng < 0.92) {
+    } else if (roll < 0.92) {
       this.#keepSomeAlive();
-    } else if (rng < 0.97) {
+    } else if (roll < 0.97) {
       this.#receive();
     } else {
       this.#corruptMemory();
@@ -141,8 +141,10 @@ export class ClientFuzzer {
       reason: 'r'.repeat(this.#pick([0, 10, 2000])),
       token: new Uint8Array(this.#pick([0, 10])),
     };
-    const known = Object.fromEntries(Object.entries(fields).filter(([key]) => key in layout.Flyweight.prototype));
-    this.driver.sendMutated(name as CommandName, known, (bytes) => this.#mutate(bytes));
+    const layoutFields = Object.fromEntries(
+      Object.entries(fields).filter(([key]) => key in layout.Flyweight.prototype),
+    );
+    this.driver.sendMutated(name as CommandName, layoutFields, (bytes) => this.#mutate(bytes));
   }
 
   /**
@@ -151,10 +153,10 @@ export class ClientFuzzer {
    * @returns the length to send.
    */
   #mutate(bytes: Uint8Array): number {
-    const rng = this.#random.nextFloat();
-    if (rng < 0.15) {
+    const roll = this.#random.nextFloat();
+    if (roll < 0.15) {
       bytes[this.#random.nextInt(bytes.length)] = this.#random.nextInt(256);
-    } else if (rng < 0.25) {
+    } else if (roll < 0.25) {
       return this.#random.nextInt(bytes.length + 1);
     }
     return bytes.length;

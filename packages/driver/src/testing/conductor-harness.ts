@@ -293,9 +293,9 @@ export class ConductorHarness {
 
 /** Returns the only event with that name. @throws Error if there is none or more than one. */
 export function onlyEvent(events: readonly ReceivedEvent[], name: string): DissectedFields {
-  const found = events.filter((event) => event.name === name);
-  if (found.length !== 1 || found[0] === undefined) {
-    throw new Error(`expected one ${name}, found ${found.length} in ${JSON.stringify(events.map((e) => e.name))}`);
+  const matches = events.filter((event) => event.name === name);
+  if (matches.length !== 1 || matches[0] === undefined) {
+    throw new Error(`expected one ${name}, found ${matches.length} in ${JSON.stringify(events.map((e) => e.name))}`);
   }
-  return found[0].fields;
+  return matches[0].fields;
 }

@@ -27,8 +27,8 @@ export function wholeLogReservation(): LogReservation {
   const counter = new AtomicCounter(AtomicBuffer.allocate(128), 0);
   const config = resolveDriverConfig({}, platform);
   const resources = { config, platform, limitCounters: () => counter, onError: () => undefined };
-  const wish = { termLength: TERM_LENGTH, isSparse: false, minWindowLength: WINDOW };
-  return new PeerBudgets(resources, platform.clock).admitLocal(wish);
+  const requirements = { termLength: TERM_LENGTH, isSparse: false, minWindowLength: WINDOW };
+  return new PeerBudgets(resources, platform.clock).admitLocal(requirements);
 }
 
 export function ipcFlowFixture(start?: IpcLog['start'], reservation?: LogReservation) {
@@ -109,9 +109,9 @@ export class ImageFlowFixture {
 
   /** Throws unless the frame at the position has this length. The test runner's `expect` would be too slow here. */
   expectFrame(position: number, length: number): void {
-    const found = this.#termOf(position).getInt32(position % TERM_LENGTH);
-    if (found !== length) {
-      throw new Error(`unexpected frame: position=${position} length=${found} expected=${length}`);
+    const actual = this.#termOf(position).getInt32(position % TERM_LENGTH);
+    if (actual !== length) {
+      throw new Error(`unexpected frame: position=${position} length=${actual} expected=${length}`);
     }
   }
 

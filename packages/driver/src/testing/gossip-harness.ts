@@ -63,9 +63,9 @@ export class GossipNode {
   }
 
   /** Returns the address of the name, or `pending` if the operating system must resolve it. */
-  known(name: string): string | undefined {
-    const found = this.resolver.resolve(name, 'endpoint', false).poll();
-    return found === 'pending' ? found : found?.address;
+  cachedAddress(name: string): string | undefined {
+    const result = this.resolver.resolve(name, 'endpoint', false).poll();
+    return result === 'pending' ? result : result?.address;
   }
 
   value(counterId: number): number {
@@ -151,7 +151,7 @@ export class GossipWorld {
   /** Whether each of these drivers knows all others. */
   isConverged(names: readonly string[]): boolean {
     return names.every((from) =>
-      names.every((to) => from === to || this.nodes.get(from)?.known(to) === this.addressOf(to)),
+      names.every((to) => from === to || this.nodes.get(from)?.cachedAddress(to) === this.addressOf(to)),
     );
   }
 }

@@ -22,10 +22,10 @@ export interface SteppedDriver {
 
 /** Launches a driver whose agents communicate over ring queues. @throws AeronError as `MediaDriver.launch`. */
 export async function launchWithRingQueues(options: MediaDriverOptions): Promise<SteppedDriver> {
-  const plan = resolveLaunchConfig({ ...options, threadingMode: 'INVOKER' });
-  const { platform, config } = plan;
+  const launch = resolveLaunchConfig({ ...options, threadingMode: 'INVOKER' });
+  const { platform, config } = launch;
   const diagnostics = new DriverDiagnostics(platform.diagnostics, platform.host.pid, config);
-  const hooks = createHooks(plan, diagnostics, () => undefined);
+  const hooks = createHooks(launch, diagnostics, () => undefined);
   const { logger } = hooks;
   const socketBufferLimits = await probeSocketBuffers(config, { ...platform, logger });
   const directory = await prepareDirectory(platform, config, { logger });

@@ -48,11 +48,11 @@ export const KEY_PROPERTIES = {
 /**
  * Writes the key file and the peers file on a simulated host. The files are synced, so they survive a power failure.
  */
-export function writeKeys(world: SimulatedWorld, host: string, own: TestKey, peers: readonly PeerEntry[]): void {
+export function writeKeys(world: SimulatedWorld, host: string, ownKey: TestKey, peers: readonly PeerEntry[]): void {
   const platform = world.platform(host);
   const { files } = platform;
   files.createDirectories('/keys');
-  files.write(KEY_OPTIONS.securityKeyFile, encodeString(formatPrivateKey(own.privateKey, own.cluster)));
+  files.write(KEY_OPTIONS.securityKeyFile, encodeString(formatPrivateKey(ownKey.privateKey, ownKey.cluster)));
   files.write(KEY_OPTIONS.securityPeersFile, encodeString(peers.map(formatPeer).join('\n')));
   for (const path of Object.values(KEY_OPTIONS)) {
     const file = files.open(path, 'read-write');
@@ -118,8 +118,8 @@ export class SecureEndpoint {
       .reduce((sum, { sessionCount }) => sum + sessionCount, 0);
   }
 
-  setKeys(own: TestKey, ...peers: readonly PeerEntry[]): void {
-    this.#sharedKeys.write({ privateKey: encodeKey(own.privateKey), cluster: own.cluster, peers });
+  setKeys(ownKey: TestKey, ...peers: readonly PeerEntry[]): void {
+    this.#sharedKeys.write({ privateKey: encodeKey(ownKey.privateKey), cluster: ownKey.cluster, peers });
   }
 
   send(text: string, target: SocketAddress): void {
@@ -204,7 +204,7 @@ export class Wiretap {
 export class SecureFixture {
   readonly world: SimulatedWorld;
   readonly tap: Wiretap;
-  readonly ends = new Set<SecureEndpoint>();
+  readonly endpoints = new Set<SecureEndpoint>();
   readonly #crypto: Cryptography;
   readonly #platforms = new Map<SecureEndpoint, { crash(): void }>();
 
@@ -221,24 +221,24 @@ export class SecureFixture {
   /** Opens a secure socket on a host. @param keys the socket's own key, followed by the entries of its peers file. */
   open(host: string, keys: readonly [TestKey, ...PeerEntry[]], options: SecureEndpointOptions = {}): SecureEndpoint {
     const platform = this.world.platform(host);
-    const end = new SecureEndpoint(platform, this.world.host(host).addresses[0] ?? '', keys, options);
-    this.ends.add(end);
-    this.#platforms.set(end, platform);
+    const endpoint = new SecureEndpoint(platform, this.world.host(host).addresses[0] ?? '', keys, options);
+    this.endpoints.add(endpoint);
+    this.#platforms.set(endpoint, platform);
     this.elapse(1);
-    return end;
+    return endpoint;
   }
 
-  kill(end: SecureEndpoint): void {
-    this.ends.delete(end);
-    this.#platforms.get(end)?.crash();
+  kill(endpoint: SecureEndpoint): void {
+    this.endpoints.delete(endpoint);
+    this.#platforms.get(endpoint)?.crash();
   }
 
   elapse(durationMs: number, each: () => void = () => undefined, stepMs = 1): void {
     for (let ms = 0; ms < durationMs; ms += stepMs) {
       each();
       this.world.step(stepMs * NS_PER_MS);
-      for (const end of this.ends) {
-        end.pass();
+      for (const endpoint of this.endpoints) {
+        endpoint.pass();
       }
     }
   }

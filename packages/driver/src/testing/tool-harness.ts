@@ -99,7 +99,7 @@ export class ToolHarness {
     return new TestDriverFiles(platform, resolveDriverConfig({ options }, platform));
   }
 
-  call(changes: Partial<ToolContext> = {}): ToolContext {
+  context(changes: Partial<ToolContext> = {}): ToolContext {
     return {
       platform: this.platform,
       directory: TOOL_DIRECTORY,

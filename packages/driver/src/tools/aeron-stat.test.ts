@@ -26,7 +26,7 @@ const header = (ageMs: number) => {
 
 describe('aeron-stat in a pipe', () => {
   it('prints one snapshot in the format of Aeron', async () => {
-    const text = await harness.textOf(aeronStat(harness.call(), ONCE));
+    const text = await harness.textOf(aeronStat(harness.context(), ONCE));
     expect(text.split('\n')).toEqual([
       header(0),
       '='.repeat(70),
@@ -38,12 +38,12 @@ describe('aeron-stat in a pipe', () => {
 
   it('escapes control characters in labels', async () => {
     driver.counters.allocate('evil\u001b[2J\nlabel', 1);
-    const text = await harness.textOf(aeronStat(harness.call(), ONCE));
+    const text = await harness.textOf(aeronStat(harness.context(), ONCE));
     expect(text).toContain('  47:                          0 - evil\\u001b[2J\\u000alabel\n');
   });
 
   it('repeats until it is stopped', async () => {
-    const text = aeronStat(harness.call(), WATCH);
+    const text = aeronStat(harness.context(), WATCH);
     const looks: string[] = [];
     const done = harness.run(
       (async () => {
@@ -63,7 +63,7 @@ describe('aeron-stat in a pipe', () => {
   });
 
   it('prints JSON', async () => {
-    const text = await harness.textOf(aeronStat(harness.call({ json: true }), ONCE));
+    const text = await harness.textOf(aeronStat(harness.context({ json: true }), ONCE));
     expect(text.endsWith('}\n')).toBe(true);
     expect(JSON.parse(text)).toEqual({
       timestampMs: harness.platform.clock.epochMs(),
@@ -78,21 +78,21 @@ describe('aeron-stat in a pipe', () => {
   });
 
   it('fails after the timeout if there is no driver', async () => {
-    const call = harness.call({ directory: '/dev/shm/aeron-none', timeoutMs: 500 });
+    const call = harness.context({ directory: '/dev/shm/aeron-none', timeoutMs: 500 });
     await expect(harness.textOf(aeronStat(call, ONCE))).rejects.toMatchObject({ code: 'CNC_NOT_READY' });
     expect(harness.world.nowNs).toBeGreaterThanOrEqual(500e6);
   });
 
   it('waits for a driver that is starting', async () => {
     const directory = '/dev/shm/aeron-late';
-    const text = harness.textOf(aeronStat(harness.call({ directory, timeoutMs: 5000 }), { ...ONCE, filter: {} }));
+    const text = harness.textOf(aeronStat(harness.context({ directory, timeoutMs: 5000 }), { ...ONCE, filter: {} }));
     await new Promise((resolve) => setImmediate(resolve));
     harness.startDriver(directory);
     expect(await text).toContain('Bytes sent');
   });
 
   it('stops waiting when it is aborted', async () => {
-    const call = harness.call({ directory: '/dev/shm/aeron-none', timeoutMs: 1e9 });
+    const call = harness.context({ directory: '/dev/shm/aeron-none', timeoutMs: 1e9 });
     const text = harness.textOf(aeronStat(call, ONCE));
     harness.aborting.abort();
     await expect(text).rejects.toMatchObject({ code: 'CNC_NOT_READY' });
@@ -140,7 +140,7 @@ describe('aeron-stat on a terminal', () => {
         harness.aborting.abort();
       }
     });
-    await harness.run(liveStat(harness.call(), { ...WATCH, filter: {} }, () => terminal));
+    await harness.run(liveStat(harness.context(), { ...WATCH, filter: {} }, () => terminal));
     const tops = terminal.frames.map((lines) => lines[2]?.text.trim().split(':')[0]);
     expect(tops).toEqual(['0', '7', '0', '0', '0']);
     expect(terminal.frames.map((lines) => lines.length)).toEqual([10, 10, 10, 10, 5]);
@@ -156,14 +156,14 @@ describe('aeron-stat on a terminal', () => {
     const terminal = new FakeTerminal(() => {
       throw new Error('can not draw');
     });
-    await expect(harness.run(liveStat(harness.call(), WATCH, () => terminal))).rejects.toThrow('can not draw');
+    await expect(harness.run(liveStat(harness.context(), WATCH, () => terminal))).rejects.toThrow('can not draw');
     expect(terminal.isClosed).toBe(true);
   });
 
   it('does not open the terminal if there is no driver', async () => {
     const open = jest.fn();
     await expect(
-      harness.run(liveStat(harness.call({ directory: '/dev/shm/aeron-none' }), WATCH, open)),
+      harness.run(liveStat(harness.context({ directory: '/dev/shm/aeron-none' }), WATCH, open)),
     ).rejects.toMatchObject({ code: 'CNC_NOT_READY' });
     expect(open).not.toHaveBeenCalled();
   });

@@ -40,19 +40,19 @@ export interface StatOptions {
 }
 
 /** Samples the driver for a few seconds, and prints the findings. @throws AeronError as `openCncFile`. */
-export async function* aeronStat(call: ToolContext, options: StatOptions): AsyncGenerator<string> {
-  const view = await DriverSnapshotReader.open(call);
+export async function* aeronStat(context: ToolContext, options: StatOptions): AsyncGenerator<string> {
+  const reader = await DriverSnapshotReader.open(context);
   try {
-    warnIfDriverStopped(call, view.snapshot());
+    warnIfDriverStopped(context, reader.snapshot());
     do {
-      const snapshot = filtered(view.snapshot(), options.filter);
-      yield call.json ? jsonLine(statDocument(snapshot)) : joinLines(statLines(snapshot));
+      const snapshot = filtered(reader.snapshot(), options.filter);
+      yield context.json ? jsonLine(statDocument(snapshot)) : joinLines(statLines(snapshot));
       if (options.watch) {
-        await sleep(call.platform, options.updateIntervalMs, call.signal);
+        await sleep(context.platform, options.updateIntervalMs, context.signal);
       }
-    } while (options.watch && !call.signal.aborted);
+    } while (options.watch && !context.signal.aborted);
   } finally {
-    view.close();
+    reader.close();
   }
 }
 
@@ -68,31 +68,31 @@ const SHOWN_SYMPTOM_COUNT = 5;
 const WATCH_MS = MIN_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
 
 /** Samples the driver for a few seconds, and prints the findings. @throws AeronError as `openCncFile`. */
-export async function* explainStat(call: ToolContext): AsyncGenerator<string> {
-  (await openCncFile(call)).close(); // waits for a driver that is starting, and fails like the other tools
-  const observer = new MachineObserver(call.platform, [call.directory]);
+export async function* explainStat(context: ToolContext): AsyncGenerator<string> {
+  (await openCncFile(context)).close(); // waits for a driver that is starting, and fails like the other tools
+  const observer = new MachineObserver(context.platform, [context.directory]);
   let drivers = observer.sample();
   for (let watchedMs = 0; watchedMs < WATCH_MS; watchedMs += SAMPLE_INTERVAL_MS) {
-    await sleep(call.platform, SAMPLE_INTERVAL_MS, call.signal);
-    if (call.signal.aborted) {
+    await sleep(context.platform, SAMPLE_INTERVAL_MS, context.signal);
+    if (context.signal.aborted) {
       return;
     }
     drivers = observer.sample();
   }
   const flows = buildFlows(drivers);
   const findings = explain(drivers, flows);
-  const unseen = describeUnobservedEnds(flows);
-  if (call.json) {
+  const unobserved = describeUnobservedEnds(flows);
+  if (context.json) {
     yield jsonLine({
       findings: findings.map(findingToJson),
-      ...(unseen !== undefined && { unseen }),
+      ...(unobserved !== undefined && { unseen: unobserved }),
     });
     return;
   }
   const result = findings.length === 0 ? 'no problems found' : formatCount(findings.length, 'finding');
   const summary = `Watched ${formatCount(flows.length, 'stream')} for ${WATCH_MS / 1000} s: ${result}.`;
   yield joinLines(
-    [summary, ...(unseen === undefined ? [] : [unseen]), ...findings.flatMap(formatFinding)].map(printable),
+    [summary, ...(unobserved === undefined ? [] : [unobserved]), ...findings.flatMap(formatFinding)].map(printable),
   );
 }
 

@@ -20,7 +20,7 @@ function addAll(driver: TestDriverFiles, channel: string, rows: Rows): void {
 async function linesFor(channel: string, rows: Rows, all = false): Promise<string[]> {
   const harness = new ToolHarness();
   addAll(harness.startDriver(), channel, rows);
-  const [title, ...lines] = (await harness.textOf(backlogStat(harness.call(), { all }))).split('\n');
+  const [title, ...lines] = (await harness.textOf(backlogStat(harness.context(), { all }))).split('\n');
   expect(title).toBe(TITLE);
   return lines;
 }
@@ -103,7 +103,7 @@ describe('backlog-stat', () => {
       ['SUBSCRIBER_POSITION', 7, 400, 5],
       ['SUBSCRIBER_POSITION', 8, 500, 99],
     ]);
-    expect(await harness.textOf(backlogStat(harness.call(), { all: true }))).toContain(
+    expect(await harness.textOf(backlogStat(harness.context(), { all: true }))).toContain(
       '┌─no receiver\n├─subscriber 7 has 600 backlog bytes of publication 5\n└─subscriber 8 is at position 500\n',
     );
   });
@@ -119,7 +119,7 @@ describe('backlog-stat', () => {
   it('prints all values as JSON', async () => {
     const harness = new ToolHarness();
     addAll(harness.startDriver(), 'aeron:ipc', IPC);
-    const { streams } = JSON.parse(await harness.textOf(backlogStat(harness.call({ json: true }), { all: false })));
+    const { streams } = JSON.parse(await harness.textOf(backlogStat(harness.context({ json: true }), { all: false })));
     expect(streams).toEqual([
       {
         sessionId: 3,

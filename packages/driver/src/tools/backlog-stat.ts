@@ -15,11 +15,11 @@ export interface BacklogOptions {
 }
 
 /** Prints the backlog of each stream. @throws AeronError as `openCncFile`. */
-export async function* backlogStat(call: ToolContext, options: BacklogOptions): AsyncGenerator<string> {
-  const snapshot = await takeSnapshot(call);
-  warnIfDriverStopped(call, snapshot);
+export async function* backlogStat(context: ToolContext, options: BacklogOptions): AsyncGenerator<string> {
+  const snapshot = await takeSnapshot(context);
+  warnIfDriverStopped(context, snapshot);
   const streams = streamBacklogs(snapshot.counters);
-  yield call.json
+  yield context.json
     ? jsonLine({ timestampMs: snapshot.timestampMs, path: snapshot.path, streams })
     : joinLines([cncFileLine(snapshot.path), ...streams.flatMap((stream) => backlogLines(stream, options))]);
 }
@@ -179,12 +179,12 @@ function computeSubscriberBacklog(
     receiver === undefined
       ? publishers.find(({ registrationId }) => registrationId === Number(referenceId))
       : undefined;
-  const ahead = receiver?.bound ?? publication?.position;
+  const sourcePosition = receiver?.bound ?? publication?.position;
   return {
     registrationId: stream.registrationId,
     position: value,
     publicationId: publication?.registrationId,
-    backlog: ahead === undefined ? undefined : ahead - value,
+    backlog: sourcePosition === undefined ? undefined : sourcePosition - value,
   };
 }
 

@@ -14,7 +14,7 @@ beforeEach(() => {
 describe('set-controllable-idle-strategy', () => {
   it('sets the status', async () => {
     driver.counters.setCounterValue(ID, 4);
-    expect(await harness.textOf(setControllableIdle(harness.call(), 2))).toBe(
+    expect(await harness.textOf(setControllableIdle(harness.context(), 2))).toBe(
       'Set ControllableIdleStrategy status to 2\n',
     );
     expect(driver.counters.getCounterValue(ID)).toBe(2);
@@ -22,14 +22,14 @@ describe('set-controllable-idle-strategy', () => {
   });
 
   it('warns if the status was 0, because probably no agent uses it', async () => {
-    const text = await harness.textOf(setControllableIdle(harness.call({ json: true }), 3));
+    const text = await harness.textOf(setControllableIdle(harness.context({ json: true }), 3));
     expect(JSON.parse(text)).toEqual({ path: `${TOOL_DIRECTORY}/cnc.dat`, counterId: ID, previous: 0, status: 3 });
     expect(harness.warnings).toEqual([expect.stringContaining('probably no agent of this driver uses')]);
   });
 
   it('does not write to the file of a driver that is not running', async () => {
     harness.world.step(10_001e6);
-    await expect(harness.textOf(setControllableIdle(harness.call(), 2))).rejects.toMatchObject({
+    await expect(harness.textOf(setControllableIdle(harness.context(), 2))).rejects.toMatchObject({
       code: 'DRIVER_TIMEOUT',
     });
     expect(driver.counters.getCounterValue(ID)).toBe(0);
@@ -37,14 +37,14 @@ describe('set-controllable-idle-strategy', () => {
 
   it('fails if the driver has no such counter', async () => {
     driver.counters.free(ID);
-    await expect(harness.textOf(setControllableIdle(harness.call(), 2))).rejects.toThrow(
+    await expect(harness.textOf(setControllableIdle(harness.context(), 2))).rejects.toThrow(
       'Could not find ControllableIdleStrategy status.',
     );
   });
 
   it('fails without write permission', async () => {
     harness.host.disk.faults.permit(`${TOOL_DIRECTORY}/cnc.dat`, 'read-only');
-    await expect(harness.textOf(setControllableIdle(harness.call(), 2))).rejects.toMatchObject({
+    await expect(harness.textOf(setControllableIdle(harness.context(), 2))).rejects.toMatchObject({
       code: 'FILE_ACCESS',
       message: expect.stringContaining('EACCES'),
     });

@@ -32,10 +32,10 @@ export function parseIdleStatus(text: string): number {
 }
 
 /** Sets the status. @throws AeronError as `openCncFile`; DRIVER_TIMEOUT without a driver; AERON without the counter. */
-export async function* setControllableIdle(call: ToolContext, status: number): AsyncGenerator<string> {
-  const cnc = await openCncFile(call, 'read-write');
+export async function* setControllableIdle(context: ToolContext, status: number): AsyncGenerator<string> {
+  const cnc = await openCncFile(context, 'read-write');
   try {
-    checkDriverAlive(call.platform, cnc);
+    checkDriverAlive(context.platform, cnc);
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     const counterId = findStatusCounter(counters);
     if (counterId === NULL_COUNTER_ID) {
@@ -44,9 +44,9 @@ export async function* setControllableIdle(call: ToolContext, status: number): A
     const previous = counters.getCounterValue(counterId);
     counters.valuesBuffer.putInt64Release(counterOffset(counterId), status);
     if (previous === ControllableIdle.NOT_CONTROLLED) {
-      call.printWarning('The status was 0: probably no agent of this driver uses the idle strategy `controllable`.');
+      context.printWarning('The status was 0: probably no agent of this driver uses the idle strategy `controllable`.');
     }
-    yield call.json
+    yield context.json
       ? jsonLine({ path: cnc.path, counterId, previous, status })
       : joinLines([`Set ControllableIdleStrategy status to ${status}`]);
   } finally {

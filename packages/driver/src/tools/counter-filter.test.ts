@@ -14,7 +14,7 @@ async function labelsThatPass(...args: string[]): Promise<string[]> {
   driver.addStream(DRIVER_COUNTERS.SENDER_NAKS_RECEIVED, { ...stream, registrationId: 53 }, 1);
   driver.addChannel('aeron:udp?endpoint=a:1', 1);
   driver.addClient(9);
-  const { counters } = await harness.run(takeSnapshot(harness.call()));
+  const { counters } = await harness.run(takeSnapshot(harness.context()));
   const { filter } = parseStatArguments(args);
   return counters.filter((row) => passesFilter(filter, row)).map(({ label }) => label.split(/[: ]/)[0] ?? '');
 }

@@ -24,7 +24,7 @@ describe('a snapshot of a driver', () => {
       STREAM.registrationId,
     );
     driver.counters.free(freed);
-    const { counters } = await harness.run(takeSnapshot(harness.call()));
+    const { counters } = await harness.run(takeSnapshot(harness.context()));
     expect(counters.map((row) => row.id)).toEqual([...Array(46).keys(), id, channel, client, address]);
     const info = counters.map(counterInfo);
     expect(info[15]).toMatchObject({ typeId: 0, key: { systemCounterId: 15, name: 'ERRORS' } });
@@ -45,7 +45,7 @@ describe('a snapshot of a driver', () => {
 
   it('contains counters of applications, without key fields', async () => {
     const id = driver.counters.allocate('mine', 1001);
-    const { counters } = await harness.run(takeSnapshot(harness.call()));
+    const { counters } = await harness.run(takeSnapshot(harness.context()));
     const info = counters.map(counterInfo).find((row) => row['id'] === id);
     expect(info).toMatchObject({ typeId: 1001, label: 'mine' });
     expect(info).not.toHaveProperty('key');
@@ -54,14 +54,14 @@ describe('a snapshot of a driver', () => {
   it('ignores malformed keys of streams', async () => {
     const id = driver.addStream(DRIVER_COUNTERS.RECEIVER_HWM, STREAM, 1);
     driver.counters.getCounterKey(id).putInt32(16, -1);
-    const { counters } = await harness.run(takeSnapshot(harness.call()));
+    const { counters } = await harness.run(takeSnapshot(harness.context()));
     const typeIds = new Set([DRIVER_COUNTERS.RECEIVER_HWM.typeId, DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId]);
     expect(groupByStream(counters, typeIds)).toMatchObject([{ sessionId: -7, counters: [{ typeId: 1 }] }]);
   });
 
   it('shows whether the driver is running, by the age of its heartbeat', async () => {
     driver.heartbeat();
-    const view = await harness.run(DriverSnapshotReader.open(harness.call()));
+    const view = await harness.run(DriverSnapshotReader.open(harness.context()));
     expect([heartbeatAgeMs(view.snapshot()), isDriverGone(view.snapshot())]).toEqual([0, false]);
     harness.world.step(10_001e6);
     expect([heartbeatAgeMs(view.snapshot()), isDriverGone(view.snapshot())]).toEqual([10_001, true]);
@@ -82,7 +82,7 @@ describe('streams', () => {
     ] as const) {
       driver.addStream(row, { registrationId: 1, sessionId, streamId, channel }, 0);
     }
-    const { counters } = await harness.run(takeSnapshot(harness.call()));
+    const { counters } = await harness.run(takeSnapshot(harness.context()));
     const groups = groupByStream(counters, new Set([row.typeId]));
     expect(groups.map(({ sessionId, streamId, channel }) => `${sessionId} ${streamId} ${channel}`)).toEqual([
       '-3 9 aeron:ipc',
@@ -97,7 +97,7 @@ describe('a view of a driver', () => {
   it('follows a new driver in the same directory', async () => {
     const harness = new ToolHarness();
     const first = harness.startDriver();
-    const view = await harness.run(DriverSnapshotReader.open(harness.call()));
+    const view = await harness.run(DriverSnapshotReader.open(harness.context()));
     const { pid } = view.snapshot();
     harness.platform.files.deleteTree('/dev/shm/aeron-tools');
     first.toDriver.putConsumerHeartbeatTimeMs(-1);
@@ -112,7 +112,7 @@ describe('a view of a driver', () => {
   it('keeps a driver that is only slow', async () => {
     const harness = new ToolHarness();
     harness.startDriver();
-    const view = await harness.run(DriverSnapshotReader.open(harness.call()));
+    const view = await harness.run(DriverSnapshotReader.open(harness.context()));
     const { pid } = view.snapshot();
     harness.world.step(60_000e6);
     expect(view.snapshot()).toMatchObject({ pid });

@@ -40,8 +40,8 @@ export class DriverSnapshotReader {
   }
 
   /** Opens the driver's CnC file. @throws AeronError as `openCncFile`. */
-  static async open(call: DriverFileContext): Promise<DriverSnapshotReader> {
-    return new DriverSnapshotReader(call.platform, await openCncFile(call));
+  static async open(context: DriverFileContext): Promise<DriverSnapshotReader> {
+    return new DriverSnapshotReader(context.platform, await openCncFile(context));
   }
 
   snapshot(): DriverSnapshot {
@@ -66,29 +66,29 @@ export class DriverSnapshotReader {
    * even if it was deleted.
    */
   #followRestart(): void {
-    let found: CncFile;
+    let current: CncFile;
     try {
-      found = mapCncFile(this.#platform, this.#cnc.path, { access: 'read-only', acceptOlder: true });
+      current = mapCncFile(this.#platform, this.#cnc.path, { access: 'read-only', acceptOlder: true });
     } catch (error) {
       if (isAeronError(error)) {
         return; // no driver, or one that is starting: retry at the next snapshot
       }
       throw error;
     }
-    const isNew = found.pid !== this.#cnc.pid || found.startTimestampMs !== this.#cnc.startTimestampMs;
-    const unused = isNew ? this.#cnc : found;
-    this.#cnc = isNew ? found : this.#cnc;
+    const isNew = current.pid !== this.#cnc.pid || current.startTimestampMs !== this.#cnc.startTimestampMs;
+    const unused = isNew ? this.#cnc : current;
+    this.#cnc = isNew ? current : this.#cnc;
     unused.close();
   }
 }
 
 /** Takes one snapshot of the driver of a directory. @throws AeronError as `openCncFile`. */
-export async function takeSnapshot(call: DriverFileContext): Promise<DriverSnapshot> {
-  const view = await DriverSnapshotReader.open(call);
+export async function takeSnapshot(context: DriverFileContext): Promise<DriverSnapshot> {
+  const reader = await DriverSnapshotReader.open(context);
   try {
-    return view.snapshot();
+    return reader.snapshot();
   } finally {
-    view.close();
+    reader.close();
   }
 }
 
@@ -104,11 +104,11 @@ export function isDriverGone(snapshot: DriverSnapshot): boolean {
 
 /** Warns the user, on standard error, if the driver of the snapshot is not running. */
 export function warnIfDriverStopped(
-  { printWarning: remark }: Pick<ToolContext, 'printWarning'>,
+  { printWarning }: Pick<ToolContext, 'printWarning'>,
   snapshot: DriverSnapshot,
 ): void {
   if (isDriverGone(snapshot)) {
-    remark(plainText(driverStoppedMessage(snapshot)));
+    printWarning(plainText(driverStoppedMessage(snapshot)));
   }
 }
 

@@ -27,7 +27,7 @@ describe('driver-tool', () => {
     driver.heartbeat();
     harness.world.step(1000e6);
     const nowMs = harness.platform.clock.epochMs();
-    expect((await harness.textOf(driverTool(harness.call(), 'describe'))).split('\n')).toEqual([
+    expect((await harness.textOf(driverTool(harness.context(), 'describe'))).split('\n')).toEqual([
       `Command \`n Control file: ${TOOL_DIRECTORY}/cnc.dat`,
       `Version: 512, PID: ${driver.cnc.pid}`,
       `${formatTime(nowMs)} (start: ${formatDateTime(startMs)}, activity: ${formatDateTime(nowMs - 1000)})`,
@@ -36,31 +36,31 @@ describe('driver-tool', () => {
   });
 
   it('prints only the process id', async () => {
-    expect(await harness.textOf(driverTool(harness.call(), 'pid'))).toBe(`${driver.cnc.pid}\n`);
+    expect(await harness.textOf(driverTool(harness.context(), 'pid'))).toBe(`${driver.cnc.pid}\n`);
   });
 
   it('requests termination, without output', async () => {
-    expect(await harness.textOf(driverTool(harness.call(), 'terminate'))).toBe('');
+    expect(await harness.textOf(driverTool(harness.context(), 'terminate'))).toBe('');
     expect(received()).toEqual([CommandId.TERMINATE_DRIVER]);
   });
 
   it('does not request the termination of a driver that is not running', async () => {
     harness.world.step(10_001e6);
-    const text = harness.textOf(driverTool(harness.call(), 'terminate'));
+    const text = harness.textOf(driverTool(harness.context(), 'terminate'));
     await expect(text).rejects.toMatchObject({ code: 'DRIVER_TIMEOUT' });
     expect(received()).toEqual([]);
   });
 
   it('fails for `alive` if the driver is not running', async () => {
-    const alive = () => harness.textOf(driverTool(harness.call(), 'alive'));
-    expect(await alive()).toBe(await harness.textOf(driverTool(harness.call(), 'describe')));
+    const alive = () => harness.textOf(driverTool(harness.context(), 'alive'));
+    expect(await alive()).toBe(await harness.textOf(driverTool(harness.context(), 'describe')));
     harness.world.step(10_001e6);
     await expect(alive()).rejects.toMatchObject({ code: 'DRIVER_TIMEOUT' });
   });
 
   it('shows the details of a driver that is not running', async () => {
     driver.toDriver.putConsumerHeartbeatTimeMs(-1);
-    const text = await harness.textOf(driverTool(harness.call(), 'describe'));
+    const text = await harness.textOf(driverTool(harness.context(), 'describe'));
     expect(text).toContain(`activity: ${formatDateTime(-1)})`);
   });
 
@@ -68,7 +68,7 @@ describe('driver-tool', () => {
     const { pid, startTimestampMs } = driver.cnc;
     const responses = [];
     for (const task of ['pid', 'terminate', 'describe'] as const) {
-      responses.push(JSON.parse(await harness.textOf(driverTool(harness.call({ json: true }), task))));
+      responses.push(JSON.parse(await harness.textOf(driverTool(harness.context({ json: true }), task))));
     }
     const info = { path: `${TOOL_DIRECTORY}/cnc.dat`, cncVersion: '0.2.0', pid, startTimestampMs };
     expect(responses).toEqual([{ pid }, { pid, terminationRequested: true }, expect.objectContaining(info)]);

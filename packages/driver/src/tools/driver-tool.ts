@@ -19,23 +19,23 @@ export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';
  * Runs a task of the tool. @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if the driver must be running for the
  * task but is not; INSUFFICIENT_CAPACITY if the buffer for commands is full.
  */
-export async function* driverTool(call: ToolContext, task: DriverToolTask): AsyncGenerator<string> {
-  const info = await readInfo(call, task);
+export async function* driverTool(context: ToolContext, task: DriverToolTask): AsyncGenerator<string> {
+  const info = await readInfo(context, task);
   switch (task) {
     case 'pid':
-      yield call.json ? jsonLine({ pid: info.pid }) : joinLines([String(info.pid)]);
+      yield context.json ? jsonLine({ pid: info.pid }) : joinLines([String(info.pid)]);
       break;
     case 'terminate':
-      if (!requestDriverTermination(call.platform, call.directory)) {
+      if (!requestDriverTermination(context.platform, context.directory)) {
         throw new AeronError(
           'INSUFFICIENT_CAPACITY',
           withFields`could not send termination request: path=${info.path}`,
         );
       }
-      yield call.json ? jsonLine({ pid: info.pid, terminationRequested: true }) : '';
+      yield context.json ? jsonLine({ pid: info.pid, terminationRequested: true }) : '';
       break;
     default:
-      yield call.json
+      yield context.json
         ? jsonLine({ ...info, cncVersion: formatVersion(info.cncVersion) })
         : joinLines(driverLines(info));
   }
@@ -51,13 +51,13 @@ function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, hea
   ];
 }
 
-async function readInfo(call: ToolContext, task: DriverToolTask): Promise<DriverFileInfo> {
-  const cnc = await openCncFile(call);
+async function readInfo(context: ToolContext, task: DriverToolTask): Promise<DriverFileInfo> {
+  const cnc = await openCncFile(context);
   try {
     if (task === 'terminate' || task === 'alive') {
-      checkDriverAlive(call.platform, cnc);
+      checkDriverAlive(context.platform, cnc);
     }
-    return driverInfo(cnc, call.platform);
+    return driverInfo(cnc, context.platform);
   } finally {
     cnc.close();
   }

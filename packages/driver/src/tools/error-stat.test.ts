@@ -24,7 +24,7 @@ describe('error-stat', () => {
   it('prints each distinct error with the number and times of its observations', async () => {
     const harness = harnessWithErrors();
     const nowMs = harness.platform.clock.epochMs();
-    const text = await harness.textOf(errorStat(harness.call(), { fileOffset: 0 }));
+    const text = await harness.textOf(errorStat(harness.context(), { fileOffset: 0 }));
     const [from, to] = [formatTimestamp(nowMs - 1500), formatTimestamp(nowMs)];
     expect(text.startsWith(`Command \`n Control file ${TOOL_DIRECTORY}/cnc.dat\n\n`)).toBe(true);
     expect(text).toContain(
@@ -37,14 +37,14 @@ describe('error-stat', () => {
   it('reports that there are no errors', async () => {
     const harness = new ToolHarness();
     harness.startDriver();
-    expect(await harness.textOf(errorStat(harness.call(), { fileOffset: 0 }))).toBe(
+    expect(await harness.textOf(errorStat(harness.context(), { fileOffset: 0 }))).toBe(
       `Command \`n Control file ${TOOL_DIRECTORY}/cnc.dat\n\n0 distinct errors observed.\n`,
     );
   });
 
   it('prints all values as JSON', async () => {
     const harness = harnessWithErrors();
-    const text = await harness.textOf(errorStat(harness.call({ json: true }), { fileOffset: 0 }));
+    const text = await harness.textOf(errorStat(harness.context({ json: true }), { fileOffset: 0 }));
     const lastObservationMs = harness.platform.clock.epochMs();
     expect(JSON.parse(text)).toMatchObject({
       distinctErrorCount: 2,
@@ -67,14 +67,14 @@ describe('error-stat of another file', () => {
 
   it('reads the log at the offset', async () => {
     const harness = harnessWithFile();
-    const text = await harness.textOf(errorStat(harness.call(), { file: MARK_FILE, fileOffset: LOG_OFFSET }));
+    const text = await harness.textOf(errorStat(harness.context(), { file: MARK_FILE, fileOffset: LOG_OFFSET }));
     expect(text.startsWith(`Error file ${MARK_FILE}\n\n1 observations from `)).toBe(true);
     expect(text).toContain('Error: of a mark file');
   });
 
   it.each([4, FILE_LENGTH, 1e9])('rejects the invalid offset %d', async (fileOffset) => {
     const harness = harnessWithFile();
-    await expect(harness.textOf(errorStat(harness.call(), { file: MARK_FILE, fileOffset }))).rejects.toMatchObject({
+    await expect(harness.textOf(errorStat(harness.context(), { file: MARK_FILE, fileOffset }))).rejects.toMatchObject({
       code: 'INVALID_ARGUMENT',
       message: expect.stringContaining(`offset=${fileOffset} path=${MARK_FILE} length=${FILE_LENGTH}`),
     });
@@ -82,8 +82,8 @@ describe('error-stat of another file', () => {
 
   it('shows the path of a missing file', async () => {
     const harness = new ToolHarness();
-    await expect(harness.textOf(errorStat(harness.call(), { file: '/tmp/none', fileOffset: 0 }))).rejects.toMatchObject(
-      { code: 'FILE_ACCESS', message: expect.stringMatching(/ENOENT.*\/tmp\/none/) },
-    );
+    await expect(
+      harness.textOf(errorStat(harness.context(), { file: '/tmp/none', fileOffset: 0 })),
+    ).rejects.toMatchObject({ code: 'FILE_ACCESS', message: expect.stringMatching(/ENOENT.*\/tmp\/none/) });
   });
 });

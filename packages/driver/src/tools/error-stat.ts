@@ -32,10 +32,12 @@ export interface ErrorStatOptions {
  * Prints the distinct errors. @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if
  * `options.file` has no error log at the offset.
  */
-export async function* errorStat(call: ToolContext, options: ErrorStatOptions): AsyncGenerator<string> {
+export async function* errorStat(context: ToolContext, options: ErrorStatOptions): AsyncGenerator<string> {
   const { path, title, errors } =
-    options.file === undefined ? await errorsOfDriver(call) : errorsOfFile(call, options.file, options.fileOffset);
-  yield call.json
+    options.file === undefined
+      ? await errorsOfDriver(context)
+      : errorsOfFile(context, options.file, options.fileOffset);
+  yield context.json
     ? jsonLine({ path, distinctErrorCount: errors.length, errors })
     : joinLines([title, ...errorLines(errors)]);
 }
@@ -57,11 +59,11 @@ interface FoundErrors {
   readonly errors: readonly DistinctError[];
 }
 
-async function errorsOfDriver(call: ToolContext): Promise<FoundErrors> {
-  const cnc = await openCncFile(call);
+async function errorsOfDriver(context: ToolContext): Promise<FoundErrors> {
+  const cnc = await openCncFile(context);
   try {
-    if (!isDriverRunning(call.platform, cnc, DRIVER_TIMEOUT_MS)) {
-      call.printWarning(plainText(driverStoppedMessage(cnc)));
+    if (!isDriverRunning(context.platform, cnc, DRIVER_TIMEOUT_MS)) {
+      context.printWarning(plainText(driverStoppedMessage(cnc)));
     }
     return { path: cnc.path, title: cncFileLine(cnc.path), errors: distinctErrors(cnc.errorLog) };
   } finally {

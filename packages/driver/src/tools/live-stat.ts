@@ -24,24 +24,24 @@ export interface StatTerminal {
 }
 
 /**
- * Runs until `call.signal` is aborted.
+ * Runs until `context.signal` is aborted.
  *
  * @throws AeronError as `openCncFile`.
  */
 export async function liveStat(
-  call: ToolContext,
+  context: ToolContext,
   options: StatOptions,
   openTerminal: () => StatTerminal,
 ): Promise<void> {
-  const view = await DriverSnapshotReader.open(call);
+  const view = await DriverSnapshotReader.open(context);
   try {
     const terminal = openTerminal();
     try {
       const screen = new LiveScreen(view, options, terminal);
       terminal.onChange((key) => screen.scroll(key));
-      while (!call.signal.aborted) {
-        screen.look();
-        await sleep(call.platform, options.updateIntervalMs, call.signal);
+      while (!context.signal.aborted) {
+        screen.refresh();
+        await sleep(context.platform, options.updateIntervalMs, context.signal);
       }
     } finally {
       terminal.close();
@@ -65,7 +65,7 @@ class LiveScreen {
     this.#terminal = terminal;
   }
 
-  look(): void {
+  refresh(): void {
     this.#previous = this.#snapshot;
     this.#snapshot = filtered(this.#view.snapshot(), this.#options.filter);
     this.scroll(undefined);
@@ -194,10 +194,10 @@ function withRate(line: string, rate: string): string {
   return `${line.slice(0, separator)} ${rate.padStart(RATE_WIDTH)}${line.slice(separator)}`;
 }
 
-function footer({ snapshot, filter, top }: ScreenView, shown: number): string {
+function footer({ snapshot, filter, top }: ScreenView, visibleCount: number): string {
   const total = snapshot.counters.length;
   const filters = filterText(filter);
-  const range = total === 0 ? 'no counters' : `${top + 1}-${top + shown} of ${total}`;
+  const range = total === 0 ? 'no counters' : `${top + 1}-${top + visibleCount} of ${total}`;
   return [filters === '' ? range : `${range} for ${filters}`, KEYS].join('   ');
 }
 
@@ -207,7 +207,7 @@ export type ScrollKey = 'up' | 'down' | 'pageup' | 'pagedown' | 'home' | 'end';
 /** Returns the index of the first visible counter after a key press. */
 export function scrollOffsetAfter(top: number, key: ScrollKey | undefined, page: number, total: number): number {
   const last = Math.max(total - page, 0);
-  const wanted = {
+  const target = {
     up: top - 1,
     down: top + 1,
     pageup: top - page,
@@ -216,5 +216,5 @@ export function scrollOffsetAfter(top: number, key: ScrollKey | undefined, page:
     end: last,
     none: top,
   }[key ?? 'none'];
-  return Math.min(Math.max(wanted, 0), last);
+  return Math.min(Math.max(target, 0), last);
 }

@@ -36,7 +36,7 @@ function harnessWithLog(...messages: string[]): { harness: ToolHarness; log: Log
 }
 
 const inspect = async (harness: ToolHarness, changes: Partial<InspectOptions> = {}, json = false) =>
-  (await harness.textOf(inspectLog(harness.call({ json }), { ...OPTIONS, ...changes }))).split('\n');
+  (await harness.textOf(inspectLog(harness.context({ json }), { ...OPTIONS, ...changes }))).split('\n');
 
 const header = (frameLength: number, termOffset: number) =>
   `${termOffset}: DATA Header{frame-length=${frameLength} version=0 flags=11000000 type=1 term-offset=${termOffset} ` +

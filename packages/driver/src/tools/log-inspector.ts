@@ -50,11 +50,11 @@ export function* inspectLog({ platform, json, signal }: ToolContext, options: In
     yield json ? '' : joinLines(infoLines(info, options.skipDefaultHeader));
     for (const [index, term] of log.terms.entries()) {
       yield json ? '' : joinLines(['', RULE, `Index ${index} Term Data`, '']);
-      for (const place of framesOf(term, options.scanOverZeroes)) {
+      for (const slot of framesOf(term, options.scanOverZeroes)) {
         if (signal.aborted) {
           return;
         }
-        yield* json ? frameDocument(index, place, options) : formatFrame(place, options);
+        yield* json ? frameDocument(index, slot, options) : formatFrame(slot, options);
       }
     }
   } finally {
@@ -101,10 +101,10 @@ function flagBits({ flags }: DataHeaderFlyweight): string {
   return flags.toString(2).padStart(FLAG_BITS, '0');
 }
 
-function* formatFrame(place: FrameSlot, options: InspectOptions): Generator<string> {
-  yield `${place.offset}: ${headerText(place.header)}\n`;
-  if (place.kind !== 'zeros') {
-    yield* bodyOf(place, options);
+function* formatFrame(slot: FrameSlot, options: InspectOptions): Generator<string> {
+  yield `${slot.offset}: ${headerText(slot.header)}\n`;
+  if (slot.kind !== 'zeros') {
+    yield* bodyOf(slot, options);
     yield '\n';
   }
 }
@@ -119,11 +119,11 @@ function logDocument(path: string, { defaultHeader, ...info }: LogInfo): object 
 }
 
 /** Formats a frame, complete or not, as a line of JSON. Yields nothing for a gap. */
-function* frameDocument(partition: number, place: FrameSlot, options: InspectOptions): Generator<string> {
-  if (place.kind === 'frame' || place.header.frameLength < 0) {
-    const isComplete = place.kind === 'frame';
-    const body = isComplete ? [...bodyOf(place, { ...options, visible: false })].join('') : undefined;
-    yield jsonLine({ partition, offset: place.offset, ...headerInfo(place.header), isComplete, body });
+function* frameDocument(partition: number, slot: FrameSlot, options: InspectOptions): Generator<string> {
+  if (slot.kind === 'frame' || slot.header.frameLength < 0) {
+    const isComplete = slot.kind === 'frame';
+    const body = isComplete ? [...bodyOf(slot, { ...options, visible: false })].join('') : undefined;
+    yield jsonLine({ partition, offset: slot.offset, ...headerInfo(slot.header), isComplete, body });
   }
 }
 
@@ -235,7 +235,7 @@ function tailInfo({ metadata, termLength, initialTermId }: LogBuffers, index: nu
 /**
  * - `frame`: complete.
  * - `zeros`: no frame; the iteration continues after it.
- * - `rest`: no frame, or an incomplete one; the iteration ends.
+ * - `remaining`: no frame, or an incomplete one; the iteration ends.
  */
 export type FrameSlotKind = 'frame' | 'zeros' | 'rest';
 
@@ -260,15 +260,15 @@ export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generato
     header.wrap(term, offset);
     const { frameLength } = header;
     const bodyOffset = offset + HEADER_LENGTH;
-    const rest = term.capacity - bodyOffset;
+    const remaining = term.capacity - bodyOffset;
     if (frameLength >= HEADER_LENGTH) {
-      yield { kind: 'frame', offset, header, bodyOffset, bodyLength: Math.min(frameLength - HEADER_LENGTH, rest) };
+      yield { kind: 'frame', offset, header, bodyOffset, bodyLength: Math.min(frameLength - HEADER_LENGTH, remaining) };
       offset += alignedLength(frameLength);
     } else if (frameLength === 0 && scanOverZeroes) {
       yield { kind: 'zeros', offset, header, bodyOffset, bodyLength: 0 };
       offset += FRAME_ALIGNMENT;
     } else {
-      yield { kind: 'rest', offset, header, bodyOffset, bodyLength: rest };
+      yield { kind: 'rest', offset, header, bodyOffset, bodyLength: remaining };
       return;
     }
   }

@@ -29,7 +29,7 @@ describe('loss-stat', () => {
   it('prints a line for each stream with losses', async () => {
     const harness = harnessWithLosses();
     const times = [0, 90, 5].map((ms) => formatTimestamp(FIRST_MS + ms));
-    expect((await harness.textOf(lossStat(harness.call()))).split('\n')).toEqual([
+    expect((await harness.textOf(lossStat(harness.context()))).split('\n')).toEqual([
       HEADER,
       `2,1500,${times[0]},${times[1]},-5,1001,aeron:udp?endpoint=localhost:20121,127.0.0.1:4000`,
       `1,64,${times[2]},${times[2]},6,1001,aeron:udp?endpoint=\\u001b[2J:1,127.0.0.1:4000`,
@@ -41,12 +41,12 @@ describe('loss-stat', () => {
   it('reports that there are no losses', async () => {
     const harness = new ToolHarness();
     harness.startDriver();
-    expect(await harness.textOf(lossStat(harness.call()))).toBe(`${HEADER}\n0 loss entries\n`);
+    expect(await harness.textOf(lossStat(harness.context()))).toBe(`${HEADER}\n0 loss entries\n`);
   });
 
   it('prints all values as JSON', async () => {
     const harness = harnessWithLosses();
-    const { path, losses } = JSON.parse(await harness.textOf(lossStat(harness.call({ json: true }))));
+    const { path, losses } = JSON.parse(await harness.textOf(lossStat(harness.context({ json: true }))));
     expect(path).toBe(lossReportPath(TOOL_DIRECTORY));
     expect(losses[0]).toEqual({
       observationCount: 2,
@@ -59,7 +59,7 @@ describe('loss-stat', () => {
 
   it('fails if there is no report', async () => {
     const harness = new ToolHarness();
-    await expect(harness.textOf(lossStat(harness.call()))).rejects.toMatchObject({
+    await expect(harness.textOf(lossStat(harness.context()))).rejects.toMatchObject({
       message: `Loss report does not exist: ${TOOL_DIRECTORY}/loss-report.dat`,
     });
   });

@@ -12,13 +12,13 @@ const HEADER =
 /**
  * Prints the loss report. @throws AeronError FILE_ACCESS if it is unreadable; CNC_NOT_READY without a driver; MAPPING.
  */
-export async function* lossStat(call: ToolContext): AsyncGenerator<string> {
-  const { platform, directory, json } = call;
+export async function* lossStat(context: ToolContext): AsyncGenerator<string> {
+  const { platform, directory, json } = context;
   const path = lossReportPath(directory);
   if (platform.files.kind(path) === 'none') {
     // Wait for a driver that may be starting. A failure is ignored here, because the check below reports the missing
     // file.
-    (await openCncFile(call).catch(() => undefined))?.close();
+    (await openCncFile(context).catch(() => undefined))?.close();
   }
   if (platform.files.kind(path) === 'none') {
     const hasDriver = platform.files.kind(cncFilePath(directory)) !== 'none';

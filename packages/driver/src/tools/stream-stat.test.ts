@@ -23,7 +23,7 @@ function filled(): ToolHarness {
 describe('stream-stat', () => {
   it('prints a line for each stream, with the longest version of its channel', async () => {
     const harness = filled();
-    expect((await harness.textOf(streamStat(harness.call()))).split('\n')).toEqual([
+    expect((await harness.textOf(streamStat(harness.context()))).split('\n')).toEqual([
       `Command \`n Control file ${TOOL_DIRECTORY}/cnc.dat`,
       `sessionId=-4 streamId=7 channel=${LONG_CHANNEL} : sub-pos:9:1 rcv-naks-sent:9:2`,
       'sessionId=3 streamId=1001 channel=aeron:ipc : pub-pos (concurrent):5:64 pub-lmt:5:1099511627776 sub-pos:6:32',
@@ -33,7 +33,7 @@ describe('stream-stat', () => {
 
   it('prints the same as JSON', async () => {
     const harness = filled();
-    const document = JSON.parse(await harness.textOf(streamStat(harness.call({ json: true }))));
+    const document = JSON.parse(await harness.textOf(streamStat(harness.context({ json: true }))));
     expect(document).toMatchObject({
       path: `${TOOL_DIRECTORY}/cnc.dat`,
       streams: [
@@ -53,7 +53,7 @@ describe('stream-stat', () => {
     const stream = { registrationId: 5, sessionId: 3, streamId: 1001, channel: 'aeron:ipc' };
     const id = driver.addStream(DRIVER_COUNTERS.PUBLISHER_LIMIT, stream, 1);
     driver.counters.setCounterLabel(id, 'no colon\u0007 here');
-    expect(await harness.textOf(streamStat(harness.call()))).toContain(
+    expect(await harness.textOf(streamStat(harness.context()))).toContain(
       '\nsessionId=3 streamId=1001 channel=aeron:ipc : no colon\\u0007 here:5:1\n',
     );
   });

@@ -10,11 +10,11 @@ import { jsonLine } from './text.ts';
 import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
 
 /** Prints the positions of each stream. @throws AeronError as `openCncFile`. */
-export async function* streamStat(call: ToolContext): AsyncGenerator<string> {
-  const snapshot = await takeSnapshot(call);
-  warnIfDriverStopped(call, snapshot);
+export async function* streamStat(context: ToolContext): AsyncGenerator<string> {
+  const snapshot = await takeSnapshot(context);
+  warnIfDriverStopped(context, snapshot);
   const streams = streamPositions(snapshot.counters);
-  yield call.json
+  yield context.json
     ? jsonLine({ timestampMs: snapshot.timestampMs, path: snapshot.path, streams })
     : joinLines([cncFileLine(snapshot.path), ...streams.map(streamLine)]);
 }

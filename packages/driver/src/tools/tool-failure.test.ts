@@ -6,7 +6,7 @@ import { adviceFor } from './tool-context.ts';
 
 async function failureOf(harness: ToolHarness, directory = TOOL_DIRECTORY): Promise<string> {
   try {
-    await harness.run(openCncFile(harness.call({ directory })));
+    await harness.run(openCncFile(harness.context({ directory })));
   } catch (error) {
     const { code, message } = error as AeronError;
     return [`${code}: ${message}`, ...(adviceFor(error as Error, harness.platform, directory) ?? [])].join('\n');

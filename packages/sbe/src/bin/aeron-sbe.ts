@@ -39,9 +39,9 @@ const generateProgram: Program<typeof settings> = {
     'aeron-sbe print orders.xml capture.bin     prints messages; see aeron-sbe print --help',
   ],
   advise,
-  run: async (call) => {
-    const [schema = '', directory = ''] = call.arguments;
-    const { int64, importExtension, check } = call.resolve();
+  run: async (context) => {
+    const [schema = '', directory = ''] = context.arguments;
+    const { int64, importExtension, check } = context.resolve();
     const options = { int64, importExtension: importExtension === NO_EXTENSION ? '' : importExtension };
     const onWarning = (warning: string): void => printDiagnostic(`aeron-sbe: warning: ${warning}`, 'warn');
     const files = generateSbe(readSchemaFile(schema), { ...options, onWarning }, readIncludedFile);
@@ -49,7 +49,7 @@ const generateProgram: Program<typeof settings> = {
     const changed = files.filter(({ name, text }) => readText(join(directory, name)) !== text);
     if (check) {
       const outdatedNames = [...changed.map(({ name }) => name), ...stale];
-      call.print('', { directory, outdatedNames });
+      context.print('', { directory, outdatedNames });
       return reportChanges(outdatedNames, schema, directory);
     }
     mkdirSync(directory, { recursive: true });
@@ -59,7 +59,7 @@ const generateProgram: Program<typeof settings> = {
     for (const name of stale) {
       rmSync(join(directory, name));
     }
-    call.print(`${directory}: files=${files.length} changed=${changed.length} removed=${stale.length}`, {
+    context.print(`${directory}: files=${files.length} changed=${changed.length} removed=${stale.length}`, {
       directory,
       files: files.length,
       changed: changed.length,

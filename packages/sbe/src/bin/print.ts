@@ -26,15 +26,15 @@ export const printProgram: Program<typeof settings> = {
   options: { hex: '--hex', offset: '--offset <bytes>', prefix: '--prefix <bytes>' },
   examples: ['aeron-sbe print orders.xml capture.bin', 'aeron-sbe print orders.xml --hex --prefix 4 < frames.txt'],
   advise,
-  run: async (call) => {
-    const [path = '', capture] = call.arguments;
-    const { hex, offset, prefix } = call.resolve();
+  run: async (context) => {
+    const [path = '', capture] = context.arguments;
+    const { hex, offset, prefix } = context.resolve();
     const schema = readSchema(readSchemaFile(path), readIncludedFile, 'bigint');
     const input = await (capture === undefined
-      ? buffer(addAbortSignal(call.signal, process.stdin))
+      ? buffer(addAbortSignal(context.signal, process.stdin))
       : readFile(capture));
     for (const message of decodeMessages(schema, hex ? parseHex(input.toString()) : input, offset, prefix)) {
-      call.print(JSON.stringify(message), message);
+      context.print(JSON.stringify(message), message);
     }
     return undefined;
   },

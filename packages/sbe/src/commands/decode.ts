@@ -32,7 +32,9 @@ export function* decodeMessages(
 ): Generator<DecodedMessage> {
   const { header, isLittleEndian } = schema;
   const types = layoutTypes(definitions);
-  const known = new Map(messages.map((one) => [one.templateId, { name: one.name, layout: blockLayout(one, types) }]));
+  const byTemplateId = new Map(
+    messages.map((each) => [each.templateId, { name: each.name, layout: blockLayout(each, types) }]),
+  );
   const buffer = new AtomicBuffer(bytes);
   let end = start;
   while (end !== bytes.length) {
@@ -44,7 +46,7 @@ export function* decodeMessages(
         head.peek(header.templateId),
         head.peek(header.version),
       ];
-      const row = known.get(templateId);
+      const row = byTemplateId.get(templateId);
       if (schemaId !== schema.id || row === undefined) {
         throw new RangeError(
           `the message is not in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`,
@@ -66,7 +68,7 @@ export function* decodeMessages(
 
 function layoutTypes(definitions: readonly Definition[]): LayoutTypes {
   const find = <K extends Definition['kind']>(kind: K, name: string) =>
-    definitions.find((one) => one.kind === kind && one.name === name) as Extract<Definition, { kind: K }>;
+    definitions.find((each) => each.kind === kind && each.name === name) as Extract<Definition, { kind: K }>;
   const types: LayoutTypes = {
     enumeration: (name) =>
       Object.fromEntries(find('sbe-enum', name).values.map((row) => [row.name, parseEnumValue(row.value)])),

@@ -54,8 +54,8 @@ export function blockAccessors(block: Block, scope: Scope): string[][] {
 function groupAccessors(block: Block, scope: Scope, group: Group, index: number): string[][] {
   const { name, doc, sinceVersion } = group;
   const className = groupName(scope.name, group);
-  const nothing = `return cursor.wrapNothing(${scope.schema.isForUsers ? 'this.actingVersion' : ''});`;
-  const older = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, nothing, '}'];
+  const returnEmpty = `return cursor.wrapNothing(${scope.schema.isForUsers ? 'this.actingVersion' : ''});`;
+  const older = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, returnEmpty, '}'];
   return [
     body(`get #${name}Start(): number`, returnStart(scope, block, index)),
     getter(
@@ -83,17 +83,17 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
   const length = dataLength(data, schema, `this.${name}Offset`);
   const versionGuard = (absent: string): string[] =>
     sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
-  const age = sinceVersion === 0 ? '' : `Since version ${sinceVersion}; empty from an older sender.`;
+  const versionDoc = sinceVersion === 0 ? '' : `Since version ${sinceVersion}; empty from an older sender.`;
   const put = putData(data, scope);
   const guard = schema.isForUsers ? setterGuard(data, `'${scope.name}'`) : [];
-  const accepted = schema.isForUsers && encoding !== 'bytes' ? 'string | Uint8Array' : dataType(data);
+  const setterType = schema.isForUsers && encoding !== 'bytes' ? 'string | Uint8Array' : dataType(data);
   const parts = partsOf(block);
   const hasTail = index < parts.length - 1 || scope.outerTail.length > 0;
   const tailFrom = byVersion(
     scope.versions.filter((version) => version >= sinceVersion),
     (version) => `${emptyParts(parts.slice(0, index + 1), schema, version).length}`,
   );
-  const emptied = `this.buffer.putUint8Array(end, ${emptyTail(block, scope)}, ${tailFrom});`;
+  const writeEmptyTail = `this.buffer.putUint8Array(end, ${emptyTail(block, scope)}, ${tailFrom});`;
   return [
     body(
       `get ${name}Offset(): number`,
@@ -107,9 +107,9 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
         ...versionGuard(encoding === 'bytes' ? 'new Uint8Array(0)' : "''"),
         `return this.buffer.${GET_DATA[encoding]}(this.${name}Offset, this.${name}Length);`,
       ],
-      `${doc} ${age}`.trim(),
+      `${doc} ${versionDoc}`.trim(),
     ),
-    setter(name, accepted, [...guard, ...(hasTail ? [`const end = ${put};`, emptied] : [`${put};`])]),
+    setter(name, setterType, [...guard, ...(hasTail ? [`const end = ${put};`, writeEmptyTail] : [`${put};`])]),
   ];
 }
 
@@ -139,7 +139,7 @@ export function objectMethods(block: Block, scope: Scope, ownChecks: readonly st
     ...block.groups.map(({ name }) => `${name}: Array.from(this.${name}, (element) => element.toObject()),`),
     ...block.data.map(({ name, encoding }) => `${name}: this.${name}${encoding === 'bytes' ? '.slice()' : ''},`),
   ];
-  const emptied = `this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${emptyTail(block, scope)});`;
+  const writeEmptyTail = `this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${emptyTail(block, scope)});`;
   const owner = `'${scope.name}'`;
   const prepare = statementsByVersion(scope.versions, (version) =>
     clearGaps(
@@ -153,7 +153,7 @@ export function objectMethods(block: Block, scope: Scope, ownChecks: readonly st
       : `checkElements(${owner}, '${name}', values.${name}, ${counts.join(', ')})`;
   const write = [
     ...(scope.schema.isForUsers ? prepare : []),
-    ...(block.groups.length > 0 ? [emptied] : []),
+    ...(block.groups.length > 0 ? [writeEmptyTail] : []),
     ...block.fields.map((field) => fromPlain(field, scope.schema, owner)),
     ...block.groups.map((group) => {
       const add = `this.${group.name}.addAll(${elements(group)});`;

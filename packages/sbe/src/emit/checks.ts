@@ -51,10 +51,10 @@ export function checkedElement(field: Field, owner: string): string {
   if (absent === '' || type.kind !== 'array') {
     return checked;
   }
-  const written = `${range?.nullValue}${is64Bit(type.encoding) ? 'n' : ''}`;
+  const nullLiteral = `${range?.nullValue}${is64Bit(type.encoding) ? 'n' : ''}`;
   return is64Bit(type.encoding) && !type.isBigint
-    ? `element === Number(${written}) ? ${written} : ${checked}`
-    : `Object.is(element, ${written}) ? element : ${checked}`;
+    ? `element === Number(${nullLiteral}) ? ${nullLiteral} : ${checked}`
+    : `Object.is(element, ${nullLiteral}) ? element : ${checked}`;
 }
 
 /**

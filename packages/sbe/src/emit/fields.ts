@@ -95,7 +95,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
     case 'composite': {
       const orNull = field.sinceVersion > 0 ? ' | undefined' : '';
       const path = owner.startsWith("'") ? `${owner.slice(0, -1)}.${name}'` : `\`\${${owner}}.${name}\``;
-      const older =
+      const versionGuard =
         field.sinceVersion > 0 ? [`if (this.actingVersion < ${field.sinceVersion}) {`, 'return undefined;', '}'] : [];
       // The composite's flyweight is created at its first use, so that creating a cursor for a group stays cheap.
       const create = `this.#${name}Window ??= new ${type.name}Flyweight(${path});`;
@@ -103,7 +103,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
         [`#${name}Window: ${type.name}Flyweight | undefined;`],
         body(
           `get ${name}(): ${type.name}Flyweight${orNull}`,
-          [...older, create, `return this.#${name}Window.wrap(this.buffer, ${at}, this.actingVersion);`],
+          [...versionGuard, create, `return this.#${name}Window.wrap(this.buffer, ${at}, this.actingVersion);`],
           docOf(field),
         ),
       ];
@@ -112,23 +112,23 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
 }
 
 function singleAccessors(field: Field, value: Value, schema: Schema, at: string, owner: string): string[][] {
-  const other = alternateGetter(field, schema, at);
-  const takesBoth = other !== undefined || (schema.isForUsers && value.type === 'bigint');
-  const accepted = takesBoth ? 'number | bigint' : value.type;
+  const altGetter = alternateGetter(field, schema, at);
+  const takesBoth = altGetter !== undefined || (schema.isForUsers && value.type === 'bigint');
+  const setterType = takesBoth ? 'number | bigint' : value.type;
   const blocks = [readValue(field, value)];
-  if (other !== undefined) {
-    const isExact = other.value.type === 'bigint';
+  if (altGetter !== undefined) {
+    const isExact = altGetter.value.type === 'bigint';
     const doc = isExact ? `All 64 bits of \`${field.name}\`.` : `\`${field.name}\` as a number, exact to 2^53.`;
     const absent = isExact && !canBeUndefined(field) ? `${field.absent}n` : field.absent;
-    blocks.push(readValue({ ...field, name: other.name, doc, absent }, other.value));
+    blocks.push(readValue({ ...field, name: altGetter.name, doc, absent }, altGetter.value));
   }
   const guard = schema.isForUsers ? [...setterGuard(field, owner), ...newerValueChecks(field, owner)] : [];
   const encoded = checkedValue(field, owner, 'value') ?? value.encode('value');
   if (!canBeUndefined(field)) {
-    return [...blocks, setter(field.name, accepted, [...guard, value.write(encoded)])];
+    return [...blocks, setter(field.name, setterType, [...guard, value.write(encoded)])];
   }
   const wire = `value === undefined || value === null ? ${value.nullLiteral.written} : ${encoded}`;
-  return [...blocks, setter(field.name, `${accepted} | undefined`, [...guard, value.write(wire)])];
+  return [...blocks, setter(field.name, `${setterType} | undefined`, [...guard, value.write(wire)])];
 }
 
 function readValue(field: Field, value: Value): string[] {
@@ -137,9 +137,10 @@ function readValue(field: Field, value: Value): string[] {
   if (nullValue === undefined) {
     return versioned(field, type, withoutNewerFlags(field, value.decode(value.wire)));
   }
-  const older = sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
+  const versionGuard =
+    sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
   const result = `return ${emitIsNull(value, 'value')} ? ${absent} : ${operand(value.decode('value'))};`;
-  return body(`get ${name}(): ${type}`, [...older, `const value = ${value.wire};`, result], docOf(field));
+  return body(`get ${name}(): ${type}`, [...versionGuard, `const value = ${value.wire};`, result], docOf(field));
 }
 
 /** Emits a getter that returns the field's `absent` value if the sender's version does not have the field. */
@@ -190,12 +191,12 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
   const write = is64Bit(encoding)
     ? writeInt64(isLittleEndian, to, wire)
     : writeNumber(encoding, isLittleEndian, to, wire);
-  const older = sinceVersion === 0 ? '' : `this.actingVersion < ${sinceVersion} ? [] : `;
+  const versionGuard = sinceVersion === 0 ? '' : `this.actingVersion < ${sinceVersion} ? [] : `;
   return [
     getter(
       name,
       `${element}[]`,
-      `${older}Array.from({ length: ${count} }, (_, index) => this.${name}At(index))`,
+      `${versionGuard}Array.from({ length: ${count} }, (_, index) => this.${name}At(index))`,
       `${doc} All ${count} as a new array.`.trim(),
     ),
     setter(name, `readonly ${isBigint ? '(number | bigint)' : element}[]`, [

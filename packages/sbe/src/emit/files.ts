@@ -29,7 +29,7 @@ export interface EmittedFile {
 }
 
 /** The names that generated code can import from the flyweight module. A file imports only those that it uses. */
-const SHARED = [
+const RUNTIME_EXPORTS = [
   'arrayIndex',
   'checkAbsent',
   'checkBoolean',
@@ -106,27 +106,32 @@ export function emitIndex(files: readonly EmittedFile[], heading: string, extens
   return { name: 'index.ts', text: `${heading}\n${modules.map((name) => `export * from './${name}';`).join('\n')}\n` };
 }
 
-function file(own: Named, snippets: readonly string[][], others: readonly Definition[], target: Target): EmittedFile {
+function file(
+  current: Named,
+  snippets: readonly string[][],
+  others: readonly Definition[],
+  target: Target,
+): EmittedFile {
   const code = snippets.map((snippet) => snippet.join('\n')).join('\n\n');
   const used = new Set(code.replace(COMMENT_OR_STRING, '').match(REFERENCE));
-  const offers: [module: string, names: readonly string[]][] = [
+  const importable: [module: string, names: readonly string[]][] = [
     [target.bufferModule, ['type AtomicBuffer']],
-    [target.flyweightModule, SHARED],
+    [target.flyweightModule, RUNTIME_EXPORTS],
     [target.schemaModule, ['type SbeSchema']],
   ];
-  for (const other of others.filter((definition) => definition !== own)) {
-    offers.push([`./${moduleOf(other)}${target.extension}`, exportsOf(other)]);
+  for (const other of others.filter((definition) => definition !== current)) {
+    importable.push([`./${moduleOf(other)}${target.extension}`, exportsOf(other)]);
   }
   const imports = new Map<string, string[]>();
-  for (const [module, names] of offers) {
+  for (const [module, names] of importable) {
     for (const name of names.filter((offered) => used.has(offered.replace('type ', '')))) {
       imports.set(module, [...(imports.get(module) ?? []), name]);
     }
   }
   const lines = Array.from(imports, ([module, names]) => importOf(names, module));
-  const name = `${moduleOf(own)}.ts`;
+  const name = `${moduleOf(current)}.ts`;
   const text = format(name, `${lines.join('\n')}\n\n${code}\n`);
-  return { name, text: `${target.heading(own.name)}\n${lines.length === 0 ? '\n' : ''}${text}` };
+  return { name, text: `${target.heading(current.name)}\n${lines.length === 0 ? '\n' : ''}${text}` };
 }
 
 function moduleOf({ name, module }: Named): string {

@@ -28,17 +28,17 @@ const MAX_COUNT = 2 ** 31 - 1;
  * @param outer the scope of the message or group that contains this group.
  * @param index the position of the group among the groups of `block`, which contains it.
  */
-export function emitGroup(around: Scope, block: Block, group: Group, index: number): string[][] {
-  const name = groupName(around.name, group);
-  const outerTail = [...partsOf(block).slice(index + 1), ...around.outerTail];
-  const scope: Scope = { ...around, name, emptyTail: `${upperSnake(name)}_EMPTY_TAIL`, outerTail };
+export function emitGroup(outer: Scope, block: Block, group: Group, index: number): string[][] {
+  const name = groupName(outer.name, group);
+  const outerTail = [...partsOf(block).slice(index + 1), ...outer.outerTail];
+  const scope: Scope = { ...outer, name, emptyTail: `${upperSnake(name)}_EMPTY_TAIL`, outerTail };
   const hasTail = partsOf(group).length + outerTail.length > 0;
-  const doc = `The elements of \`${group.name}\` of a ${around.name}, one at a time.`;
+  const doc = `The elements of \`${group.name}\` of a ${outer.name}, one at a time.`;
   return [
-    ...group.groups.flatMap((inner, place) => emitGroup(scope, group, inner, place)),
+    ...group.groups.flatMap((inner, innerIndex) => emitGroup(scope, group, inner, innerIndex)),
     ...(hasTail ? [emptyTailConstants(group, scope, `an element of ${name}`)] : []),
     fieldsInterface(group, scope),
-    withDocComment(doc, emitClass(group, scope, hasTail, around.name)),
+    withDocComment(doc, emitClass(group, scope, hasTail, outer.name)),
   ];
 }
 
@@ -192,9 +192,9 @@ function endFunction(group: Group, scope: Scope): string[] {
   const signature =
     'static end(buffer: AtomicBuffer, start: number, actingVersion: number, limit = buffer.capacity): number';
   const parts = partsOf(group);
-  const required = requiredBlockLength(group).replaceAll('this.', '');
+  const minBlockLength = requiredBlockLength(group).replaceAll('this.', '');
   const usesVersion =
-    required.includes('actingVersion') || parts.some((part) => isGroup(part) || part.sinceVersion > 0);
+    minBlockLength.includes('actingVersion') || parts.some((part) => isGroup(part) || part.sinceVersion > 0);
   const steps = parts.flatMap((part, index) => {
     const step = isGroup(part)
       ? `end = ${groupName(scope.name, part)}.end(buffer, end, actingVersion, limit);`
@@ -224,7 +224,7 @@ function endFunction(group: Group, scope: Scope): string[] {
       '}',
       `const blockLength = ${readHeader(header.blockLength, scope.schema)};`,
       `const count = ${readHeader(header.count, scope.schema)};`,
-      `if (count > 0 && blockLength < ${required.includes('?') ? `(${required})` : required}) {`,
+      `if (count > 0 && blockLength < ${minBlockLength.includes('?') ? `(${minBlockLength})` : minBlockLength}) {`,
       'return -1;',
       '}',
       ...(ENCODING_LENGTH[header.count.encoding] > 2 ? tooMany : []),

@@ -54,7 +54,7 @@ function constants(message: Message): string[] {
 
 function messageType({ name, schema, templateId, blockLength }: Message): string {
   const { header, isLittleEndian } = schema;
-  const id = (place: HeaderNumber, value: number): unknown[] => [place, place.constant ?? value];
+  const id = (headerField: HeaderNumber, value: number): unknown[] => [headerField, headerField.constant ?? value];
   const ids = { schemaId: id(header.schemaId, schema.id), templateId: id(header.templateId, templateId) };
   const type = { name, headerLength: header.length, blockLength, isLittleEndian, ids };
   return `const MESSAGE_TYPE: SbeMessageType = ${literal(type)};`;
@@ -118,16 +118,16 @@ function applyHeaderMethod(message: Message, scope: Scope): string[] {
       : [];
   const lengthIn = (version: number): string =>
     blockLengthIn(message, version) === message.blockLength ? 'BLOCK_LENGTH' : `${blockLengthIn(message, version)}`;
-  const chosen = byVersion(scope.versions, lengthIn, 'version');
+  const lengthByVersion = byVersion(scope.versions, lengthIn, 'version');
   const hasTail = partsOf(message).length > 0;
-  const isChosen = chosen !== 'BLOCK_LENGTH' && (hasTail || header.blockLength.constant === undefined);
-  const blockLength = isChosen ? 'blockLength' : 'BLOCK_LENGTH';
+  const variesByVersion = lengthByVersion !== 'BLOCK_LENGTH' && (hasTail || header.blockLength.constant === undefined);
+  const blockLength = variesByVersion ? 'blockLength' : 'BLOCK_LENGTH';
   const tail = emptyTail(message, scope, 'version');
   return body(
     `wrapAndApplyHeader(buffer: AtomicBuffer, offset: number${isForUsers ? ', version = SCHEMA_VERSION' : ''}): this`,
     [
       ...(isForUsers ? ['if (version !== SCHEMA_VERSION) {', writableCheck(message), '}'] : []),
-      ...(isChosen ? [`const blockLength = ${chosen};`] : []),
+      ...(variesByVersion ? [`const blockLength = ${lengthByVersion};`] : []),
       ...clearHeader(schema),
       ...write(header.blockLength, blockLength),
       ...write(header.templateId, 'TEMPLATE_ID'),
@@ -144,16 +144,16 @@ function applyHeaderMethod(message: Message, scope: Scope): string[] {
 
 /** Emits `encode` and `decode`. */
 function byteMethods({ name, schema }: Message): string[][] {
-  const own = `${name}Flyweight`;
+  const className = `${name}Flyweight`;
   return [
     body(
       `static encode(values: ${inputType(name, schema)}, options?: SbeEncodeOptions): Uint8Array`,
-      [`return encodeMessage(new ${own}(), MESSAGE_TYPE, ${own}.LAYOUT, values, options);`],
+      [`return encodeMessage(new ${className}(), MESSAGE_TYPE, ${className}.LAYOUT, values, options);`],
       'The message as new bytes. @throws RangeError for a field that is unknown, missing, invalid or too new.',
     ),
     body(
       `static decode(bytes: Uint8Array): ${name}Fields`,
-      [`return decodeMessage(new ${own}(), MESSAGE_TYPE, bytes).toObject();`],
+      [`return decodeMessage(new ${className}(), MESSAGE_TYPE, bytes).toObject();`],
       'A copy of the fields. @throws AeronError INVALID_MESSAGE for another message, or an incomplete or invalid one.',
     ),
   ];

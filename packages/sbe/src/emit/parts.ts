@@ -68,32 +68,32 @@ export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
  *
  * @param addend source text that is added to the result, such as ` + 4`.
  */
-export function returnStart(scope: Scope, block: Block, index: number, change = ''): string[] {
+export function returnStart(scope: Scope, block: Block, index: number, addend = ''): string[] {
   const parts = partsOf(block);
   const version = parts[index]?.sinceVersion ?? 0;
   const statements: string[] = [];
   for (const part of parts.slice(0, index).reverse()) {
-    const result = returnEnd(scope, part, change);
+    const result = returnEnd(scope, part, addend);
     if (part.sinceVersion <= version) {
       return [...statements, ...result];
     }
     // Older versions do not have this part, so the generated code falls back to the end of an earlier part.
     statements.push(`if (this.actingVersion >= ${part.sinceVersion}) {`, ...result, '}');
   }
-  return [...statements, `return this.offset + this.actingBlockLength${change};`];
+  return [...statements, `return this.offset + this.actingBlockLength${addend};`];
 }
 
-function returnEnd(scope: Scope, part: Part, change: string): string[] {
+function returnEnd(scope: Scope, part: Part, addend: string): string[] {
   if (!isGroup(part)) {
     // The offset is stored in a variable. It depends on all earlier data fields, so computing it twice would double the
     // time with each further field.
     return [
       `const start = this.${part.name}Offset;`,
-      `return start + ${dataLength(part, scope.schema, 'start')}${change};`,
+      `return start + ${dataLength(part, scope.schema, 'start')}${addend};`,
     ];
   }
   const end = `${groupName(scope.name, part)}.end(this.buffer, this.#${part.name}Start, this.actingVersion)`;
-  return change === '' ? [`return ${end};`] : [`const end = ${end};`, `return end${change};`];
+  return addend === '' ? [`return ${end};`] : [`const end = ${end};`, `return end${addend};`];
 }
 
 /** Emits an expression for the minimum block length that holds all fields of the sender's version. */

@@ -68,17 +68,19 @@ export function statementsByVersion(
 /** Emits the statement that rejects a `version` in which the message can't be written. */
 export function writableCheck(message: Message): string {
   const { name, schema, sinceVersion } = message;
-  const inside = (block: Block): BlockHistory['breakingChanges'] => [
+  const breakingChangesOf = (block: Block): BlockHistory['breakingChanges'] => [
     ...(block.history?.breakingChanges ?? []),
-    ...block.groups.flatMap((group) => inside(group).filter(({ beforeVersion }) => beforeVersion > group.sinceVersion)),
+    ...block.groups.flatMap((group) =>
+      breakingChangesOf(group).filter(({ beforeVersion }) => beforeVersion > group.sinceVersion),
+    ),
   ];
   const isFixed = schema.header.version.constant !== undefined;
-  const [obstacle] = [
+  const [lastBreak] = [
     { beforeVersion: sinceVersion, reason: 'the message did not exist' },
     { beforeVersion: isFixed ? schema.version : 0, reason: 'the header has a constant version' },
-    ...inside(message),
+    ...breakingChangesOf(message),
   ].sort((a, b) => b.beforeVersion - a.beforeVersion);
-  const oldest = obstacle?.beforeVersion ? `, ${obstacle.beforeVersion}, ${JSON.stringify(obstacle.reason)}` : '';
+  const oldest = lastBreak?.beforeVersion ? `, ${lastBreak.beforeVersion}, ${JSON.stringify(lastBreak.reason)}` : '';
   return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldest});`;
 }
 

@@ -33,44 +33,48 @@ export function readBlock(
   const constants: Constant[] = [];
   const groups: Group[] = [];
   const data: Data[] = [];
-  const placed: PositionedField[] = [];
+  const positioned: PositionedField[] = [];
   const parts: VersionedPart[] = [];
-  let last = 0;
+  let lastOrder = 0;
   let end = 0;
   for (const child of element.childrenOf(ORDER, types.warn)) {
     const order = ORDER.indexOf(child.tag);
-    if (order < last) {
+    if (order < lastOrder) {
       const advice = 'Write the fields first, then the groups, then the data.';
-      throw child.error(`comes after a <${ORDER[last]}>`, advice);
+      throw child.error(`comes after a <${ORDER[lastOrder]}>`, advice);
     }
-    last = order;
+    lastOrder = order;
     const since = versionOf(child, types);
-    const newer = since > sinceVersion ? since : 0;
+    const addedIn = since > sinceVersion ? since : 0;
     if (child.tag !== 'field') {
-      parts.push({ element: child, sinceVersion: newer });
+      parts.push({ element: child, sinceVersion: addedIn });
     }
     if (child.tag === 'group') {
       const name = names.add(child, ['With']);
       const className = types.names.identifier('group', owner + capitalized(name));
-      groups.push({ name, sinceVersion: newer, ...readGroup(child, types, className, Math.max(since, sinceVersion)) });
+      groups.push({
+        name,
+        sinceVersion: addedIn,
+        ...readGroup(child, types, className, Math.max(since, sinceVersion)),
+      });
     } else if (child.tag === 'data') {
-      data.push(readData(child, types, names, newer));
+      data.push(readData(child, types, names, addedIn));
     } else {
       // Apply the `offset` attribute even for a constant. A constant takes no space, but the following fields start at
       // its offset.
       end = fieldOffsetOf(child, end);
-      const found = readField(child, types, names, newer, end);
-      const length = found !== undefined && 'length' in found ? found.length : 0;
+      const member = readField(child, types, names, addedIn, end);
+      const length = member !== undefined && 'length' in member ? member.length : 0;
       const { extendedInVersion: extended = 0 } = length > 0 ? types.named(child.require('type'), child) : {};
       const extendedInVersion = extended > sinceVersion ? extended : 0;
-      placed.push({ element: child, sinceVersion: newer, offset: end, length, extendedInVersion });
-      if (found === undefined) {
+      positioned.push({ element: child, sinceVersion: addedIn, offset: end, length, extendedInVersion });
+      if (member === undefined) {
         types.warn(child.error('is constant and has no value, so it is omitted', 'Remove the presence attribute.'));
-      } else if ('value' in found) {
-        constants.push(found);
+      } else if ('value' in member) {
+        constants.push(member);
       } else {
-        fields.push(found);
-        end = found.offset + found.length;
+        fields.push(member);
+        end = member.offset + member.length;
       }
     }
   }
@@ -79,7 +83,14 @@ export function readBlock(
   if (blockLength < end) {
     throw element.error(`has a blockLength of ${blockLength}`, `Its fields need at least ${end}.`);
   }
-  return { blockLength, fields, constants, groups, data, history: historyOf(element, placed, inHeader, types.warn) };
+  return {
+    blockLength,
+    fields,
+    constants,
+    groups,
+    data,
+    history: historyOf(element, positioned, inHeader, types.warn),
+  };
 }
 
 /** The first version that has a field. */

@@ -31,7 +31,7 @@ const EMPTY: Partial<Record<FieldType['kind'], string>> = { text: "''", bytes: '
 /** Creates a field from its resolved type, and from its name, offset, description and first version. */
 export function fieldOf(
   resolved: ResolvedType,
-  place: Pick<Field, 'name' | 'offset' | 'doc' | 'sinceVersion'>,
+  info: Pick<Field, 'name' | 'offset' | 'doc' | 'sinceVersion'>,
   isOptional = resolved.isOptional === true,
 ): Field {
   const { type, length, flags, optionalNull, newerValues } = resolved;
@@ -41,9 +41,9 @@ export function fieldOf(
       : resolved.range;
   const noFlags = type.kind === 'bigint' ? '0n' : '0';
   const empty = flags === undefined ? (EMPTY[type.kind] ?? 'undefined') : noFlags;
-  const absent = isOptional || place.sinceVersion > 0 ? empty : '';
+  const absent = isOptional || info.sinceVersion > 0 ? empty : '';
   return {
-    ...place,
+    ...info,
     type,
     length,
     range,

@@ -89,13 +89,13 @@ function readSchemaWithoutHeader(root: Element, { path }: SchemaFile, warn: Warn
 }
 
 function readMessageHeader(composite: Element, types: Types): Schema['header'] {
-  const place = (name: string): HeaderNumber => headerNumber(composite, name, types).place;
+  const headerField = (name: string): HeaderNumber => headerNumber(composite, name, types).place;
   return {
     length: types.membersOf(composite).length,
-    blockLength: place('blockLength'),
-    templateId: place('templateId'),
-    schemaId: place('schemaId'),
-    version: place('version'),
+    blockLength: headerField('blockLength'),
+    templateId: headerField('templateId'),
+    schemaId: headerField('schemaId'),
+    version: headerField('version'),
   };
 }
 

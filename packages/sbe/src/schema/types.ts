@@ -46,7 +46,7 @@ export class Types {
   readonly #named = new Map<Element, Named>();
   readonly #resolved = new Map<Element, ResolvedType>();
   /** Types that are being resolved, to find composites that contain themselves. */
-  readonly #open: Element[] = [];
+  readonly #resolving: Element[] = [];
 
   constructor(schema: Schema, elements: readonly Element[], int64: Int64Type, warn: Warn) {
     this.schema = schema;
@@ -84,7 +84,7 @@ export class Types {
   }
 
   /** Resolves a type by its name. `referrer` is the referring element, which errors point to. */
-  named(name: string, user: Element): ResolvedType {
+  named(name: string, referrer: Element): ResolvedType {
     const element = this.#byName.get(name);
     if (element !== undefined) {
       return this.resolve(element);
@@ -92,7 +92,7 @@ export class Types {
     const primitive = primitiveOf(name);
     if (primitive === undefined) {
       const advice = `Define the type "${name}" in <types>, or use one of ${PRIMITIVE_NAMES}.`;
-      throw user.error(`has the unknown type "${name}"`, advice);
+      throw referrer.error(`has the unknown type "${name}"`, advice);
     }
     return this.#single(primitive);
   }
@@ -103,10 +103,10 @@ export class Types {
   }
 
   /** Returns the composite type with this name. It is used to look up the types of headers and variable-length data. */
-  composite(name: string, user: Element): Element {
+  composite(name: string, referrer: Element): Element {
     const element = this.#byName.get(name);
     if (element?.tag !== 'composite') {
-      throw user.error(`requires the composite "${name}"`, `Define <composite name="${name}"> in <types>.`);
+      throw referrer.error(`requires the composite "${name}"`, `Define <composite name="${name}"> in <types>.`);
     }
     return element;
   }
@@ -147,28 +147,28 @@ export class Types {
   }
 
   /** The value of an enumeration that a `valueRef` names. */
-  valueRef(reference: string, user: Element): ConstantValue {
+  valueRef(reference: string, referrer: Element): ConstantValue {
     const [enumName = '', valueName = ''] = reference.split('.');
-    const value = this.named(enumName, user).values?.get(valueName);
+    const value = this.named(enumName, referrer).values?.get(valueName);
     if (value === undefined) {
       const advice = 'Use the name of an <enum>, a dot, and the name of a value.';
-      throw user.error(`has the unknown valueRef "${reference}"`, advice);
+      throw referrer.error(`has the unknown valueRef "${reference}"`, advice);
     }
     return value;
   }
 
   /** The type that an element defines. */
   resolve(element: Element, owner = ''): ResolvedType {
-    if (this.#open.includes(element)) {
-      const path = [...this.#open, element].map(({ name }) => name).join(' → ');
+    if (this.#resolving.includes(element)) {
+      const path = [...this.#resolving, element].map(({ name }) => name).join(' → ');
       throw element.error(`makes a composite contain itself: ${path}`, 'Remove the reference.');
     }
-    this.#open.push(element);
+    this.#resolving.push(element);
     const resolved = this.#resolved.get(element) ?? {
       isOptional: element.get('presence') === 'optional',
       ...this.#define(element, owner),
     };
-    this.#open.pop();
+    this.#resolving.pop();
     this.#resolved.set(element, resolved);
     return resolved;
   }

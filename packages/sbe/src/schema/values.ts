@@ -29,13 +29,13 @@ export type ConstantValue = Pick<Constant, 'value' | 'type' | 'json'>;
 /** Returns the text encoding of a type. An unsupported character set gives `bytes`, which the user must decode. */
 export function textEncodingOf(element: Element, { encoding }: Primitive, warn: Warn): TextEncoding | 'bytes' {
   const name = element.get('characterEncoding') || (encoding === 'char' ? 'ascii' : '');
-  const known = TEXT_ENCODINGS.get(name.toLowerCase().replace(/[\W_]/g, ''));
-  if (known === undefined && name !== '') {
+  const textEncoding = TEXT_ENCODINGS.get(name.toLowerCase().replace(/[\W_]/g, ''));
+  if (textEncoding === undefined && name !== '') {
     warn(
       element.error(`has the characterEncoding "${name}", so its fields are bytes`, 'Read them with a TextDecoder.'),
     );
   }
-  return known ?? 'bytes';
+  return textEncoding ?? 'bytes';
 }
 
 /** Bytes of one value. */

@@ -31,7 +31,7 @@ export function historyOf(
   inHeader: HeaderNumber,
   warn: Warn,
 ): BlockHistory {
-  const stated = block.integer('blockLength', 0);
+  const declaredLength = block.integer('blockLength', 0);
   const earlierLengths: { beforeVersion: number; blockLength: number }[] = [];
   const breakingChanges = fields
     .filter(({ extendedInVersion, sinceVersion }) => extendedInVersion > sinceVersion)
@@ -49,7 +49,7 @@ export function historyOf(
       }
       end += length;
     }
-    const blockLength = stated || end;
+    const blockLength = declaredLength || end;
     earlierLengths.push({ beforeVersion, blockLength });
     if (inHeader.constant !== undefined && inHeader.constant !== blockLength) {
       breakingChanges.push({ beforeVersion, reason: `the header of ${block.name} has a constant blockLength` });
@@ -59,7 +59,7 @@ export function historyOf(
     warn(block.error(`is incompatible with the versions before ${beforeVersion}: ${reason}`, ADD_AT_END));
   }
   const last = fields.at(-1);
-  if (last !== undefined && last.sinceVersion > 0 && last.length > 0 && stated === last.offset + last.length) {
+  if (last !== undefined && last.sinceVersion > 0 && last.length > 0 && declaredLength === last.offset + last.length) {
     warn(
       block.error(
         `has a blockLength that ends with the newer field ${last.element.name}, and earlier versions are written with this length too`,

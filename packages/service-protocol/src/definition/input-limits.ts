@@ -55,14 +55,14 @@ export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: (
   }
   const size = valueCountOf(input, Number.POSITIVE_INFINITY, MAX_DEPTH, VALUES_PER_MS / BYTES_PER_MS);
   const limitMs = Math.ceil(BASE_LIMIT_MS + size / VALUES_PER_MS);
-  const ended = host.runWithTimeout(limitMs, run);
-  if (ended === undefined) {
+  const completion = host.runWithTimeout(limitMs, run);
+  if (completion === undefined) {
     throw new AeronError(
       'INVALID_ARGUMENT',
       withFields`invalid input: schema validation took too long: limitMs=${limitMs}`,
     );
   }
-  return ended.result;
+  return completion.result;
 }
 
 /**

@@ -49,18 +49,18 @@ export interface EffectiveRules extends Rules {
 }
 
 export function withEffectiveLimits(rules: Rules, info: LimitInfo): EffectiveRules {
-  const chosen = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
+  const configured = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
     info.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
   const limits = { ...rules.limits };
-  const onDisk = snapshotBounds(info);
+  const diskBounds = snapshotBounds(info);
   for (const name of MEMORY_LIMIT_NAMES) {
     limits[name] =
-      chosen(name) ?? Math.floor(Math.min(limits[name], info.heapBytes * HEAP_FRACTIONS[name], onDisk[name]));
+      configured(name) ?? Math.floor(Math.min(limits[name], info.heapBytes * HEAP_FRACTIONS[name], diskBounds[name]));
   }
   for (const name of DISK_LIMIT_NAMES) {
-    limits[name] = chosen(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(info) }[name]);
+    limits[name] = configured(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(info) }[name]);
   }
-  return { ...rules, limits, anonymousDiskBytes: chosen('topicDiskBytes') ?? Number.MAX_SAFE_INTEGER };
+  return { ...rules, limits, anonymousDiskBytes: configured('topicDiskBytes') ?? Number.MAX_SAFE_INTEGER };
 }
 
 /**
@@ -70,13 +70,16 @@ export function withEffectiveLimits(rules: Rules, info: LimitInfo): EffectiveRul
  * bound, because the service's own code controls their size.
  */
 export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'diskBytes' | 'reserveBytes'>) {
-  const ofDisk = Math.floor(diskBytes * SNAPSHOT_DISK_FRACTION);
-  const ofBoth = Math.min(ofDisk, Math.max(MIN_RESERVE_BOUND, Math.floor(reserveBytes * SNAPSHOT_RESERVE_FRACTION)));
+  const diskBound = Math.floor(diskBytes * SNAPSHOT_DISK_FRACTION);
+  const reserveBound = Math.min(
+    diskBound,
+    Math.max(MIN_RESERVE_BOUND, Math.floor(reserveBytes * SNAPSHOT_RESERVE_FRACTION)),
+  );
   return {
     tableMemoryBytes: Number.POSITIVE_INFINITY,
-    keyMemoryBytes: ofDisk,
-    responseMemoryBytes: ofBoth,
-    inFlightMemoryBytes: ofBoth,
+    keyMemoryBytes: diskBound,
+    responseMemoryBytes: reserveBound,
+    inFlightMemoryBytes: reserveBound,
   };
 }
 
@@ -86,8 +89,8 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
  * reserve. The reserve counts as at most three quarters of the disk.
  */
 function defaultDiskLimits({ diskBytes, reserveBytes }: LimitInfo): Omit<DiskLimits, 'eventDiskBytes'> {
-  const retainedLength = Math.min(reserveBytes, (3 / 4) * diskBytes);
-  return { topicDiskBytes: (diskBytes - retainedLength) / 3, deadLetterDiskBytes: retainedLength / 4 };
+  const reservedBytes = Math.min(reserveBytes, (3 / 4) * diskBytes);
+  return { topicDiskBytes: (diskBytes - reservedBytes) / 3, deadLetterDiskBytes: reservedBytes / 4 };
 }
 
 export function diskLimitsOf({ limits: { eventDiskBytes, topicDiskBytes, deadLetterDiskBytes } }: Rules): DiskLimits {

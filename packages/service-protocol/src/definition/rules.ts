@@ -144,11 +144,11 @@ function parseLimit(name: string, limit: Duration | Size): unknown {
   return name.endsWith('Ms') ? toMilliseconds(name, limit) : name.endsWith('Bytes') ? toByteCount(name, limit) : limit;
 }
 
-function resolveLimits(previous: ServiceLimits, written: object): ServiceLimits {
-  const given: Partial<ServiceLimits> = Object.fromEntries(
-    Object.entries(written).map(([name, limit]) => [name, parseLimit(name, limit)]),
+function resolveLimits(previous: ServiceLimits, declared: object): ServiceLimits {
+  const parsed: Partial<ServiceLimits> = Object.fromEntries(
+    Object.entries(declared).map(([name, limit]) => [name, parseLimit(name, limit)]),
   );
-  const limits = { ...previous, keyMaxTtlMs: given.keyTtlMs ?? previous.keyMaxTtlMs, ...given };
+  const limits = { ...previous, keyMaxTtlMs: parsed.keyTtlMs ?? previous.keyMaxTtlMs, ...parsed };
   const { whenEventsFull, ...amounts } = limits;
   for (const [name, limit] of Object.entries(amounts)) {
     check(
@@ -162,7 +162,7 @@ function resolveLimits(previous: ServiceLimits, written: object): ServiceLimits 
     withFields`expected drop or reject: whenEventsFull=${whenEventsFull}`,
   );
   const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
-  const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in given));
+  const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in parsed));
   check(isAge, withFields`expected a value between 1 s and 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
   check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be less than keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
   return limits;
@@ -287,9 +287,9 @@ export function schemaHashOf(rules: Rules): string {
 
 /** Describes each part of the rules that does not match the given schema hash. */
 export function schemaHashDifferences(rules: Rules, schemaHash: string): string[] {
-  const [own, found] = [schemaHashOf(rules).split('-'), schemaHash.split('-')];
+  const [actualParts, expectedParts] = [schemaHashOf(rules).split('-'), schemaHash.split('-')];
   return Object.entries(SCHEMA_HASH_PARTS)
-    .filter((_, index) => own[index] !== found[index])
+    .filter((_, index) => actualParts[index] !== expectedParts[index])
     .map(([name, linesOf]) => `${name} (${[...linesOf(rules)].join(', ') || 'none'})`);
 }
 

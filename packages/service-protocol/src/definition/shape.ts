@@ -149,8 +149,8 @@ function tableWith<Row, Key extends TableKey, Indexes>(
 }
 
 /** Validates the options of a declaration. @throws ConfigurationError unless absent or an object with known keys. */
-export function rejectUnknownDeclaration(call: string, options: unknown, known: readonly string[]): void {
-  const problem = optionsProblem(call, options, known);
+export function rejectUnknownDeclaration(call: string, options: unknown, knownKeys: readonly string[]): void {
+  const problem = optionsProblem(call, options, knownKeys);
   if (problem !== undefined) {
     throw new ConfigurationError(problem);
   }

@@ -105,10 +105,10 @@ export function isRecord(value: unknown): value is PlainRecord {
  * @param input a copy of the input, from which the fields are deleted.
  */
 function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
-  const ignored = new Map<PlainRecord, Set<string | symbol>>();
-  const watched = (value: unknown): unknown => {
+  const unreadFields = new Map<PlainRecord, Set<string | symbol>>();
+  const trackReads = (value: unknown): unknown => {
     if (!isRecord(value)) {
-      return Array.isArray(value) ? value.map(watched) : value;
+      return Array.isArray(value) ? value.map(trackReads) : value;
     }
     const names = new Set<string | symbol>(Object.keys(value));
     const tracking =
@@ -117,8 +117,8 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
         names.delete(name);
         return track(target, name);
       };
-    ignored.set(value, names);
-    return new Proxy(Object.fromEntries(Object.entries(value).map(([name, item]) => [name, watched(item)])), {
+    unreadFields.set(value, names);
+    return new Proxy(Object.fromEntries(Object.entries(value).map(([name, item]) => [name, trackReads(item)])), {
       get: tracking(Reflect.get),
       has: tracking(Reflect.has),
       getOwnPropertyDescriptor: tracking(Reflect.getOwnPropertyDescriptor),
@@ -130,8 +130,8 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
   };
   // The schema may pass a nested value to its output without reading the value's fields. Copying the output reads those
   // fields, which keeps them from being deleted.
-  copier.copy(validate(schema, watched(input), 'input', isSmall(input)), 'input', MAX_VALUE_LENGTH);
-  for (const [record, names] of ignored) {
+  copier.copy(validate(schema, trackReads(input), 'input', isSmall(input)), 'input', MAX_VALUE_LENGTH);
+  for (const [record, names] of unreadFields) {
     names.forEach((name) => void Reflect.deleteProperty(record, name));
   }
   return input;

@@ -87,8 +87,8 @@ export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
 /** Pairs a permission with the topic or consumer fields that it needs, so that a row without them does not compile. */
 type Subject =
   | { readonly permission: 'none' | 'member' | 'admin' }
-  | { readonly permission: 'consume'; readonly fields: typeof OF_CONSUMER }
-  | { readonly permission: Exclude<RequiredPermission, 'consume'>; readonly fields: typeof OF_TOPIC };
+  | { readonly permission: 'consume'; readonly fields: typeof CONSUMER_FIELDS }
+  | { readonly permission: Exclude<RequiredPermission, 'consume'>; readonly fields: typeof TOPIC_FIELDS };
 
 export type CallRow = Subject & {
   /**
@@ -137,25 +137,25 @@ const SETTINGS: Field<Partial<TopicSettings>> = partialMapOf({
   access: partialMapOf(Object.fromEntries(TOPIC_ACTIONS.map((action) => [action, CALLERS]))),
 });
 
-const OF_TOPIC = { topic: TOPIC_NAME };
-const OF_CONSUMER = { topic: TOPIC_NAME, consumer: PLAIN_NAME };
+const TOPIC_FIELDS = { topic: TOPIC_NAME };
+const CONSUMER_FIELDS = { topic: TOPIC_NAME, consumer: PLAIN_NAME };
 const ORIGIN = { host: stringUpTo(MAX_HOST_LENGTH), pid: COUNT };
-const LEASED = { lease: COUNT, id: COUNT };
-const BY_LEASE = listOf(MAX_TAKE_COUNT, mapOf({ lease: COUNT, ids: listOf(MAX_TAKE_COUNT, COUNT) }));
+const LEASE_FIELDS = { lease: COUNT, id: COUNT };
+const IDS_BY_LEASE = listOf(MAX_TAKE_COUNT, mapOf({ lease: COUNT, ids: listOf(MAX_TAKE_COUNT, COUNT) }));
 const FAILURE = {
   reason: oneOf(...FAILURE_REASONS),
   error: stringUpTo(MAX_ERROR_LENGTH),
   next: orNull(either(WAIT, oneOf('never'))),
 };
 /** The pagination fields of a query. A page starts after the name in `after`, and an empty page ends the list. */
-const PAGED = { after: stringUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
+const PAGE_FIELDS = { after: stringUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
 const GRANT = {
   caller: NAME,
   topics: TOPIC_PATTERN,
   permissions: listOf(TOPIC_PERMISSIONS.length, oneOf(...TOPIC_PERMISSIONS)),
 };
 
-const OPENED = plain<OpenedTopic>('`{ info, ownership, setBy? }`, where `info` is a `TopicInfo`');
+const OPENED_TOPIC = plain<OpenedTopic>('`{ info, ownership, setBy? }`, where `info` is a `TopicInfo`');
 const SERVICE_STATUS = plain<unknown>('a `ServiceStatus`');
 
 export const BUILT_IN_CALLS = {
@@ -217,7 +217,7 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: 'Creates a topic that the caller owns. If the topic exists, it returns the same as `aeron.topic`.',
     fields: { topic: PLAIN_NAME, settings: SETTINGS },
-    result: OPENED,
+    result: OPENED_TOPIC,
     permission: 'create',
     grows: ['topicNames'],
     work: SCAN_WORK,
@@ -225,7 +225,7 @@ export const BUILT_IN_CALLS = {
   'aeron.configure': {
     kind: 'command',
     doc: 'Changes the given settings. After that, `aeron.declare` no longer changes them.',
-    fields: { ...OF_TOPIC, settings: SETTINGS },
+    fields: { ...TOPIC_FIELDS, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
     grows: [],
@@ -234,7 +234,7 @@ export const BUILT_IN_CALLS = {
   'aeron.declare': {
     kind: 'command',
     doc: 'Applies the settings that an application declares, if they are unset or retain more data than other applications declared.',
-    fields: { ...OF_TOPIC, settings: SETTINGS },
+    fields: { ...TOPIC_FIELDS, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
     grows: [],
@@ -243,7 +243,7 @@ export const BUILT_IN_CALLS = {
   'aeron.delete': {
     kind: 'command',
     doc: 'Deletes a topic with its consumers and dead letters, or only the dead letters of one consumer.',
-    fields: OF_TOPIC,
+    fields: TOPIC_FIELDS,
     result: plain<Deletion>('`{ existedAtMs, logPosition }`: the last moment before the deletion'),
     permission: 'delete',
     grows: [],
@@ -252,7 +252,7 @@ export const BUILT_IN_CALLS = {
   'aeron.publish': {
     kind: 'command',
     doc: "Appends a batch of records, which must have the topic's encoding.",
-    fields: { ...OF_TOPIC, records: BYTES },
+    fields: { ...TOPIC_FIELDS, records: BYTES },
     result: PUBLISH_RESULT,
     permission: 'publish',
     grows: ['topicDiskBytes', 'keyMemoryBytes', 'inFlightMemoryBytes'],
@@ -261,7 +261,7 @@ export const BUILT_IN_CALLS = {
   'aeron.acquire': {
     kind: 'command',
     doc: 'Assigns a single consumer to an instance. Creates the consumer if it does not exist and `from` is not nil.',
-    fields: { ...OF_CONSUMER, from: orNull(KNOWN_START), instance: COUNT, hasOwnCheckpoint: FLAG, ...ORIGIN },
+    fields: { ...CONSUMER_FIELDS, from: orNull(KNOWN_START), instance: COUNT, hasOwnCheckpoint: FLAG, ...ORIGIN },
     result: plain<Acquired | null>(
       '`{ epoch, offset, initialOffset, isNew, lost, skipped }`, or nil while another instance holds the consumer',
     ),
@@ -273,7 +273,7 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: 'Stores the position of a single consumer. With `isLast`, it also releases the consumer. `error` is the reason why the instance stopped at this offset.',
     fields: {
-      ...OF_CONSUMER,
+      ...CONSUMER_FIELDS,
       epoch: COUNT,
       offset: COUNT,
       isLast: FLAG,
@@ -287,7 +287,7 @@ export const BUILT_IN_CALLS = {
   'aeron.commitLate': {
     kind: 'command',
     doc: 'Reports the progress of an instance that no longer holds its single consumer. Later instances skip those messages.',
-    fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT },
+    fields: { ...CONSUMER_FIELDS, epoch: COUNT, offset: COUNT },
     result: NOTHING,
     permission: 'consume',
     grows: [],
@@ -297,7 +297,7 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: 'Adds a worker to a shared consumer. Creates the consumer if it does not exist and `from` is not nil. An option that is nil keeps the value set by the other workers.',
     fields: {
-      ...OF_CONSUMER,
+      ...CONSUMER_FIELDS,
       from: orNull(KNOWN_START),
       instance: COUNT,
       ...ORIGIN,
@@ -314,7 +314,7 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: "Reports the outcomes of a worker's messages, renews its leases, and grants credit for the lease after `received`. With `isStopping`, the worker is removed once it has no messages in flight.",
     fields: {
-      ...OF_CONSUMER,
+      ...CONSUMER_FIELDS,
       instance: COUNT,
       received: COUNT,
       isStopping: FLAG,
@@ -324,10 +324,10 @@ export const BUILT_IN_CALLS = {
       maxBytes: COUNT,
       leaseMs: DURATION,
       clockMs: COUNT,
-      done: BY_LEASE,
-      failed: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASED, ...FAILURE })),
-      released: BY_LEASE,
-      extended: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASED, durationMs: DURATION, isIsolated: FLAG })),
+      done: IDS_BY_LEASE,
+      failed: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASE_FIELDS, ...FAILURE })),
+      released: IDS_BY_LEASE,
+      extended: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASE_FIELDS, durationMs: DURATION, isIsolated: FLAG })),
     },
     result: plain<TakeResult>('`{ lost, expired }`'),
     permission: 'consume',
@@ -338,9 +338,9 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: 'Acknowledges one message of a worker and appends what its handler published, unless the message is already acknowledged. Each output must name a different topic, and also requires the `publish` permission. Its records have no ids.',
     fields: {
-      ...OF_CONSUMER,
-      ...LEASED,
-      outputs: listOf(MAX_OUTPUT_COUNT, mapOf({ ...OF_TOPIC, records: BYTES })),
+      ...CONSUMER_FIELDS,
+      ...LEASE_FIELDS,
+      outputs: listOf(MAX_OUTPUT_COUNT, mapOf({ ...TOPIC_FIELDS, records: BYTES })),
     },
     result: NOTHING,
     permission: 'consume',
@@ -350,7 +350,7 @@ export const BUILT_IN_CALLS = {
   'aeron.reset': {
     kind: 'command',
     doc: 'Resets the position of a consumer. Requires `isForced` if the application stores its own checkpoint.',
-    fields: { ...OF_CONSUMER, from: KNOWN_START, isForced: FLAG },
+    fields: { ...CONSUMER_FIELDS, from: KNOWN_START, isForced: FLAG },
     result: plain<ConsumerProgress>(
       'a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`',
     ),
@@ -361,7 +361,7 @@ export const BUILT_IN_CALLS = {
   'aeron.dropConsumer': {
     kind: 'command',
     doc: 'Removes a consumer, but keeps its dead letters.',
-    fields: OF_CONSUMER,
+    fields: CONSUMER_FIELDS,
     result: plain<boolean>('whether the consumer existed'),
     permission: 'consume',
     grows: [],
@@ -370,7 +370,7 @@ export const BUILT_IN_CALLS = {
   'aeron.redrive': {
     kind: 'command',
     doc: 'Redrives the dead letters of a shared consumer, so that they are delivered to it again.',
-    fields: OF_CONSUMER,
+    fields: CONSUMER_FIELDS,
     result: plain<number>('the number of redriven messages'),
     permission: 'consume',
     grows: ['inFlightMemoryBytes'],
@@ -379,7 +379,7 @@ export const BUILT_IN_CALLS = {
   'aeron.retryNow': {
     kind: 'command',
     doc: 'Makes the delayed or retrying message at `offset` due immediately. With nil, does so for up to 10,000 retrying messages. `fromId` is 0, or the `nextId` of the previous call.',
-    fields: { ...OF_CONSUMER, offset: orNull(COUNT), isRedriven: FLAG, fromId: COUNT },
+    fields: { ...CONSUMER_FIELDS, offset: orNull(COUNT), isRedriven: FLAG, fromId: COUNT },
     result: plain<{ readonly count: number; readonly nextId: number | null }>('`{ count, nextId }`'),
     permission: 'manage',
     grows: [],
@@ -388,7 +388,7 @@ export const BUILT_IN_CALLS = {
   'aeron.skip': {
     kind: 'command',
     doc: 'Makes a consumer skip one message, which must not be waiting for an earlier message. No dead letter is written.',
-    fields: { ...OF_CONSUMER, offset: COUNT, isRedriven: FLAG },
+    fields: { ...CONSUMER_FIELDS, offset: COUNT, isRedriven: FLAG },
     result: NOTHING,
     permission: 'manage',
     grows: [],
@@ -397,7 +397,7 @@ export const BUILT_IN_CALLS = {
   'aeron.evict': {
     kind: 'command',
     doc: 'Evicts an instance from a consumer. The instance loses its messages or its hold on the consumer, and its loop fails with `FENCED`.',
-    fields: { ...OF_CONSUMER, instance: COUNT },
+    fields: { ...CONSUMER_FIELDS, instance: COUNT },
     result: NOTHING,
     permission: 'manage',
     grows: [],
@@ -433,7 +433,7 @@ export const BUILT_IN_CALLS = {
   'aeron.acceptLoss': {
     kind: 'command',
     doc: 'Accepts the loss of a corrupt range that `aeron.verify` reported. Readers and consumers then skip its messages.',
-    fields: { ...OF_TOPIC, loss: LOSS },
+    fields: { ...TOPIC_FIELDS, loss: LOSS },
     result: NOTHING,
     permission: 'admin',
     grows: [],
@@ -451,7 +451,7 @@ export const BUILT_IN_CALLS = {
   'aeron.topics': {
     kind: 'query',
     doc: 'Lists the topics that the caller may describe.',
-    fields: PAGED,
+    fields: PAGE_FIELDS,
     result: plain<readonly TopicInfo[]>('a list of `TopicInfo`'),
     permission: 'none',
     grows: [],
@@ -460,8 +460,8 @@ export const BUILT_IN_CALLS = {
   'aeron.topic': {
     kind: 'query',
     doc: 'Describes a topic.',
-    fields: OF_TOPIC,
-    result: OPENED,
+    fields: TOPIC_FIELDS,
+    result: OPENED_TOPIC,
     permission: 'see',
     grows: [],
     work: 0,
@@ -469,7 +469,7 @@ export const BUILT_IN_CALLS = {
   'aeron.consumers': {
     kind: 'query',
     doc: 'Lists the consumers of a topic. For the events topic, it lists only those that the caller may use.',
-    fields: { ...OF_TOPIC, ...PAGED },
+    fields: { ...TOPIC_FIELDS, ...PAGE_FIELDS },
     result: plain<readonly ConsumerInfo[]>('a list of `ConsumerInfo`'),
     permission: 'read',
     grows: [],
@@ -478,7 +478,7 @@ export const BUILT_IN_CALLS = {
   'aeron.inspect': {
     kind: 'query',
     doc: 'Shows the instances of a consumer, and its oldest unacknowledged messages, without their values.',
-    fields: OF_CONSUMER,
+    fields: CONSUMER_FIELDS,
     result: plain<Inspection>('an `Inspection`'),
     permission: 'manage',
     grows: [],
@@ -487,7 +487,7 @@ export const BUILT_IN_CALLS = {
   'aeron.locate': {
     kind: 'query',
     doc: 'Resolves a position in a topic to a cursor.',
-    fields: { ...OF_TOPIC, from: either(START, mapOf({ ageMs: COUNT })) },
+    fields: { ...TOPIC_FIELDS, from: either(START, mapOf({ ageMs: COUNT })) },
     result: plain<TopicCursor>('`{ offset, fingerprint }`'),
     permission: 'read',
     grows: [],
@@ -496,7 +496,7 @@ export const BUILT_IN_CALLS = {
   'aeron.follow': {
     kind: 'query',
     doc: 'Tells a gateway whether the caller may share a read with other callers. With `hasSameVisibility`, all callers that get the same audience from one leader may see the same messages.',
-    fields: { ...OF_TOPIC, from: START },
+    fields: { ...TOPIC_FIELDS, from: START },
     result: plain<{
       readonly start: TopicCursor;
       readonly end: TopicCursor;
@@ -513,7 +513,7 @@ export const BUILT_IN_CALLS = {
     kind: 'query',
     doc: 'Reads messages. With `reader`, it waits for them, and continues after the last response to that reader. With `consumer`, it fails when `epoch` is outdated. Otherwise `epoch` is 0, or an audience of `aeron.follow` (a waiting read fails with `FENCED` when that audience expires). Such a read can receive one empty batch, which closes the reader: the caller may see all messages up to `next`, and a gateway serves them from its cache.',
     fields: {
-      ...OF_TOPIC,
+      ...TOPIC_FIELDS,
       from: either(oneOf('last'), START),
       maxBytes: COUNT,
       only: orNull(listOf(MAX_FILTER_COUNT, NAME)),
@@ -529,7 +529,7 @@ export const BUILT_IN_CALLS = {
   'aeron.await': {
     kind: 'query',
     doc: 'Waits until no instance holds a single consumer.',
-    fields: { ...OF_CONSUMER, reader: COUNT },
+    fields: { ...CONSUMER_FIELDS, reader: COUNT },
     result: NOTHING,
     permission: 'consume',
     grows: ['readers'],
@@ -537,8 +537,8 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.receive': {
     kind: 'query',
-    doc: 'Waits until a worker has a lease other than `received`, or must send `aeron.take`. Unless `knowsLimit` is true, it also returns when the consumer is at its limit.',
-    fields: { ...OF_CONSUMER, instance: COUNT, received: COUNT, knowsLimit: FLAG, reader: COUNT },
+    doc: 'Waits until a worker has a lease other than `received`, or must send `aeron.take`. Unless `isLimitKnown` is true, it also returns when the consumer is at its limit.',
+    fields: { ...CONSUMER_FIELDS, instance: COUNT, received: COUNT, isLimitKnown: FLAG, reader: COUNT },
     result: plain<Received>(
       '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, redeliveries, hidden, unread }`',
     ),
@@ -569,7 +569,7 @@ export const BUILT_IN_CALLS = {
   'aeron.verify': {
     kind: 'query',
     doc: 'Reads a few MiB of a topic from disk, and reports the ranges that no member could repair. Without an offset, it reads nothing and requests the known corrupt ranges from the members again.',
-    fields: { ...OF_TOPIC, offset: orNull(COUNT) },
+    fields: { ...TOPIC_FIELDS, offset: orNull(COUNT) },
     result: plain<Verified>(
       '`{ corruption, nextOffset, firstOffset, endOffset }`. Each item of `corruption` has the fields of a `loss`, `mayHaveCopy` and `problem`',
     ),
@@ -580,7 +580,7 @@ export const BUILT_IN_CALLS = {
   'aeron.grants': {
     kind: 'query',
     doc: 'Lists the grants. `after` is the caller and the pattern of the last grant received, separated by a space.',
-    fields: PAGED,
+    fields: PAGE_FIELDS,
     result: plain<readonly Grant[]>('a list of `Grant`'),
     permission: 'admin',
     grows: [],
@@ -589,7 +589,7 @@ export const BUILT_IN_CALLS = {
   'aeron.callers': {
     kind: 'query',
     doc: 'Lists the resources that each caller owns.',
-    fields: PAGED,
+    fields: PAGE_FIELDS,
     result: plain<readonly CallerInfo[]>('a list of `CallerInfo`'),
     permission: 'admin',
     grows: [],

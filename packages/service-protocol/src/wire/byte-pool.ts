@@ -12,7 +12,7 @@ const MIN_POOLED_LENGTH = 4096;
 const MAX_FREE_LENGTH = 4 * 1024 ** 2;
 
 /** The free buffers, by capacity. */
-const free = new Map<number, ArrayBufferLike[]>();
+const freeBuffers = new Map<number, ArrayBufferLike[]>();
 let freeLength = 0;
 
 /** Rounds a length up to its size class, by less than 25 %, so that similar lengths can reuse a buffer. */
@@ -27,12 +27,12 @@ export function allocateBytes(length: number): Bytes {
     return BYTES.allocUnsafe(length);
   }
   const capacity = capacityOf(length);
-  const memory = free.get(capacity)?.pop();
+  const memory = freeBuffers.get(capacity)?.pop();
   if (memory !== undefined) {
     freeLength -= capacity;
   } else if (freeLength + capacity > MAX_FREE_LENGTH) {
     // Empty the pool, because it is full of size classes that are no longer requested.
-    free.clear();
+    freeBuffers.clear();
     freeLength = 0;
   }
   return BYTES.from(memory ?? new ArrayBuffer(capacity), 0, length);
@@ -45,9 +45,9 @@ export function recycleBytes(bytes: Bytes): void {
   }
   const capacity = capacityOf(bytes.length);
   if (freeLength + capacity <= MAX_FREE_LENGTH) {
-    const memories = free.get(capacity) ?? [];
-    memories.push(bytes.buffer);
-    free.set(capacity, memories);
+    const buffers = freeBuffers.get(capacity) ?? [];
+    buffers.push(bytes.buffer);
+    freeBuffers.set(capacity, buffers);
     freeLength += capacity;
   }
 }

@@ -72,8 +72,8 @@ export const BROWSER_BYTES: BytesFactory = {
   },
   from(source: string | Uint8Array | ArrayBufferLike, offset?: number, length?: number) {
     // The constructor copies a typed array, but creates a view of an ArrayBuffer.
-    const given = typeof source === 'string' ? encoder.encode(source) : source;
-    return new BrowserBytes(given as ArrayBuffer, offset, length) as Uint8Array as Bytes;
+    const data = typeof source === 'string' ? encoder.encode(source) : source;
+    return new BrowserBytes(data as ArrayBuffer, offset, length) as Uint8Array as Bytes;
   },
 };
 

@@ -86,8 +86,8 @@ export function failure(code: CallErrorCode, message: string): Failure {
  * rewording a stored message would change replicated results (docs/internals/typed-services.md#feature-levels).
  */
 export function failureMessage({ code, message }: Failure): string {
-  const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;
-  return message || (known ?? `the service rejected the call with ${code}`);
+  const standard = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;
+  return message || (standard ?? `the service rejected the call with ${code}`);
 }
 
 /** Returns the message of any thrown value, even of a value that cannot be converted to a string. */

@@ -58,16 +58,16 @@ export const LOSS: Field<Loss> = mapOf({
 
 /** Sorts corrupt ranges, and merges adjacent or overlapping ranges of the same segment. */
 export function mergeLosses<Part extends Loss>(parts: readonly Part[]): Part[] {
-  const joined: Part[] = [];
+  const merged: Part[] = [];
   for (const part of [...parts].sort((a, b) => a.segmentOffset - b.segmentOffset || a.position - b.position)) {
-    const last = joined.at(-1);
+    const last = merged.at(-1);
     if (last?.segmentOffset !== part.segmentOffset || last.end < part.position) {
-      joined.push(part);
+      merged.push(part);
     } else if (last.end < part.end) {
-      joined[joined.length - 1] = { ...part, position: last.position, firstOffset: last.firstOffset };
+      merged[merged.length - 1] = { ...part, position: last.position, firstOffset: last.firstOffset };
     }
   }
-  return joined;
+  return merged;
 }
 
 export function formatOffsets({ firstOffset, nextOffset }: Omit<CorruptMessages, 'topic'>): string {
@@ -76,9 +76,9 @@ export function formatOffsets({ firstOffset, nextOffset }: Omit<CorruptMessages,
 
 /** Returns the repair advice for a topic. Quotes a name such as `$events` to prevent shell expansion. */
 export function corruptionAdvice(topic: string): string {
-  const word = topic.startsWith('$') ? `'${topic}'` : topic;
+  const quotedTopic = topic.startsWith('$') ? `'${topic}'` : topic;
   const repair = "on a member's machine: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR";
-  return `Restore them from a backup, ${repair}. If no backup has them, run aeron-topics accept-loss ${word}`;
+  return `Restore them from a backup, ${repair}. If no backup has them, run aeron-topics accept-loss ${quotedTopic}`;
 }
 
 export function corruptionText(messages: CorruptMessages, problem: string): string {

@@ -256,16 +256,16 @@ export function decodeRequest(message: unknown): Request | undefined {
   switch (message[0]) {
     case COMMAND: {
       // Object destructuring avoids the iterator of an array pattern. This runs for every command on every member.
-      const { 1: id, 2: clientId, 3: secret, 4: oldestPendingId, 5: once, 6: called, 7: input } = message;
-      const idempotencyKey = typeof once === 'string' ? once : null;
-      const step = typeof once === 'string' || once === null ? undefined : once;
-      const name = typeof called === 'string' ? called : called[0];
-      const traceparent = typeof called === 'string' ? undefined : called[1];
+      const { 1: id, 2: clientId, 3: secret, 4: oldestPendingId, 5: keyOrStep, 6: callName, 7: input } = message;
+      const idempotencyKey = typeof keyOrStep === 'string' ? keyOrStep : null;
+      const step = typeof keyOrStep === 'string' || keyOrStep === null ? undefined : keyOrStep;
+      const name = typeof callName === 'string' ? callName : callName[0];
+      const traceparent = typeof callName === 'string' ? undefined : callName[1];
       return { type: COMMAND, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, traceparent, input };
     }
     case QUERY: {
-      const [type, id, called, input] = message;
-      const [name, traceparent] = typeof called === 'string' ? [called] : called;
+      const [type, id, callName, input] = message;
+      const [name, traceparent] = typeof callName === 'string' ? [callName] : callName;
       return { type, id, name, traceparent, input };
     }
     case HELLO: {
@@ -291,13 +291,13 @@ export function requestFields(request: Request): RequestFields {
   switch (request.type) {
     case COMMAND: {
       const { type, id, clientId, secret, oldestPendingId, idempotencyKey, step, input } = request;
-      return endingWith(
+      return appendOptional(
         [type, id, clientId, secret, oldestPendingId, step ?? idempotencyKey, callNameOf(request)],
         input,
       );
     }
     case QUERY:
-      return endingWith([QUERY, request.id, callNameOf(request)], request.input);
+      return appendOptional([QUERY, request.id, callNameOf(request)], request.input);
     case HELLO:
       return [HELLO, request.id, request.protocolVersion, request.secret];
     case STATUS:
@@ -383,7 +383,7 @@ export function decodeOutcome(fields: readonly unknown[], start = 0): Outcome {
 /** Returns the fields that follow the id in a response. The replicated state stores an outcome in this form. */
 export function outcomeFields(outcome: Outcome): unknown[] {
   if (outcome.code !== null) {
-    return endingWith([outcome.code, outcome.message], outcome.data);
+    return appendOptional([outcome.code, outcome.message], outcome.data);
   }
   return outcome.result === undefined ? [null] : [null, outcome.result];
 }
@@ -405,7 +405,7 @@ export function isList(message: unknown): message is readonly unknown[] {
 /**
  * Appends `value` unless it is undefined. MessagePack has no undefined, so optional values come last and are omitted.
  */
-export function endingWith<const Fields extends unknown[], Value>(
+export function appendOptional<const Fields extends unknown[], Value>(
   fields: Fields,
   value: Value | undefined,
 ): [...Fields, Value?] {

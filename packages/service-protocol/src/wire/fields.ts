@@ -42,10 +42,10 @@ export function optionsProblem(call: string, options: unknown, known: readonly s
   if (!isMap(options)) {
     return withFields`the options of ${call} must be an object: options=${describeValue(options)}`;
   }
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  return unknown === undefined
+  const unknownKey = Object.keys(options).find((name) => !known.includes(name));
+  return unknownKey === undefined
     ? undefined
-    : withFields`unknown option for ${call}: option=${unknown}. Valid options: ${known.join(', ')}`;
+    : withFields`unknown option for ${call}: option=${unknownKey}. Valid options: ${known.join(', ')}`;
 }
 
 /** Creates a field type. `accepts` must return true only for values of type `Value`. */

@@ -24,7 +24,7 @@ const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, ar
 const float = new DataView(new ArrayBuffer(8));
 /** Interns recent short strings by hash, so that rows share one copy of a name or a status. */
 const internedStrings = Array<string>(16_384).fill('');
-const MAX_SHARED_LENGTH = 64;
+const MAX_INTERNED_LENGTH = 64;
 
 /** V8's memory overhead per value, in bytes. `heap.slow.test.ts` compares the estimates with the real heap. */
 const HEAP = {
@@ -56,16 +56,16 @@ export function indexCapacityAfter(capacity: number, name: string): number {
   return gap >= 0 && gap < MAX_INDEX_GAP ? Math.floor(1.5 * (capacity + gap)) + 18 : capacity;
 }
 
-function shared(text: string, hash: number): string {
+function intern(text: string, hash: number): string {
   const slot = hash & (internedStrings.length - 1);
   if (internedStrings[slot] !== text) {
-    internedStrings[slot] = text.length < MIN_SLICE_LENGTH ? text : detached(text);
+    internedStrings[slot] = text.length < MIN_SLICE_LENGTH ? text : detachString(text);
   }
   return internedStrings[slot] as string;
 }
 
 /** Returns an equal string that does not keep a larger string alive, as a substring can. */
-function detached(text: string): string {
+function detachString(text: string): string {
   return [text.slice(0, 1), text.slice(1)].join('');
 }
 
@@ -134,7 +134,7 @@ export class FrozenCopier {
         if (!this.#isStored) {
           return value;
         }
-        return value.length <= MAX_SHARED_LENGTH ? shared(value, this.hash) : detached(value);
+        return value.length <= MAX_INTERNED_LENGTH ? intern(value, this.hash) : detachString(value);
       case 'number':
         return this.#number(value);
       case 'boolean':
@@ -169,7 +169,7 @@ export class FrozenCopier {
         copy.push(this.#value(value[i], depth));
       }
       // `slice` drops the capacity for 16 more items that `push` has reserved, so a stored array wastes no memory.
-      return this.#finished(this.#isStored ? copy.slice() : copy, depth);
+      return this.#freezeIfNeeded(this.#isStored ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
       this.#count(value.length);
@@ -206,7 +206,7 @@ export class FrozenCopier {
 
   #record(value: Record<string, unknown>, depth: number): unknown {
     const copy: Record<string, unknown> = {};
-    const before = this.hash;
+    const outerHash = this.hash;
     let sum = 0;
     let indexCapacity = 0;
     for (const key of Object.keys(value)) {
@@ -227,12 +227,12 @@ export class FrozenCopier {
         sum = (sum + this.hash) | 0;
       }
     }
-    this.hash = mixHashWord(before + TAGS.record, sum);
+    this.hash = mixHashWord(outerHash + TAGS.record, sum);
     this.heapBytes += HEAP.record + HEAP.item * indexCapacity;
-    return this.#finished(copy, depth);
+    return this.#freezeIfNeeded(copy, depth);
   }
 
-  #finished(copy: object, depth: number): unknown {
+  #freezeIfNeeded(copy: object, depth: number): unknown {
     return this.#isTransient || (this.#isStored && this.isMutable && depth === 1) ? copy : Object.freeze(copy);
   }
 

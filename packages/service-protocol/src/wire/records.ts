@@ -219,9 +219,15 @@ export function withReservedHeaders(record: Bytes, headers: MessageHeaders): Byt
     }
     position = end;
   }
-  const own = encodeRecord({ key: undefined, id: undefined, headers, value: new Uint8Array(0), isPacked: false });
+  const headerRecord = encodeRecord({
+    key: undefined,
+    id: undefined,
+    headers,
+    value: new Uint8Array(0),
+    isPacked: false,
+  });
   const { value, isPacked } = decodeRecord(record, 0);
-  const copy = BYTES.concat([...parts, own.subarray(PREFIX_LENGTH), value]);
+  const copy = BYTES.concat([...parts, headerRecord.subarray(PREFIX_LENGTH), value]);
   copy.writeUInt32LE(value.length + (isPacked ? PACKED : 0), 0);
   copy.writeUInt16LE(copy.length - value.length - headersStartOf(record, 0), 4);
   return copy;

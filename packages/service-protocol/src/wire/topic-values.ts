@@ -234,14 +234,14 @@ export interface TopicName {
   readonly deadLettersOf: string | undefined;
 }
 
-const PLAIN = String.raw`[A-Za-z\d][\w.-]{0,99}`;
-const ANY_NAME = new RegExp(String.raw`^(\$events|${PLAIN})(?:/(${PLAIN})/dead)?$`);
+const NAME_PATTERN = String.raw`[A-Za-z\d][\w.-]{0,99}`;
+const ANY_NAME = new RegExp(String.raw`^(\$events|${NAME_PATTERN})(?:/(${NAME_PATTERN})/dead)?$`);
 
-export const PLAIN_NAME = matching(`a name of ${TOPIC_NAME_RULE}`, new RegExp(`^${PLAIN}$`));
+export const PLAIN_NAME = matching(`a name of ${TOPIC_NAME_RULE}`, new RegExp(`^${NAME_PATTERN}$`));
 export const TOPIC_NAME = matching('a topic name, "$events", or "TOPIC/CONSUMER/dead"', ANY_NAME);
 export const TOPIC_PATTERN = matching(
   'a topic name, a name prefix followed by "*", or "*"',
-  new RegExp(String.raw`^(\*|${PLAIN}\*?)$`),
+  new RegExp(String.raw`^(\*|${NAME_PATTERN}\*?)$`),
 );
 
 /** Splits a topic name into its parts. `text` must be valid according to `TOPIC_NAME`. */

@@ -23,7 +23,7 @@ interface Providers {
   };
 }
 
-const ACCESS = {
+const CARRIER_ACCESSORS = {
   keys: Object.keys,
   get: (carrier: Carrier, key: string) => carrier[key],
   set: (carrier: Carrier, key: string, value: string) => Object.assign(carrier, { [key]: value }),
@@ -43,7 +43,7 @@ export function activeTraceparent(): string | undefined {
     return undefined;
   }
   const carrier: Carrier = {};
-  api.propagation?.inject(api.context.active(), carrier, ACCESS);
+  api.propagation?.inject(api.context.active(), carrier, CARRIER_ACCESSORS);
   return isTraceparent(carrier.traceparent) ? carrier.traceparent : undefined;
 }
 
@@ -55,7 +55,7 @@ export const hasContext = (): boolean => providers()?.context !== undefined;
 /** Returns the parent context for the span of a call. Call it only if `hasContext` returns true. */
 export function parentOf(traceparent: string | undefined, isRecorded: boolean): unknown {
   const { context, propagation } = providers() as Required<Providers>;
-  const parent = propagation?.extract(context.active(), { traceparent }, ACCESS) ?? context.active();
+  const parent = propagation?.extract(context.active(), { traceparent }, CARRIER_ACCESSORS) ?? context.active();
   return isRecorded ? parent : parent.setValue(SUPPRESS_TRACING, true);
 }
 

@@ -78,7 +78,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
     const names: (string | number)[] = [];
     for (let i = 0; i < size && count <= maxCount && position < bytes.length; i++) {
       const start = position;
-      if (isMap && !step(depth) && !isWord(bytes, start)) {
+      if (isMap && !step(depth) && !isAlphaKey(bytes, start)) {
         const name = decode(bytes.subarray(start, position));
         if (typeof name === 'string' || typeof name === 'number') {
           names.push(name);
@@ -95,7 +95,7 @@ export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT
 }
 
 /** Whether the value at `position` is a short string that starts with a letter, and so cannot be an integer key. */
-function isWord(bytes: Uint8Array, position: number): boolean {
+function isAlphaKey(bytes: Uint8Array, position: number): boolean {
   const first = bytes[position + 1] ?? 0;
   return (bytes[position] ?? 0) >> 5 === FIXED_STRING >> 5 && first >= LETTER_A && first <= LETTER_Z;
 }

@@ -162,9 +162,9 @@ export async function createClient<S extends Shape>(
         try {
           rejectUnknown(name, options, optionNames);
         } catch (error) {
-          return host.turns.settleFairly(Promise.reject(error));
+          return host.yielder.settleFairly(Promise.reject(error));
         }
-        return host.turns.settleFairly(call.call(calls, name, schema, input, options));
+        return host.yielder.settleFairly(call.call(calls, name, schema, input, options));
       };
       if (kind === 'commands') {
         link.commands.set(send, { name, schema });
@@ -199,11 +199,11 @@ export function getIncarnationId(client: object): string | undefined {
 }
 
 /** Validates a new limit and sends it to the service. @throws CallError. */
-export async function setLimit(calls: Calls, name: string, given: Size | null, options?: CallOptions) {
+export async function setLimit(calls: Calls, name: string, limit: Size | null, options?: CallOptions) {
   rejectUnknown('setLimit', options, CALL_NAMES);
-  const limitBytes = typeof given === 'string' ? parseSize(given) : given;
+  const limitBytes = typeof limit === 'string' ? parseSize(limit) : limit;
   const problem =
-    limitBytes === undefined ? `expected ${SIZE_FORMS}: ${name}=${given}` : limitProblem(name, limitBytes);
+    limitBytes === undefined ? `expected ${SIZE_FORMS}: ${name}=${limit}` : limitProblem(name, limitBytes);
   if (problem !== undefined) {
     throw invalid(problem);
   }
@@ -254,7 +254,7 @@ function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object
   const queries = Array.from(rules.queries, ([name, { schema }]) => [
     name,
     (input: unknown, options?: StandbyOptions) =>
-      host.turns.settleFairly(withAge(name, () => calls.query(name, schema, input, options), options)),
+      host.yielder.settleFairly(withAge(name, () => calls.query(name, schema, input, options), options)),
   ]);
   const reject = (name: string) => async () => resultOf(name, { code: 'READ_ONLY', message: '' }, 'not-applied');
   return {

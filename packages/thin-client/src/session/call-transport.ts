@@ -49,7 +49,7 @@ export interface ClientHost {
   /** Starts a timer. @returns a function that cancels it. */
   after(delayMs: number, run: () => void, keepsProcessAlive?: boolean): () => void;
   /** Keeps a loop of awaited calls from starving the event loop. */
-  readonly turns: {
+  readonly yielder: {
     /** Returns a promise for the next event loop iteration if the time slice is used up, and otherwise undefined. */
     yieldIfDue(): Promise<void> | undefined;
     /** Returns `result`, deferred to the next event loop iteration if the time slice is used up. */

@@ -138,13 +138,13 @@ export class Calls {
   /** All commands with a lower id are no longer waiting for their responses. */
   #oldestPendingId = 0;
   /** The id of the last command created with more than `PENDING_ID_REFRESH_COUNT` earlier commands pending. */
-  #behindUntilId = -1;
+  #lastBackloggedId = -1;
   #registration: Registration | undefined;
   /** The incarnation that assigned the client's id. */
   #registrationIncarnationId: string | undefined;
   #isRegistering = false;
   /** The calls that wait for a registration, oldest first. */
-  readonly #unregistered = new Set<(registration: Registration) => void>();
+  readonly #waiters = new Set<(registration: Registration) => void>();
 
   constructor(transport: CallTransport) {
     this.nowMs = transport.host.nowMs;
@@ -164,34 +164,37 @@ export class Calls {
   /**
    * Registers with the service, which assigns a client id that outlives sessions. Waiting calls resume in call order.
    */
-  register(wait: () => SendRequestOptions): Promise<Registration> {
+  register(getOptions: () => SendRequestOptions): Promise<Registration> {
     return new Promise((resolve, reject) => {
-      this.#unregistered.add(resolve);
-      this.#registerFor(resolve, wait).catch((error) => {
-        this.#unregistered.delete(resolve);
+      this.#waiters.add(resolve);
+      this.#registerFor(resolve, getOptions).catch((error) => {
+        this.#waiters.delete(resolve);
         reject(error);
       });
     });
   }
 
-  async #registerFor(waiter: (registration: Registration) => void, wait: () => SendRequestOptions): Promise<void> {
+  async #registerFor(
+    waiter: (registration: Registration) => void,
+    getOptions: () => SendRequestOptions,
+  ): Promise<void> {
     // Only one call registers at a time, because each client id costs memory in the service. The other calls wait by
     // sending status queries, so that each call's own timeout and signal apply.
-    while (this.#isRegistering && this.#unregistered.has(waiter)) {
-      await this.sendRequest((id) => ({ type: STATUS, id }), 'registration', wait());
+    while (this.#isRegistering && this.#waiters.has(waiter)) {
+      await this.sendRequest((id) => ({ type: STATUS, id }), 'registration', getOptions());
     }
-    if (!this.#unregistered.has(waiter)) {
+    if (!this.#waiters.has(waiter)) {
       return;
     }
     this.#isRegistering = true;
     try {
-      const registration = this.registration ?? (await this.#hello(wait()));
+      const registration = this.registration ?? (await this.#hello(getOptions()));
       const incarnationId = this.#transport.incarnationId();
       // Store the registration only after all waiting calls resumed, or a new call from a microtask could overtake
       // them.
-      while (this.#unregistered.size > 0) {
-        this.#unregistered.forEach((resolve) => void resolve(registration));
-        this.#unregistered.clear();
+      while (this.#waiters.size > 0) {
+        this.#waiters.forEach((resolve) => void resolve(registration));
+        this.#waiters.clear();
         await Promise.resolve();
       }
       this.#registration = registration;
@@ -221,8 +224,8 @@ export class Calls {
     options: OwnCommandOptions = {},
     pinned?: Registration,
   ): Promise<unknown> {
-    const { idempotencyKey = null, step, trailingBytes, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
-    const timeoutMs = typeof given === 'string' ? durationOptionMs('timeoutMs', given) : given;
+    const { idempotencyKey = null, step, trailingBytes, signal, timeoutMs: duration = DEFAULT_TIMEOUT_MS } = options;
+    const timeoutMs = typeof duration === 'string' ? durationOptionMs('timeoutMs', duration) : duration;
     let plain = schema === undefined ? input : checkedInput(name, schema, input, idempotencyKey);
     if (idempotencyKey !== null && !isValidName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
@@ -237,14 +240,14 @@ export class Calls {
       const isFirst = attempt === 1 && known !== undefined;
       if (!isFirst) {
         // Copy the input, because the caller may change its bytes while this call waits.
-        plain = command === undefined ? detached(plain) : inputOf(command);
+        plain = command === undefined ? cloneInput(plain) : inputOf(command);
       }
-      const givenTimeout = isFirst ? undefined : withFields`timeoutMs=${Math.ceil(timeoutMs)}`;
+      const timeoutOptionText = isFirst ? undefined : withFields`timeoutMs=${Math.ceil(timeoutMs)}`;
       const registration =
-        known ?? (await this.#registerUntil(deadlineMs, { signal, timeoutOptionText: givenTimeout }));
+        known ?? (await this.#registerUntil(deadlineMs, { signal, timeoutOptionText: timeoutOptionText }));
       const id = this.#nextId++;
       this.#advanceOldest(id);
-      this.#behindUntilId = id - this.#oldestPendingId > PENDING_ID_REFRESH_COUNT ? id : this.#behindUntilId;
+      this.#lastBackloggedId = id - this.#oldestPendingId > PENDING_ID_REFRESH_COUNT ? id : this.#lastBackloggedId;
       const fields = requestFields({
         type: COMMAND,
         id,
@@ -268,7 +271,7 @@ export class Calls {
         response = await this.#transport.request<Outcome>(command, id, {
           signal,
           timeoutMs: isFirst ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
-          timeoutOptionText: givenTimeout,
+          timeoutOptionText: timeoutOptionText,
           extendsTimeoutOnProgress,
           idempotent: true,
           isQuery: false,
@@ -314,19 +317,19 @@ export class Calls {
    */
   #pack(lists: readonly Uint8Array[]): Uint8Array {
     const first = lists[0] ?? fail('message has no command');
-    const isBehind = this.#oldestPendingId < this.#behindUntilId;
-    if (lists.length === 1 && !isBehind) {
+    const isBacklogged = this.#oldestPendingId < this.#lastBackloggedId;
+    if (lists.length === 1 && !isBacklogged) {
       return first;
     }
     writer.clear();
     const start = writer.beginList();
-    if (isBehind) {
+    if (isBacklogged) {
       this.#advanceOldest(this.#nextId);
       for (const part of withOldestPendingId(onlyItemOf(first), encode(this.#oldestPendingId))) {
         writer.add(part);
       }
     }
-    for (let next = isBehind ? 1 : 0; next < lists.length; next++) {
+    for (let next = isBacklogged ? 1 : 0; next < lists.length; next++) {
       writer.add(onlyItemOf(lists[next] ?? fail('message has no command')));
     }
     return writer.message(start, writer.length, lists.length);
@@ -351,13 +354,18 @@ export class Calls {
 
   /** Sends an idempotent request. @throws CallError. */
   async sendRequest(build: (id: number) => Request, what: string, options: SendRequestOptions = {}): Promise<unknown> {
-    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, survivesIncarnation = false, isLongPoll = false } = options;
-    const timeoutMs = typeof given === 'string' ? durationOptionMs('timeoutMs', given) : given;
+    const {
+      signal,
+      timeoutMs: duration = DEFAULT_TIMEOUT_MS,
+      survivesIncarnation = false,
+      isLongPoll = false,
+    } = options;
+    const timeoutMs = typeof duration === 'string' ? durationOptionMs('timeoutMs', duration) : duration;
     const id = this.#nextId++;
     const request = build(id);
     const bytes = BYTES.from(encode(requestFields(request)));
     const isQuery = request.type === QUERY || request.type === STATUS || this.#transport.isStandby;
-    const mayApply = request.type === ACTIVATE || request.type === SET_LIMIT;
+    const mayHaveApplied = request.type === ACTIVATE || request.type === SET_LIMIT;
     const limits = {
       signal,
       timeoutMs,
@@ -370,10 +378,10 @@ export class Calls {
       survivesIncarnation,
       isLongPoll,
     };
-    const completed = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
-    const response = await this.#transport.host.turns
-      .settleFairly(completed)
-      .catch((error) => Promise.reject(transportFailure(what, error, signal, mayApply)));
+    const pending = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
+    const response = await this.#transport.host.yielder
+      .settleFairly(pending)
+      .catch((error) => Promise.reject(transportFailure(what, error, signal, mayHaveApplied)));
     if (response instanceof Uint8Array) {
       const details = `length=${response.length} firstBytes=${response.toString('hex', 0, 16)}`;
       const text = `the response is not from a typed service: ${details}. Check that the members option points to the right cluster`;
@@ -409,7 +417,7 @@ function inputOf(command: Uint8Array): unknown {
   return request.input;
 }
 
-function detached(plain: unknown): unknown {
+function cloneInput(plain: unknown): unknown {
   return plain === undefined ? undefined : decode(BYTES.from(encode(plain)));
 }
 
@@ -438,7 +446,12 @@ export function resultOf(what: string, response: Outcome, outcome: CallError['ou
   return response.result;
 }
 
-function transportFailure(what: string, cause: unknown, signal: AbortSignal | undefined, mayApply: boolean): CallError {
+function transportFailure(
+  what: string,
+  cause: unknown,
+  signal: AbortSignal | undefined,
+  mayHaveApplied: boolean,
+): CallError {
   const known: Record<string, string> = {
     TIMEOUT: 'TIMEOUT',
     CLOSED: 'CLOSED',
@@ -448,15 +461,15 @@ function transportFailure(what: string, cause: unknown, signal: AbortSignal | un
     CLUSTER_NOT_STANDBY: 'NOT_STANDBY',
   };
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];
-  const outcome = mayApply ? 'unknown' : 'not-applied';
+  const outcome = mayHaveApplied ? 'unknown' : 'not-applied';
   return new CallError(code || 'INVALID_INPUT', `${what}: ${errorMessageOf(cause)}`, { outcome, cause });
 }
 
 /** Converts a duration option to ms. A malformed string throws a CallError, like any other mistake in a typed call. */
-export function durationOptionMs(name: string, given: Duration): number {
-  const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
+export function durationOptionMs(name: string, duration: Duration): number {
+  const durationMs = typeof duration === 'string' ? parseDurationMs(duration) : duration;
   if (durationMs === undefined) {
-    throw invalid(`expected ${DURATION_FORMS}: ${name}=${given}`);
+    throw invalid(`expected ${DURATION_FORMS}: ${name}=${duration}`);
   }
   return durationMs;
 }

@@ -88,9 +88,12 @@ export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
  * @throws the same errors as `connect` without a service.
  */
 export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
-export async function connect(first: Definition | UrlConnectOptions, second?: UrlConnectOptions): Promise<unknown> {
-  const rules = (first as Definition | undefined)?.rules;
-  const options = (rules === undefined ? first : second) as UrlConnectOptions;
+export async function connect(
+  serviceOrOptions: Definition | UrlConnectOptions,
+  serviceOptions?: UrlConnectOptions,
+): Promise<unknown> {
+  const rules = (serviceOrOptions as Definition | undefined)?.rules;
+  const options = (rules === undefined ? serviceOrOptions : serviceOptions) as UrlConnectOptions;
   checkOptions(options);
   const {
     url,
@@ -101,11 +104,11 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
   } = options;
   const timeoutMs = toMilliseconds('connectTimeoutMs', connectTimeoutMs);
   const urls = [url].flat().map(socketUrlOf);
-  const insecure = urls.find((each) => each.protocol === 'ws:' && !allowsPlaintext(each.hostname));
-  if (token !== undefined && insecure !== undefined && !options.allowInsecureToken) {
+  const insecureUrl = urls.find((each) => each.protocol === 'ws:' && !allowsPlaintext(each.hostname));
+  if (token !== undefined && insecureUrl !== undefined && !options.allowInsecureToken) {
     const advice = 'Use https://. On a network that you trust, set allowInsecureToken (--allow-insecure-token)';
     throw new ConfigurationError(
-      withFields`refusing to send the token to another machine without TLS: host=${insecure.host}. ${advice}`,
+      withFields`refusing to send the token to another machine without TLS: host=${insecureUrl.host}. ${advice}`,
     );
   }
   const open = await webSocketsTo(urls);
@@ -122,12 +125,12 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
     outages,
   });
   try {
-    const leftMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
-    const givenTimeout = withFields`connectTimeoutMs=${timeoutMs}`;
+    const remainingMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
+    const timeoutOptionText = withFields`connectTimeoutMs=${timeoutMs}`;
     return await createClient(rules ?? NO_RULES, transport, {
       signal,
-      timeoutMs: leftMs,
-      timeoutOptionText: givenTimeout,
+      timeoutMs: remainingMs,
+      timeoutOptionText: timeoutOptionText,
     });
   } catch (error) {
     await transport.close();
@@ -142,9 +145,9 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
       withFields`connect requires a gateway URL in its options: url=${options?.url}. ${advice}`,
     );
   }
-  const given = Object.entries(options).filter(([, each]) => each !== undefined);
-  rejectUnknownDeclaration('a client with a URL', Object.fromEntries(given), Object.keys(OPTION_TYPES));
-  for (const [name, value] of given) {
+  const setOptions = Object.entries(options).filter(([, each]) => each !== undefined);
+  rejectUnknownDeclaration('a client with a URL', Object.fromEntries(setOptions), Object.keys(OPTION_TYPES));
+  for (const [name, value] of setOptions) {
     const type = OPTION_TYPES[name as keyof UrlConnectOptions];
     if (type !== undefined && typeof value !== type) {
       throw new ConfigurationError(withFields`expected type ${type}: option=${name} type=${typeof value}`);

@@ -173,9 +173,9 @@ export class GatewayLink {
       this.#backoffMs.reset();
     }
     const pass = 1 + Math.floor(this.#timeoutCount / (this.#config.urlCount ?? 1));
-    const extendsTimeoutOnProgress = attempt.socket === undefined || pass % SLOW_PASS_INTERVAL === 0;
+    const usesSlowTimeout = attempt.socket === undefined || pass % SLOW_PASS_INTERVAL === 0;
     const idleCount = ++attempt.idleTickCount;
-    if (idleCount >= (extendsTimeoutOnProgress ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
+    if (idleCount >= (usesSlowTimeout ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
       this.#backoffMs.reset(); // the idle timeout was enough of a delay
       const text = withFields`${this.awaitedName} did not respond: waitedMs=${(idleCount - 1) * TICK_MS}`;
@@ -258,22 +258,22 @@ export class GatewayLink {
         this.send({ type: 'open', token });
       }
     };
-    const leftMs = expiryMs - host.nowMs();
+    const remainingMs = expiryMs - host.nowMs();
     this.#cancelTimer?.();
-    this.#cancelTimer = host.after(Math.max(leftMs - RENEW_AHEAD_MS, leftMs / 2, MIN_RENEW_DELAY_MS), renew);
+    this.#cancelTimer = host.after(Math.max(remainingMs - RENEW_AHEAD_MS, remainingMs / 2, MIN_RENEW_DELAY_MS), renew);
   }
 
   /** Decides whether a rejected token closes the client. */
   #isFinal(reason: TransientReason | undefined): boolean {
-    const hasOtherTokens = typeof this.#config.token === 'function';
-    if (hasOtherTokens && reason !== undefined) {
+    const canRenewToken = typeof this.#config.token === 'function';
+    if (canRenewToken && reason !== undefined) {
       // The function may return its last token for as long as the identity provider is unavailable.
       this.#rejectedSinceMs = undefined;
       return false;
     }
     const nowMs = this.#config.host.nowMs();
     this.#rejectedSinceMs ??= nowMs;
-    const mayBeTransient = hasOtherTokens ? this.#hasBeenReady : reason === 'unknown-key';
+    const mayBeTransient = canRenewToken ? this.#hasBeenReady : reason === 'unknown-key';
     return !mayBeTransient || nowMs >= this.#rejectedSinceMs + TOKEN_RETRY_TIMEOUT_MS;
   }
 
@@ -304,8 +304,8 @@ export function tokenProblem(token: unknown): string | undefined {
   if (typeof token === 'string' && token.length > 0 && token.length <= MAX_TOKEN_LENGTH) {
     return undefined;
   }
-  const found = typeof token === 'string' ? `length=${token.length}` : `type=${typeof token}`;
-  return `a token must be a string of 1 to ${MAX_TOKEN_LENGTH} characters: ${found}`;
+  const details = typeof token === 'string' ? `length=${token.length}` : `type=${typeof token}`;
+  return `a token must be a string of 1 to ${MAX_TOKEN_LENGTH} characters: ${details}`;
 }
 
 /** Gets the token from its source and trims it, because a token read from a file may end with a line break. */

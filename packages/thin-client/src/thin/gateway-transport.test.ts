@@ -20,7 +20,7 @@ const EXPIRED: ControlFrame = { ...REVOKED, reason: 'expired' };
 const UNKNOWN_KEY: ControlFrame = { ...REVOKED, reason: 'unknown-key' };
 const READY: Ready = { type: 'ready', round: 1, isNewSession: true, incarnationId: 'h', maxRequestBytes: 20_000 };
 
-class TransportScene {
+class TransportFixture {
   nowMs = 0;
   readonly timers = new Set<{ atMs: number; run(): void; keepsAlive: boolean | undefined }>();
   readonly reports: string[] = [];
@@ -43,7 +43,7 @@ class TransportScene {
       this.timers.add(timer);
       return () => this.timers.delete(timer);
     },
-    turns: { yieldIfDue: () => undefined, settleFairly: (result) => result },
+    yielder: { yieldIfDue: () => undefined, settleFairly: (result) => result },
     report: ({ message }) => this.reports.push(message),
   };
 
@@ -104,10 +104,10 @@ class TransportScene {
   }
 }
 
-let fixture: TransportScene;
+let fixture: TransportFixture;
 
 beforeEach(() => {
-  fixture = new TransportScene();
+  fixture = new TransportFixture();
 });
 
 it('each round gets the pending calls, in the order of the calls', async () => {

@@ -252,13 +252,14 @@ class GatewayTransport implements CallTransport {
   /**
    * Ends the current round, which is the time in which one session reaches one leader.
    *
-   * @param isSilent whether the gateway stopped responding. A query that has waited long for its response is normally
-   * blamed for blocking the leader, and is not sent again. If the gateway was unresponsive, no query is blamed.
+   * @param isUnresponsive whether the gateway stopped responding. A query that has waited long for its response is
+   * normally blamed for blocking the leader, and is not sent again. If the gateway was unresponsive, no query is
+   * blamed.
    */
-  #endRound(isSilent = false): void {
+  #endRound(isUnresponsive = false): void {
     if (this.#isInRound) {
       this.#isInRound = false;
-      this.#leaderSeenNs = isSilent ? Number.NEGATIVE_INFINITY : this.host.nowMs() * NS_PER_MS;
+      this.#leaderSeenNs = isUnresponsive ? Number.NEGATIVE_INFINITY : this.host.nowMs() * NS_PER_MS;
     }
   }
 

@@ -7,23 +7,23 @@ import type { ClientHost } from '../session/call-transport.ts';
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** All clients of a thread share this object, because they share the thread's event loop. */
-let shared: Omit<ClientHost, 'report'> | undefined;
+let sharedHost: Omit<ClientHost, 'report'> | undefined;
 
 /** Creates a `ClientHost`. `report` receives the errors and warnings that belong to no pending call. */
 export function portableHost(report: (error: Error) => void): ClientHost {
-  shared ??= {
+  sharedHost ??= {
     nowMs: realTime.nowMs,
     epochMs: realTime.epochMs,
     randomInt32: () => crypto.getRandomValues(new Int32Array(1))[0] as number,
     hostName: nodeModule<{ hostname(): string }>('node:os')?.hostname() ?? 'browser',
     pid: globalThis.process?.pid ?? 0,
     after,
-    turns: new EventLoopYielder({
+    yielder: new EventLoopYielder({
       clock: { nanoTime: () => realTime.nowMs() * NS_PER_MS },
       scheduler: { soon: nextIteration },
     }),
   };
-  return { ...shared, report };
+  return { ...sharedHost, report };
 }
 
 function after(delayMs: number, run: () => void, keepsProcessAlive = false): () => void {

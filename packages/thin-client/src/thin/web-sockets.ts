@@ -29,18 +29,18 @@ type CreateSocket = (url: URL, hooks: SocketHooks) => { socket: StandardSocket; 
 type Libraries = typeof import('./load-ws.cjs');
 
 /** Converts a gateway URL to the `ws` or `wss` scheme. @throws ConfigurationError. */
-export function socketUrlOf(given: string | URL): URL {
+export function socketUrlOf(input: string | URL): URL {
   let url: URL | undefined;
   let cause: unknown;
   try {
     // In a browser, the URL may be relative to the page.
-    url = new URL(given, (globalThis as { location?: { href: string } }).location?.href);
+    url = new URL(input, (globalThis as { location?: { href: string } }).location?.href);
   } catch (error) {
     cause = error;
   }
   if (url === undefined || !/^(http|ws)s?:$/.test(url.protocol)) {
     throw new ConfigurationError(
-      withFields`expected a URL that starts with http://, https://, ws:// or wss://, or an array of them: url=${given}`,
+      withFields`expected a URL that starts with http://, https://, ws:// or wss://, or an array of them: url=${input}`,
       {
         cause,
       },
@@ -113,8 +113,8 @@ function standardSockets(): CreateSocket {
  */
 function prefersNativeWebSocket(): boolean {
   const { WebSocket, navigator } = globalThis as { WebSocket?: unknown; navigator?: { userAgent?: string } };
-  const isForeign = navigator?.userAgent?.startsWith('Node.js') === false;
-  return WebSocket !== undefined && (isForeign || nodeModule('node:net') === undefined);
+  const isOtherRuntime = navigator?.userAgent?.startsWith('Node.js') === false;
+  return WebSocket !== undefined && (isOtherRuntime || nodeModule('node:net') === undefined);
 }
 
 /**
@@ -132,23 +132,23 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
   const proxies = new Map(urls.map((url) => [url, proxyFor(url, libraries)]));
   return (url, { onError, onProgress }) => {
     const proxy = proxies.get(url);
-    const ending = new AbortController();
-    const options = { perMessageDeflate: false, ...(proxy && tunnelTo(url, proxy, libraries, ending.signal)) };
+    const closeAbort = new AbortController();
+    const options = { perMessageDeflate: false, ...(proxy && tunnelTo(url, proxy, libraries, closeAbort.signal)) };
     const socket = new libraries.WebSocket(url.href, GATEWAY_PROTOCOL, options);
-    const via = proxy === undefined ? '' : ` proxy=${proxy.host}`; // the whole URL may hold a password
+    const proxyField = proxy === undefined ? '' : ` proxy=${proxy.host}`; // the whole URL may hold a password
     socket.once('upgrade', ({ socket: stream }) => {
       stream.unref().setKeepAlive(true, KEEP_ALIVE_MS);
       socket.once('open', () => stream.on('data', onProgress));
     });
     socket.once('unexpected-response', (_, response) =>
-      explainResponse(response, via, (text) => {
+      explainResponse(response, proxyField, (text) => {
         onError(new Error(text));
         socket.terminate();
       }),
     );
     if (proxy !== undefined) {
       socket.once('error', (cause: NodeJS.ErrnoException) =>
-        onError(new Error(`${cause.message || cause.code}${via}`, { cause })),
+        onError(new Error(`${cause.message || cause.code}${proxyField}`, { cause })),
       );
     }
     const close = (): void => {
@@ -156,7 +156,7 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
       realTime
         .setTimeout(() => {
           socket.terminate();
-          ending.abort();
+          closeAbort.abort();
         }, CLOSE_LINGER_MS)
         .unref();
     };
@@ -166,12 +166,12 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
 
 /** Returns the forward proxy from HTTPS_PROXY and related variables, if any. @throws ConfigurationError. */
 function proxyFor(url: URL, libraries: Libraries): URL | undefined {
-  const found = allowsPlaintext(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
-  if (found === '') {
+  const envProxy = allowsPlaintext(url.hostname) ? '' : libraries.getProxyForUrl(url.href.replace(/^ws/, 'http'));
+  if (envProxy === '') {
     return undefined;
   }
   // For a bare `host:port`, the library assumes the gateway's scheme. Use `http` instead, as curl does.
-  const text = Object.values(globalThis.process.env).includes(found) ? found : found.replace(/^https/, 'http');
+  const text = Object.values(globalThis.process.env).includes(envProxy) ? envProxy : envProxy.replace(/^https/, 'http');
   if (!/^https?:/i.test(text) || !URL.canParse(text)) {
     throw new ConfigurationError(
       withFields`the proxy in HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be an http or https URL: proxy=${text.replace(/^([^/]*\/\/)?.*@/s, '$1')}. To connect directly, add ${url.hostname} to NO_PROXY`,
@@ -194,7 +194,7 @@ function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: A
 }
 
 /** Explains why a WebSocket upgrade request got an ordinary HTTP response. */
-function explainResponse(response: IncomingMessage, via: string, onText: (text: string) => void): void {
+function explainResponse(response: IncomingMessage, proxyField: string, onText: (text: string) => void): void {
   const { statusCode: status = 0 } = response;
   let body = '';
   const end = (): void => {
@@ -209,7 +209,7 @@ function explainResponse(response: IncomingMessage, via: string, onText: (text: 
           ? 'A proxy may be unable to reach the gateway'
           : 'Check the URL, and that each proxy forwards WebSocket upgrades';
     onText(
-      `WebSocket upgrade rejected: status=${status}${via}${message === undefined ? `. ${advice}` : `: ${isDropped ? DROPPED_UPGRADE : message}`}`,
+      `WebSocket upgrade rejected: status=${status}${proxyField}${message === undefined ? `. ${advice}` : `: ${isDropped ? DROPPED_UPGRADE : message}`}`,
     );
   };
   response.on('data', (chunk) => {

@@ -148,17 +148,17 @@ export interface AdminCalls {
 }
 
 async function findCorruption(link: TopicLink, topic: string, options: CallOptions | undefined) {
-  const found: CorruptionReport[] = [];
+  const corrupt: CorruptionReport[] = [];
   let step = await link.query('aeron.verify', { topic, offset: null }, options);
   // The verification stops at the topic's current end, so that it finishes even if the topic keeps growing.
   const { endOffset } = step;
   while (step.nextOffset < Math.min(endOffset, step.endOffset)) {
     step = await link.query('aeron.verify', { topic, offset: step.nextOffset }, options);
-    found.push(...step.corruption);
+    corrupt.push(...step.corruption);
   }
-  return mergeLosses(found).map(({ problem, mayHaveCopy: _, ...loss }) => {
+  return mergeLosses(corrupt).map(({ problem, mayHaveCopy: _, ...loss }) => {
     const { nextOffset } = loss;
-    const mayHaveCopy = found.some((each) => each.segmentOffset === loss.segmentOffset && each.mayHaveCopy);
+    const mayHaveCopy = corrupt.some((each) => each.segmentOffset === loss.segmentOffset && each.mayHaveCopy);
     const firstOffset = Math.min(nextOffset, Math.max(loss.firstOffset, step.firstOffset));
     return { loss, part: { topic, firstOffset, nextOffset, bytes: loss.end - loss.position, mayHaveCopy, problem } };
   });
@@ -193,9 +193,9 @@ export function adminCalls(link: TopicLink): AdminCalls {
       rejectUnknown('inspect', options, CALL_NAMES);
       return link.query('aeron.inspect', { topic, consumer }, options);
     },
-    async retryNow(topic, consumer, given = {}) {
-      rejectUnknown('retryNow', given, ['offset', 'isRedriven', ...CALL_NAMES]);
-      const { offset = null, isRedriven = false, ...options } = given;
+    async retryNow(topic, consumer, allOptions = {}) {
+      rejectUnknown('retryNow', allOptions, ['offset', 'isRedriven', ...CALL_NAMES]);
+      const { offset = null, isRedriven = false, ...options } = allOptions;
       for (let count = 0, fromId = 0; ; ) {
         const step = await link.command('aeron.retryNow', { topic, consumer, offset, isRedriven, fromId }, options);
         count += step.count;
@@ -205,9 +205,9 @@ export function adminCalls(link: TopicLink): AdminCalls {
         fromId = step.nextId;
       }
     },
-    async skip(topic, consumer, offset, given = {}) {
-      rejectUnknown('skip', given, ['isRedriven', ...CALL_NAMES]);
-      const { isRedriven = false, ...options } = given;
+    async skip(topic, consumer, offset, allOptions = {}) {
+      rejectUnknown('skip', allOptions, ['isRedriven', ...CALL_NAMES]);
+      const { isRedriven = false, ...options } = allOptions;
       await link.command('aeron.skip', { topic, consumer, offset, isRedriven }, options);
     },
     async evict(topic, consumer, instance, options) {
@@ -218,27 +218,27 @@ export function adminCalls(link: TopicLink): AdminCalls {
       rejectUnknown('holdFeatureLevel', options, CALL_NAMES);
       return link.command('aeron.holdFeatureLevel', { isHeld }, options);
     },
-    async acceptLoss(topic, given = {}) {
-      rejectUnknown('acceptLoss', given, ['force', ...CALL_NAMES]);
-      const { force = false, ...options } = given;
+    async acceptLoss(topic, allOptions = {}) {
+      rejectUnknown('acceptLoss', allOptions, ['force', ...CALL_NAMES]);
+      const { force = false, ...options } = allOptions;
       if (typeof force !== 'boolean') {
         throw invalid(`expected true or false: force=${force}`);
       }
-      const found = await findCorruption(link, topic, options);
-      const uncertain = found.find(({ part }) => part.mayHaveCopy)?.part;
-      if (uncertain !== undefined && !force) {
+      const corrupt = await findCorruption(link, topic, options);
+      const recoverable = corrupt.find(({ part }) => part.mayHaveCopy)?.part;
+      if (recoverable !== undefined && !force) {
         const advice = 'Start the members that are down, and retry. If they are permanently lost, add --force';
-        const text = `loss not accepted, because a member may still have a copy: topic=${topic}; ${uncertain.problem}`;
+        const text = `loss not accepted, because a member may still have a copy: topic=${topic}; ${recoverable.problem}`;
         throw new CallError('NOT_READY', `${text}. ${advice}`, { outcome: 'not-applied' });
       }
-      for (const { loss } of found) {
+      for (const { loss } of corrupt) {
         await link.command('aeron.acceptLoss', { topic, loss }, options);
       }
-      return found.map(({ part }) => part);
+      return corrupt.map(({ part }) => part);
     },
     async removeCaller(caller, options = {}) {
       rejectUnknown('removeCaller', options, ['newOwner', 'force', ...CALL_NAMES]);
-      const { newOwner = null, force: isForced = false, ...wait } = options;
+      const { newOwner = null, force: isForced = false, ...callOptions } = options;
       if (newOwner !== null && isForced) {
         throw invalid(
           `force deletes the topics, but a new owner keeps them. Specify only one of the two: newOwner=${newOwner}`,
@@ -246,7 +246,7 @@ export function adminCalls(link: TopicLink): AdminCalls {
       }
       const removed = { topicCount: 0, consumerCount: 0, grantCount: 0 };
       for (;;) {
-        const step = await link.command('aeron.removeCaller', { caller, newOwner, isForced }, wait);
+        const step = await link.command('aeron.removeCaller', { caller, newOwner, isForced }, callOptions);
         removed.topicCount += step.topicCount;
         removed.consumerCount += step.consumerCount;
         removed.grantCount += step.grantCount;

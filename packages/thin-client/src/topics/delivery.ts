@@ -100,7 +100,7 @@ export class InFlightMessage {
   state: 'queued' | 'running' | 'overdue' | 'ended' = 'queued';
   redelivery: Redelivery | undefined;
   /** The next message with the same key. It is queued when this message is done. */
-  follower: InFlightMessage | undefined;
+  nextWithKey: InFlightMessage | undefined;
   /**
    * True if the previous message with this key finished without publishing. Its acknowledgement goes into a periodic
    * `take` command, which must be sent before this message's result.
@@ -108,7 +108,7 @@ export class InFlightMessage {
   followsSimpleAck = false;
   deadlineMs = 0;
   /** A lower bound for the expiry of the message's lease. A later `take` command may have renewed the lease. */
-  coveredMs: number;
+  leaseEndMs: number;
   /** What the handler has chosen with `retry` or `fail`. */
   choice: { readonly next: FailedMessage['next']; readonly error: unknown } | undefined;
   /** The records that the handler has published, by topic. */
@@ -122,7 +122,7 @@ export class InFlightMessage {
     this.offset = offset;
     this.timeMs = timeMs;
     this.start = start;
-    this.coveredMs = batch.endMs;
+    this.leaseEndMs = batch.endMs;
   }
 
   /** The controller of the handler's `signal`. It is created on demand, because few handlers use the signal. */
@@ -168,19 +168,19 @@ export class Delivery implements Delivered {
   get retry(): Delivered['retry'] {
     return (when, error = new Error('the handler requested a retry')) => {
       const wait = typeof when === 'object' ? Math.max(0, parseTimeMs('when', when) - this.#host.epochMs()) : when;
-      this.#open('retry').choice = { next: wait === undefined ? null : boundedMs('when', wait, 0), error };
+      this.#checkActive('retry').choice = { next: wait === undefined ? null : boundedMs('when', wait, 0), error };
     };
   }
 
   get fail(): Delivered['fail'] {
     return (error) => {
-      this.#open('fail').choice = { next: 'never', error };
+      this.#checkActive('fail').choice = { next: 'never', error };
     };
   }
 
   get publish(): Delivered['publish'] {
     return (target, value, options = {}) => {
-      const inFlight = this.#open('publish');
+      const inFlight = this.#checkActive('publish');
       const { topic, record } = this.#host.outputOf(target, value, options);
       const outputs = inFlight.outputs ?? new Map<string, Bytes[]>();
       const records = outputs.get(topic) ?? [];
@@ -195,7 +195,7 @@ export class Delivery implements Delivered {
     };
   }
 
-  #open(call: string): InFlightMessage {
+  #checkActive(call: string): InFlightMessage {
     if (this.#inFlight.state === 'ended') {
       throw invalid(`${call} was called after the handler finished: offset=${this.#inFlight.offset}`);
     }

@@ -163,19 +163,19 @@ function unpackedValue(bytes: Uint8Array): unknown {
  */
 export function encodeMessage(
   schema: Schema | undefined,
-  given: unknown,
+  input: unknown,
   { key, id, headers, delay, at }: MessageOptions,
   isTraced = true,
 ): Bytes {
   if (schema === VERBATIM) {
-    return recyclableCopyOf(plainBytes(given));
+    return recyclableCopyOf(plainBytes(input));
   }
   const traceparent = isTraced ? activeTraceparent() : undefined;
   const record = encodeRecord({
     key: key === undefined ? key : checkedShortString('key', key),
     id: id === undefined ? id : checkedShortString('id', id),
     headers: checkedHeaders(traceparent === undefined ? headers : { traceparent, ...headers }),
-    value: schema === undefined ? plainBytes(given) : packedBytes(schema, given),
+    value: schema === undefined ? plainBytes(input) : packedBytes(schema, input),
     isPacked: schema !== undefined,
     delayMs: delay === undefined ? delay : boundedMs('delay', delay, 0),
     atMs: at === undefined ? at : parseTimeMs('at', at),
@@ -202,9 +202,9 @@ function plainBytes(value: unknown): Uint8Array {
   return value instanceof Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
 }
 
-function packedBytes(schema: Schema, given: unknown): Uint8Array {
+function packedBytes(schema: Schema, input: unknown): Uint8Array {
   try {
-    const value = storedValueOf(schema, given, MAX_RECORD_LENGTH);
+    const value = storedValueOf(schema, input, MAX_RECORD_LENGTH);
     if (value === undefined) {
       throw new Error(
         'a message needs a value: value=undefined. For an empty message, publish null with a schema that accepts it',

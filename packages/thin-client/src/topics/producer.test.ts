@@ -78,7 +78,7 @@ function producerWith(...errors: CallError[]) {
   let commandCount = 0;
   const command = () => (commandCount < errors.length ? Promise.reject(errors[commandCount++]) : Promise.resolve([0]));
   const calls = { registration: {}, command };
-  const link = { calls, beforeClose: new Set(), publishLength: 20_000, turn: () => undefined, nowMs: () => 0 };
+  const link = { calls, beforeClose: new Set(), publishLength: 20_000, yieldIfDue: () => undefined, nowMs: () => 0 };
   return new Producer(link as never, 'orders');
 }
 

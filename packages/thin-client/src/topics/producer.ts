@@ -26,7 +26,7 @@ import { hasCode, type TopicLink } from './topic-link.ts';
  * While this many batches are in flight, new messages accumulate in the next batch, because a log entry costs more than
  * 100 messages do.
  */
-const MAX_SHORT_BATCHES = 2;
+const MAX_PARTIAL_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
 const MAX_BATCH_COUNT = 1000;
 const NO_RECORDS = new Uint8Array(0);
@@ -97,7 +97,7 @@ export class Producer {
       const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
       const timeoutMs = options.timeoutMs === undefined ? undefined : durationOptionMs('timeoutMs', options.timeoutMs);
       const deadlineMs = timeoutMs !== undefined && timeoutMs > DEFAULT_TIMEOUT_MS ? this.#link.nowMs() + timeoutMs : 0;
-      this.#add(hasLimits ? this.#limited(entry, options.signal, timeoutMs) : entry, deadlineMs);
+      this.#add(hasLimits ? this.#withLimits(entry, options.signal, timeoutMs) : entry, deadlineMs);
     });
   }
 
@@ -129,8 +129,12 @@ export class Producer {
    * Adds a timeout and an abort signal to an entry. The message stays in its batch when the caller stops waiting, so
    * the error has the outcome `unknown`.
    */
-  #limited({ record, resolve, reject }: Entry, signal: AbortSignal | undefined, timeoutMs: number | undefined): Entry {
-    const ending =
+  #withLimits(
+    { record, resolve, reject }: Entry,
+    signal: AbortSignal | undefined,
+    timeoutMs: number | undefined,
+  ): Entry {
+    const withCleanup =
       <Value>(settle: (value: Value) => void) =>
       (value: Value): void => {
         cancel?.();
@@ -138,12 +142,12 @@ export class Producer {
         settle(value);
       };
     const abandon = (code: string, text: string, cause: unknown): void =>
-      ending(reject)(new CallError(code, `publish: ${text}: topic=${this.#topic}`, { outcome: 'unknown', cause }));
+      withCleanup(reject)(new CallError(code, `publish: ${text}: topic=${this.#topic}`, { outcome: 'unknown', cause }));
     const onAbort = (): void => abandon('ABORTED', errorMessageOf(signal?.reason), signal?.reason);
     const onTimeout = (): void => abandon('TIMEOUT', `no response from the cluster within ${timeoutMs} ms`, undefined);
     const cancel = timeoutMs === undefined ? undefined : this.#link.after(timeoutMs, onTimeout);
     signal?.addEventListener('abort', onAbort);
-    return { record, resolve: ending(resolve), reject: ending(reject) };
+    return { record, resolve: withCleanup(resolve), reject: withCleanup(reject) };
   }
 
   readonly #resume = (): void => {
@@ -171,7 +175,7 @@ export class Producer {
     } else {
       while (
         this.#queue.length > 0 &&
-        this.#sentCount < (this.#queue.length > 1 ? MAX_FULL_BATCHES : MAX_SHORT_BATCHES)
+        this.#sentCount < (this.#queue.length > 1 ? MAX_FULL_BATCHES : MAX_PARTIAL_BATCHES)
       ) {
         this.#send(this.#queue.shift() ?? fail('the batch queue is empty'));
       }
@@ -203,11 +207,11 @@ export class Producer {
       this.#sentCount--;
       this.#sendMore();
     };
-    const nextTurn = this.#link.turn();
-    if (nextTurn === undefined) {
+    const yielding = this.#link.yieldIfDue();
+    if (yielding === undefined) {
       proceed();
     } else {
-      void nextTurn.then(proceed);
+      void yielding.then(proceed);
     }
   }
 

@@ -31,7 +31,7 @@ const COMMIT_INTERVAL_MS = 100;
  * How long after a confirmation an instance may assume that it still holds its consumer. This is safe because the
  * session timeout is several seconds. After that, it checks again before yielding a message.
  */
-const CONFIRMED_FOR_MS = 1000;
+const CONFIRMATION_TTL_MS = 1000;
 
 /** A topic and the decoder for its records. */
 export interface Source {
@@ -72,7 +72,7 @@ export class Fetcher {
   #cursor: TopicCursor | undefined;
   #reader: number | undefined;
   #abort = new AbortController();
-  #ahead: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
+  #pendingReads: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
   /** A schema validation error, deferred until the messages before the invalid one have been returned. */
   #failure: unknown;
   readonly #onAbort = (): void => this.#abort.abort();
@@ -141,12 +141,12 @@ export class Fetcher {
     const { link } = this.#source;
     for (;;) {
       this.#reader ??= link.nextReader();
-      while (this.#ahead.length < (link.isStandby ? 1 : READS_AHEAD)) {
+      while (this.#pendingReads.length < (link.isStandby ? 1 : READS_AHEAD)) {
         const result = this.#read(cursor, this.#reader);
         result.catch(() => undefined); // avoids an unhandled rejection if the loop ends first
-        this.#ahead.push({ offset: cursor.offset, result });
+        this.#pendingReads.push({ offset: cursor.offset, result });
       }
-      const oldest = this.#ahead.shift() ?? fail('the loop has no pending read');
+      const oldest = this.#pendingReads.shift() ?? fail('the loop has no pending read');
       try {
         const result = await oldest.result;
         // Use the result only if it starts exactly where the loop has read up to. A new leader starts at the cursor of
@@ -174,21 +174,21 @@ export class Fetcher {
     const input = { topic, from, maxBytes: link.readLength, only: this.#params.only, reader, ...this.#holder };
     // A read may continue in a new incarnation of the cluster only if that incarnation can verify the read's start. An
     // offset without a fingerprint would be accepted unchecked.
-    const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
+    const isVerifiable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: NO_TIMEOUT,
       // Mark every read as a long poll, even the first, so that it is resent after a failover. Other slow queries are
       // not resent, in case they blocked the leader, but a read is too cheap for that.
       isLongPoll: true,
-      survivesIncarnation: reader === null && isPortable,
+      survivesIncarnation: reader === null && isVerifiable,
     });
   }
 
   #discardReads(): void {
     this.#abort.abort();
     this.#abort = new AbortController();
-    this.#ahead = [];
+    this.#pendingReads = [];
     if (this.#reader !== undefined) {
       this.#source.link.stop(this.#reader);
       this.#reader = undefined;
@@ -230,7 +230,7 @@ function rethrowUnlessClosed(error: unknown, signal: AbortSignal | undefined): v
 export async function* read<Item>(
   source: Source,
   params: ReadParams,
-  readItems: ItemSplitter<Item>,
+  splitItems: ItemSplitter<Item>,
 ): AsyncGenerator<Item, void> {
   const { link } = source;
   const { end, signal } = params;
@@ -240,10 +240,10 @@ export async function* read<Item>(
       await fetcher.endAt(end);
     }
     for (let fetched = await fetcher.next(); fetched !== undefined; fetched = await fetcher.next()) {
-      for (const item of readItems(fetched.messages)) {
-        const turn = link.turn();
-        if (turn !== undefined) {
-          await turn;
+      for (const item of splitItems(fetched.messages)) {
+        const yielding = link.yieldIfDue();
+        if (yielding !== undefined) {
+          await yielding;
         }
         signal?.throwIfAborted();
         if (link.isClosing) {
@@ -337,7 +337,7 @@ class ConsumerOwnership {
       throw new CallError('CLOSED', 'the instance released its consumer', { outcome: 'not-applied' });
     }
     const { link } = this.#source;
-    const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMED_FOR_MS && this.#confirmedMs >= link.sessionLostMs;
+    const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMATION_TTL_MS && this.#confirmedMs >= link.sessionLostMs;
     return isRecent ? undefined : this.#commit(false).then(() => this.confirm());
   }
 
@@ -384,16 +384,16 @@ class ConsumerOwnership {
       const offset = this.#offset;
       const sentMs = link.nowMs();
       const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset };
-      const isWanted = (): boolean => this.#ending === undefined;
+      const shouldRetry = (): boolean => this.#ending === undefined;
       try {
         this.lateOffset = await link.sendResult(
           'aeron.commit',
           { ...input, isLast: isLast && !this.isHandling, error: this.error },
-          isWanted,
+          shouldRetry,
         );
       } catch (error) {
         if (isLast && hasCode(error, 'FENCED') && offset > this.#storedOffset) {
-          await link.sendResult('aeron.commitLate', input, isWanted);
+          await link.sendResult('aeron.commitLate', input, shouldRetry);
         }
         throw error;
       }
@@ -480,7 +480,7 @@ async function resolveStart({ checkpoint, from }: ConsumeParams, acquired: Acqui
   return cursor;
 }
 
-function readLastMessage(item: MessageInfo | MessageInfo[]): MessageInfo {
+function lastMessageOf(item: MessageInfo | MessageInfo[]): MessageInfo {
   return Array.isArray(item) ? (item.at(-1) ?? fail('a batch has no message')) : item;
 }
 
@@ -488,7 +488,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
   source: Source,
   consumer: string,
   params: ConsumeParams,
-  readItems: ItemSplitter<Item>,
+  splitItems: ItemSplitter<Item>,
 ): AsyncGenerator<Item, void> {
   const { link, topic } = source;
   const { signal } = params;
@@ -512,14 +512,14 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       fetcher = new Fetcher({ ...source, skipped: acquired.skipped }, { ...params, from }, consumer, acquired.epoch);
       for (;;) {
         const { messages, nextOffset } = (await fetcher.next()) ?? fail("a consumer's cursor ended unexpectedly");
-        for (const item of readItems(messages)) {
-          const { offset } = readLastMessage(item);
+        for (const item of splitItems(messages)) {
+          const { offset } = lastMessageOf(item);
           // Commit the loop's actual position for operators, because the application's checkpoint may differ from the
           // cluster's.
           if (params.checkpoint !== undefined) {
             ownership.onDone(Array.isArray(item) ? (item[0]?.offset ?? offset) : offset);
           }
-          for (let wait = link.turn() ?? ownership.confirm(); wait !== undefined; wait = ownership.confirm()) {
+          for (let wait = link.yieldIfDue() ?? ownership.confirm(); wait !== undefined; wait = ownership.confirm()) {
             await untilAborted(wait, signal);
           }
           signal?.throwIfAborted();

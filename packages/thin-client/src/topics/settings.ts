@@ -64,13 +64,13 @@ function parseAccess(access: TopicAccess): TopicAccess {
 }
 
 /** Returns the requested settings that differ from the topic's, by name. Each has a message that shows both values. */
-export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): Map<string, string> {
-  const found = new Map(settingEntriesOf(info));
+export function differencesOf(info: TopicInfo, requested: Partial<TopicSettings>): Map<string, string> {
+  const current = new Map(settingEntriesOf(info));
   const differences = new Map<string, string>();
-  for (const [name, value] of settingEntriesOf(wanted)) {
-    const [present, given] = [found.get(name) ?? null, value].map((each) => JSON.stringify(each));
-    if (present !== given) {
-      differences.set(name, `${name}=${present} given=${given}`);
+  for (const [name, value] of settingEntriesOf(requested)) {
+    const [currentJson, requestedJson] = [current.get(name) ?? null, value].map((each) => JSON.stringify(each));
+    if (currentJson !== requestedJson) {
+      differences.set(name, `${name}=${currentJson} given=${requestedJson}`);
     }
   }
   return differences;

@@ -30,16 +30,16 @@ const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
  * invalidates all later commands.
  */
 const MAX_WINDOW_COUNT = 512;
-const MIN_WAIT_MS = 100;
-const MAX_WAIT_MS = 10_000;
+const MIN_BACKOFF_MS = 100;
+const MAX_BACKOFF_MS = 10_000;
 /** These errors are part of normal operation, so the sink retries without a warning. */
 const TRANSIENT_CODES = ['FENCED', 'OUT_OF_ORDER'];
 /** These errors are not caused by the message, so the sink warns and retries. */
-const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
+const RETRY_WITH_WARNING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
 /** Errors to ignore on release: either the sink already lost the consumer, or the end of the session releases it. */
-const RELEASED_CODES = [
+const IGNORED_RELEASE_CODES = [
   ...TRANSIENT_CODES,
-  ...WAITING_CODES,
+  ...RETRY_WITH_WARNING_CODES,
   'UNKNOWN_TOPIC',
   'UNKNOWN_CONSUMER',
   'FORBIDDEN',
@@ -89,20 +89,20 @@ export async function sink(source: Source, command: unknown, params: SinkParams)
     return;
   }
   const stopping = new AbortController();
-  const ended = new Sink(source, target, { ...params, signal: stopping.signal }).run();
+  const running = new Sink(source, target, { ...params, signal: stopping.signal }).run();
   const stop = (): Promise<unknown> => {
     stopping.abort();
-    return Promise.allSettled([ended]);
+    return Promise.allSettled([running]);
   };
   signal?.addEventListener('abort', stop);
   link.beforeClose.add(stop);
   try {
-    await untilAborted(ended, stopping.signal);
+    await untilAborted(running, stopping.signal);
   } catch (error) {
     if (error !== stopping.signal.reason) {
       throw error;
     }
-    await link.linger(ended);
+    await link.linger(running);
   } finally {
     signal?.removeEventListener('abort', stop);
     link.beforeClose.delete(stop);
@@ -113,11 +113,11 @@ class Sink {
   readonly #source: Source;
   readonly #target: Target;
   readonly #params: SinkParams & { readonly signal: AbortSignal };
-  readonly #named: { readonly topic: string; readonly consumer: string };
+  readonly #consumerRef: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
   readonly #inContext = captureAsyncContext();
   /** The delay before the next retry. It is 0 while the sink makes progress. */
-  #waitMs = 0;
+  #backoffMs = 0;
   /** The error code about which the sink has already warned since it last made progress. */
   #warnedCode: string | undefined;
 
@@ -125,26 +125,26 @@ class Sink {
     this.#source = source;
     this.#target = target;
     this.#params = params;
-    this.#named = { topic: source.topic, consumer: params.consumer };
+    this.#consumerRef = { topic: source.topic, consumer: params.consumer };
     this.#instance = source.link.host.randomInt32() >>> 0;
   }
 
   async run(): Promise<void> {
     const { link } = this.#source;
     const { signal } = this.#params;
-    let ending: string | null = null;
+    let lastError: string | null = null;
     try {
       while (!signal.aborted) {
         await this.#serve().catch((error) => this.#recoverFrom(error));
       }
     } catch (error) {
       if (error !== signal.reason && !hasCode(error, 'CLOSED')) {
-        ending = formatHandlerError(error, MAX_ERROR_SUFFIX_LENGTH);
+        lastError = formatHandlerError(error, MAX_ERROR_SUFFIX_LENGTH);
         throw error;
       }
     } finally {
       await link.linger(
-        this.#release(ending).catch((error) => RELEASED_CODES.includes(error.code) || link.report(error)),
+        this.#release(lastError).catch((error) => IGNORED_RELEASE_CODES.includes(error.code) || link.report(error)),
       );
     }
   }
@@ -157,7 +157,7 @@ class Sink {
     if (acquired === null) {
       const reader = link.nextReader();
       return link
-        .query('aeron.await', { ...this.#named, reader }, { ...NO_TIMEOUT, signal, isLongPoll: true })
+        .query('aeron.await', { ...this.#consumerRef, reader }, { ...NO_TIMEOUT, signal, isLongPoll: true })
         .finally(() => link.stop(reader));
     }
     // The sink must watch for a restore, because the consumer's epoch does not reveal one. A restored cluster may have
@@ -181,7 +181,11 @@ class Sink {
         if (nextOffset > offset) {
           checkIncarnation();
           offset = nextOffset;
-          await link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: false, error: null }, NO_TIMEOUT);
+          await link.command(
+            'aeron.commit',
+            { ...this.#consumerRef, epoch, offset, isLast: false, error: null },
+            NO_TIMEOUT,
+          );
         }
       }
     } finally {
@@ -195,19 +199,19 @@ class Sink {
     const { name, schema } = this.#target;
     let to = firstOffset;
     const sent = messages.map(async ({ offset, value, headers }) => {
-      const step = { ...this.#named, epoch, from: to, to: offset + 1 };
+      const step = { ...this.#consumerRef, epoch, from: to, to: offset + 1 };
       to = step.to;
-      await inConsumerSpan({ ...this.#named, offset, traceparent: headers.traceparent }, () =>
+      await inConsumerSpan({ ...this.#consumerRef, offset, traceparent: headers.traceparent }, () =>
         link.calls.command(name, schema, value, { ...NO_TIMEOUT, step }),
       );
     });
-    const results = await link.host.turns.settleFairly(Promise.allSettled(sent));
+    const results = await link.host.yielder.settleFairly(Promise.allSettled(sent));
     for (const [index, message] of messages.entries()) {
       const result = results[index];
       if (result?.status === 'rejected') {
         await this.#onError(result.reason, message);
       }
-      this.#waitMs = 0;
+      this.#backoffMs = 0;
       this.#warnedCode = undefined;
     }
     return to;
@@ -215,12 +219,12 @@ class Sink {
 
   /** Handles a failed command. A rejection by the service counts as processed, and any other error is rethrown. */
   async #onError(error: CallError, message: Message): Promise<void> {
-    const { topic, consumer } = this.#named;
+    const { topic, consumer } = this.#consumerRef;
     const { code, outcome } = error;
     const { offset } = message;
     const details = withFields`topic=${topic} consumer=${consumer} offset=${offset}: ${errorMessageOf(error)}`;
     // An error that has a cause comes from the connection, not from the command.
-    if ([...TRANSIENT_CODES, ...WAITING_CODES].includes(code) || error.cause !== undefined) {
+    if ([...TRANSIENT_CODES, ...RETRY_WITH_WARNING_CODES].includes(code) || error.cause !== undefined) {
       throw error;
     }
     if (!isRejectionByService(code)) {
@@ -253,10 +257,10 @@ class Sink {
     if (signal.aborted && hasCode(error, 'ABORTED')) {
       return;
     }
-    if (![...TRANSIENT_CODES, ...WAITING_CODES].includes(error?.code)) {
+    if (![...TRANSIENT_CODES, ...RETRY_WITH_WARNING_CODES].includes(error?.code)) {
       throw error;
     }
-    if (WAITING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
+    if (RETRY_WITH_WARNING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
       this.#warnedCode = error.code;
       const details = withFields`topic=${topic} consumer=${consumer} code=${error.code}`;
       // Replace the message of INCARNATION_CHANGED, because its advice does not apply to a sink, which continues.
@@ -269,9 +273,9 @@ class Sink {
     }
     let cancel = (): void => undefined;
     const waited = new Promise<void>((resolve) => {
-      cancel = link.after(this.#waitMs, resolve);
+      cancel = link.after(this.#backoffMs, resolve);
     });
-    this.#waitMs = Math.min(Math.max(MIN_WAIT_MS, 2 * this.#waitMs), MAX_WAIT_MS);
+    this.#backoffMs = Math.min(Math.max(MIN_BACKOFF_MS, 2 * this.#backoffMs), MAX_BACKOFF_MS);
     await untilAborted(waited, signal).finally(cancel);
   }
 
@@ -279,7 +283,7 @@ class Sink {
     const { link } = this.#source;
     return link.command(
       'aeron.acquire',
-      { ...this.#named, ...link.origin, from, instance: this.#instance, hasOwnCheckpoint: false },
+      { ...this.#consumerRef, ...link.origin, from, instance: this.#instance, hasOwnCheckpoint: false },
       NO_TIMEOUT,
     );
   }
@@ -291,7 +295,7 @@ class Sink {
       const { epoch, offset } = acquired;
       await this.#source.link.command(
         'aeron.commit',
-        { ...this.#named, epoch, offset, isLast: true, error },
+        { ...this.#consumerRef, epoch, offset, isLast: true, error },
         NO_TIMEOUT,
       );
     }

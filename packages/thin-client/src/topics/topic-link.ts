@@ -130,8 +130,8 @@ export class TopicLink {
   }
 
   /** Returns a promise for the next event loop iteration if the current time slice is used up, or else undefined. */
-  turn(): Promise<void> | undefined {
-    return this.host.turns.yieldIfDue();
+  yieldIfDue(): Promise<void> | undefined {
+    return this.host.yielder.yieldIfDue();
   }
 
   /** Starts a timer, and returns a function that cancels it. */
@@ -162,7 +162,7 @@ export class TopicLink {
   async sendResult<Name extends BuiltInCommand>(
     name: Name,
     input: CallInput<Name>,
-    isWanted: () => boolean,
+    shouldRetry: () => boolean,
   ): Promise<CallResult<Name>> {
     for (;;) {
       try {
@@ -170,7 +170,7 @@ export class TopicLink {
         this.#isDiskFull = false;
         return result;
       } catch (error) {
-        if (!(hasCode(error, 'DISK_FULL') && isWanted())) {
+        if (!(hasCode(error, 'DISK_FULL') && shouldRetry())) {
           throw error;
         }
         if (!this.#isDiskFull) {
@@ -199,7 +199,7 @@ export class TopicLink {
     options: CallOptions = {},
   ): Promise<CallResult<Name>> {
     this.requireLeader(name);
-    const result = await this.host.turns.settleFairly(this.calls.command(name, undefined, input, options));
+    const result = await this.host.yielder.settleFairly(this.calls.command(name, undefined, input, options));
     return resultCodecOf(name).unpack(result);
   }
 
@@ -227,7 +227,7 @@ export class TopicLink {
 
   /** Resolves a time, an age or a checkpoint to an offset. This takes a query, because commands never read files. */
   async locate(topic: string, from: StartOrAge, options?: SendRequestOptions): Promise<KnownStart> {
-    return isKnown(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
+    return isKnownStart(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
   }
 
   /**
@@ -240,11 +240,11 @@ export class TopicLink {
     signal: AbortSignal | undefined,
     send: (from: KnownStart | null) => Promise<Result>,
   ): Promise<Result> {
-    if (isKnown(from)) {
+    if (isKnownStart(from)) {
       return send(from);
     }
-    const wait = { signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true };
-    return this.locate(topic, from, wait).then(send, (cause) => {
+    const options = { signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true };
+    return this.locate(topic, from, options).then(send, (cause) => {
       signal?.throwIfAborted();
       return send(null).catch((error) => Promise.reject(hasCode(error, 'UNKNOWN_CONSUMER') ? cause : error));
     });
@@ -279,11 +279,11 @@ export class TopicLink {
     const rows: Row[] = [];
     for (;;) {
       const last = rows.at(-1);
-      const more = await page({ after: last === undefined ? '' : keyOf(last), maxBytes: this.batchLength });
-      if (more.length === 0) {
+      const nextRows = await page({ after: last === undefined ? '' : keyOf(last), maxBytes: this.batchLength });
+      if (nextRows.length === 0) {
         return rows;
       }
-      rows.push(...more);
+      rows.push(...nextRows);
     }
   }
 
@@ -295,10 +295,10 @@ export class TopicLink {
    * incarnation.
    */
   watchIncarnation(topic: string, consumer: string): () => void {
-    const first = this.#transport.incarnationId();
+    const initialId = this.#transport.incarnationId();
     return () => {
       const incarnationId = this.#transport.incarnationId();
-      if (incarnationId !== first && first !== undefined) {
+      if (incarnationId !== initialId && initialId !== undefined) {
         const details = `topic=${topic} consumer=${consumer} incarnationId=${incarnationId}`;
         const advice =
           "To continue from the cluster's current position, which may redeliver messages, run the consumer again";
@@ -311,10 +311,10 @@ export class TopicLink {
   /** Waits for `pending` for at most `limitMs`, so that the process can exit even while the cluster has no leader. */
   async linger(pending: Promise<unknown>, limitMs = LINGER_MS): Promise<void> {
     let cancel = (): void => undefined;
-    const overdue = new Promise<void>((resolve) => {
+    const timeout = new Promise<void>((resolve) => {
       cancel = this.host.after(Math.min(limitMs, 2 ** 31 - 1), resolve, true);
     });
-    await Promise.race([pending, overdue]).finally(cancel);
+    await Promise.race([pending, timeout]).finally(cancel);
   }
 
   /** Stops all handlers and flushes their results. Returns undefined if there is nothing to wait for. */
@@ -333,7 +333,7 @@ export class TopicLink {
   }
 }
 
-function isKnown(from: StartOrAge): from is KnownStart {
+function isKnownStart(from: StartOrAge): from is KnownStart {
   return typeof from === 'string' || !('timeMs' in from || 'ageMs' in from || 'fingerprint' in from);
 }
 
@@ -347,58 +347,58 @@ export function requireName(kind: 'topic' | 'consumer', name: string): void {
   }
 }
 
-export function boundedMs(name: string, given: Duration, minMs: number): number {
-  const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
+export function boundedMs(name: string, value: Duration, minMs: number): number {
+  const durationMs = typeof value === 'string' ? parseDurationMs(value) : value;
   if (!between(minMs, MAX_DURATION_MS).accepts(durationMs)) {
-    throw invalid(`expected between ${minMs} ms and 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${given}`);
+    throw invalid(`expected between ${minMs} ms and 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${value}`);
   }
   return durationMs;
 }
 
-export function parseTimeMs(name: string, given: Date): number {
+export function parseTimeMs(name: string, value: Date): number {
   // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
-  const timeMs = (given as Date | undefined)?.getTime?.();
+  const timeMs = (value as Date | undefined)?.getTime?.();
   if (!between(0, 2 * MAX_DURATION_MS).accepts(timeMs)) {
-    throw invalid(`expected a Date within 200 years after 1970: ${name}=${String(given)}`);
+    throw invalid(`expected a Date within 200 years after 1970: ${name}=${String(value)}`);
   }
   return timeMs;
 }
 
-export function boundedBytes(name: string, given: Size, minLength: number): number {
-  const length = typeof given === 'string' ? parseSize(given) : given;
+export function boundedBytes(name: string, value: Size, minLength: number): number {
+  const length = typeof value === 'string' ? parseSize(value) : value;
   if (!between(minLength).accepts(length)) {
-    throw invalid(`expected at least ${minLength} bytes, as a number or as ${SIZE_FORMS}: ${name}=${given}`);
+    throw invalid(`expected at least ${minLength} bytes, as a number or as ${SIZE_FORMS}: ${name}=${value}`);
   }
   return length;
 }
 
-export function checkedCount(name: string, given: number, maxCount = Number.MAX_SAFE_INTEGER): number {
-  if (!(isCount(given) && given >= 1 && given <= maxCount)) {
-    throw invalid(`expected an integer from 1 to ${maxCount}: ${name}=${given}`);
+export function checkedCount(name: string, value: number, maxCount = Number.MAX_SAFE_INTEGER): number {
+  if (!(isCount(value) && value >= 1 && value <= maxCount)) {
+    throw invalid(`expected an integer from 1 to ${maxCount}: ${name}=${value}`);
   }
-  return given;
+  return value;
 }
 
-export function parseStart({ host }: TopicLink, name: string, given: TopicPosition): StartOrAge {
-  if (given === 'start' || given === 'now') {
-    return given as Start;
+export function parseStart({ host }: TopicLink, name: string, value: TopicPosition): StartOrAge {
+  if (value === 'start' || value === 'now') {
+    return value as Start;
   }
-  const ageMs = (given as { ageMs?: number } | undefined)?.ageMs;
+  const ageMs = (value as { ageMs?: number } | undefined)?.ageMs;
   if (COUNT.accepts(ageMs)) {
     return { ageMs };
   }
   // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
-  const timeMs = (given as Date | undefined)?.getTime?.();
+  const timeMs = (value as Date | undefined)?.getTime?.();
   if (timeMs !== undefined && timeMs > host.epochMs() + FUTURE_SLACK_MS) {
-    throw invalid(`a position cannot be in the future: ${name}=${(given as Date).toISOString()}`);
+    throw invalid(`a position cannot be in the future: ${name}=${(value as Date).toISOString()}`);
   }
-  const offset = (given as { offset?: number } | undefined)?.offset;
-  const start = COUNT.accepts(timeMs) ? { timeMs } : COUNT.accepts(offset) ? { offset } : parseCheckpoint(given);
+  const offset = (value as { offset?: number } | undefined)?.offset;
+  const start = COUNT.accepts(timeMs) ? { timeMs } : COUNT.accepts(offset) ? { offset } : parseCheckpoint(value);
   if (start === undefined) {
     const reason =
-      typeof given === 'number' ? '. A bare number is not accepted, because a restored cluster reuses offsets' : '';
+      typeof value === 'number' ? '. A bare number is not accepted, because a restored cluster reuses offsets' : '';
     throw invalid(
-      `expected "start", "now", a Date, a checkpoint, { ageMs } or { offset }: ${name}=${String(given)}${reason}`,
+      `expected "start", "now", a Date, a checkpoint, { ageMs } or { offset }: ${name}=${String(value)}${reason}`,
     );
   }
   return start;

@@ -54,8 +54,8 @@ const PUBLISH_NAMES = ['id', ...OUTPUT_NAMES, ...CALL_NAMES];
 const WORK_NAMES = ['from', 'concurrency', 'deadline', 'maxDeliveries', 'backoff', 'maxBackoff', 'onError', 'signal'];
 const NO_OPTIONS = {};
 
-const each = (messages: MessageInfo[]): MessageInfo[] => messages;
-const together = (messages: MessageInfo[]): MessageInfo[][] => (messages.length === 0 ? [] : [messages]);
+const oneByOne = (messages: MessageInfo[]): MessageInfo[] => messages;
+const asOneBatch = (messages: MessageInfo[]): MessageInfo[][] => (messages.length === 0 ? [] : [messages]);
 
 /**
  * Implements all calls for every kind of topic. The public types expose only the calls that fit a topic, and the
@@ -93,28 +93,33 @@ class TopicHandle {
       const record = encodeMessage(isSchema(this.#contents) ? this.#contents : undefined, value, options);
       return this.#producerOf(this.name).publish(record, options);
     } catch (error) {
-      return this.#link.host.turns.settleFairly(Promise.reject(error));
+      return this.#link.host.yielder.settleFairly(Promise.reject(error));
     }
   }
 
   read(options: ReadOptions<string> = {}) {
-    return read(this.#source, this.#readParams(options), each);
+    return read(this.#source, this.#readParams(options), oneByOne);
   }
 
   readBatches(options: ReadOptions<string> = {}) {
-    return read(this.#source, this.#readParams(options), together);
+    return read(this.#source, this.#readParams(options), asOneBatch);
   }
 
   consume(consumer: string, options: ConsumeOptions<string> = {}) {
-    return consume(this.#source, consumer, this.#consumeParams(consumer, options), each);
+    return consume(this.#source, consumer, this.#consumeParams(consumer, options), oneByOne);
   }
 
   consumeBatches(consumer: string, options: ConsumeOptions<string> = {}) {
-    return consume(this.#source, consumer, this.#consumeParams(consumer, options), together);
+    return consume(this.#source, consumer, this.#consumeParams(consumer, options), asOneBatch);
   }
 
-  async work(consumer: string, first: WorkOptions | WorkHandler<never>, second?: WorkHandler<never>): Promise<void> {
-    const [options, handle] = typeof first === 'function' ? [{}, first] : [first, second];
+  async work(
+    consumer: string,
+    optionsOrHandler: WorkOptions | WorkHandler<never>,
+    handler?: WorkHandler<never>,
+  ): Promise<void> {
+    const [options, handle] =
+      typeof optionsOrHandler === 'function' ? [{}, optionsOrHandler] : [optionsOrHandler, handler];
     if (typeof handle !== 'function') {
       throw invalid(`work requires a message handler function: type=${typeof handle}`);
     }
@@ -141,7 +146,7 @@ class TopicHandle {
       onError,
       signal: options.signal,
       handle,
-      outputOf: (topic, value, given) => this.#outputOf(topic, value, given),
+      outputOf: (topic, value, allOptions) => this.#outputOf(topic, value, allOptions),
     });
     await worker.run();
   }
@@ -185,27 +190,27 @@ class TopicHandle {
   async resetConsumer(
     consumer: string,
     to: TopicPosition,
-    given: CallOptions & { readonly force?: boolean | undefined } = {},
+    allOptions: CallOptions & { readonly force?: boolean | undefined } = {},
   ): Promise<ConsumerProgress> {
-    rejectUnknown('resetConsumer', given, ['force', ...CALL_NAMES]);
-    const { force = false, ...options } = given;
-    const named = this.#named(consumer);
-    const from = await this.#link.locate(named.topic, parseStart(this.#link, 'to', to), options);
-    return this.#link.command('aeron.reset', { ...named, from, isForced: force }, options);
+    rejectUnknown('resetConsumer', allOptions, ['force', ...CALL_NAMES]);
+    const { force = false, ...options } = allOptions;
+    const consumerRef = this.#consumerRef(consumer);
+    const from = await this.#link.locate(consumerRef.topic, parseStart(this.#link, 'to', to), options);
+    return this.#link.command('aeron.reset', { ...consumerRef, from, isForced: force }, options);
   }
 
   async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {
     rejectUnknown('dropConsumer', options, CALL_NAMES);
-    return this.#link.command('aeron.dropConsumer', this.#named(consumer), options);
+    return this.#link.command('aeron.dropConsumer', this.#consumerRef(consumer), options);
   }
 
   async redrive(consumer: string, options?: CallOptions): Promise<number> {
     rejectUnknown('redrive', options, CALL_NAMES);
-    return this.#link.command('aeron.redrive', this.#named(consumer), options);
+    return this.#link.command('aeron.redrive', this.#consumerRef(consumer), options);
   }
 
   deadLetters(consumer: string): TopicHandle {
-    const name = deadLetterTopicOf(this.name, this.#named(consumer).consumer);
+    const name = deadLetterTopicOf(this.name, this.#consumerRef(consumer).consumer);
     return new TopicHandle(this.#link, name, this.#contents, this.#producerOf);
   }
 
@@ -229,7 +234,7 @@ class TopicHandle {
     return { topic: topic.name, record };
   }
 
-  #named(consumer: string): { readonly topic: string; readonly consumer: string } {
+  #consumerRef(consumer: string): { readonly topic: string; readonly consumer: string } {
     requireName('consumer', consumer);
     return { topic: this.name, consumer };
   }
@@ -263,8 +268,8 @@ class TopicHandle {
       return null;
     }
     if (!Array.isArray(only) || only.length > MAX_FILTER_COUNT || !only.every((name) => events.has(name))) {
-      const known = [...events.keys()].join();
-      throw invalid(`expected a list of at most ${MAX_FILTER_COUNT} event names: only=${only} known=${known}`);
+      const eventNames = [...events.keys()].join();
+      throw invalid(`expected a list of at most ${MAX_FILTER_COUNT} event names: only=${only} known=${eventNames}`);
     }
     return only;
   }
@@ -283,8 +288,8 @@ function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
 
 /** Throws FORBIDDEN if the topic has an unexpected owner, who could have squatted the name to read the messages. */
 export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
-  const expectsOwn = access !== undefined || (create && ownership === 'contested');
-  if (owner === undefined ? expectsOwn && ownership !== 'trusted' : owner !== info.owner) {
+  const mustOwn = access !== undefined || (create && ownership === 'contested');
+  if (owner === undefined ? mustOwn && ownership !== 'trusted' : owner !== info.owner) {
     const details = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;
     const advice = 'Its owner can read all its messages. If you trust that caller, pass its name as the owner option';
     throw new CallError('FORBIDDEN', `another caller owns the topic: ${details}. ${advice}`, {

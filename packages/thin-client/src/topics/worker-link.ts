@@ -70,7 +70,7 @@ export class WorkerLink {
   readonly #source: Source;
   readonly #params: Membership;
   readonly #listener: WorkerListener;
-  readonly #named: { readonly topic: string; readonly consumer: string };
+  readonly #consumerRef: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
   readonly #checkIncarnation: () => void;
   readonly #stopping = new AbortController();
@@ -91,7 +91,7 @@ export class WorkerLink {
     this.#source = source;
     this.#params = params;
     this.#listener = listener;
-    this.#named = { topic: source.topic, consumer: params.consumer };
+    this.#consumerRef = { topic: source.topic, consumer: params.consumer };
     this.#instance = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0);
     this.#checkIncarnation = checkIncarnation;
   }
@@ -108,11 +108,11 @@ export class WorkerLink {
   async run(): Promise<void> {
     const { link, topic } = this.#source;
     const { signal } = this.#stopping;
-    const member = { ...this.#named, instance: this.#instance };
-    const joining = { ...member, ...link.origin, ...this.#params.policy };
+    const member = { ...this.#consumerRef, instance: this.#instance };
+    const joinInput = { ...member, ...link.origin, ...this.#params.policy };
     try {
       const joined = link.withStart(topic, this.#params.from, signal, (from) =>
-        link.command('aeron.join', { ...joining, from }, { signal, timeoutMs: NO_TIMEOUT }),
+        link.command('aeron.join', { ...joinInput, from }, { signal, timeoutMs: NO_TIMEOUT }),
       );
       await untilAborted(joined, signal);
       this.#isOpen = true;
@@ -120,13 +120,13 @@ export class WorkerLink {
       while (!signal.aborted) {
         this.#checkIncarnation();
         this.#reader = link.nextReader();
-        const knowsLimit = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
-        const input = { ...member, received: this.#received, knowsLimit, reader: this.#reader };
-        const wait = { signal, timeoutMs: NO_TIMEOUT, isLongPoll: true };
-        const { leased, isUnknown, isAtLimit } = await link.query('aeron.receive', input, wait);
+        const isLimitKnown = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
+        const input = { ...member, received: this.#received, isLimitKnown, reader: this.#reader };
+        const options = { signal, timeoutMs: NO_TIMEOUT, isLongPoll: true };
+        const { leased, isUnknown, isAtLimit } = await link.query('aeron.receive', input, options);
         this.#reader = undefined;
         signal.throwIfAborted();
-        if (isAtLimit && !knowsLimit) {
+        if (isAtLimit && !isLimitKnown) {
           this.#warnedMs = link.nowMs();
           const details = withFields`topic=${topic} consumer=${member.consumer} name=inFlightMemoryBytes`;
           link.warn(
@@ -136,7 +136,7 @@ export class WorkerLink {
         }
         if (isUnknown) {
           this.#checkIncarnation();
-          await link.sendResult('aeron.join', { ...joining, from: null }, () => !signal.aborted);
+          await link.sendResult('aeron.join', { ...joinInput, from: null }, () => !signal.aborted);
         }
         if (leased === null) {
           await this.take();
@@ -201,7 +201,7 @@ export class WorkerLink {
       void this.take();
     }
     const parts = Array.from(outputs ?? [], ([topic, records]) => ({ topic, records: BYTES.concat(records) }));
-    const input = { ...this.#named, lease: batch.lease, id, outputs: parts };
+    const input = { ...this.#consumerRef, lease: batch.lease, id, outputs: parts };
     void this.#send(() =>
       this.#source.link.command('aeron.finish', input, { timeoutMs: NO_TIMEOUT }).catch(onRejected),
     );
@@ -217,7 +217,7 @@ export class WorkerLink {
     const sentMs = Math.floor(link.nowMs());
     const leaseMs = withSlack(this.#params.deadlineMs);
     const input = {
-      ...this.#named,
+      ...this.#consumerRef,
       instance: this.#instance,
       received: this.#received,
       isStopping: this.#stopping.signal.aborted,
@@ -294,11 +294,11 @@ function addTo(list: IdList, lease: number, id: number): void {
 /** Removes and returns as many ids from the front of the list as fit into `capacity`, but at least one. */
 function takeIds(list: IdList, capacity: { length: number }): IdList {
   const taken: IdList = [];
-  for (let left = MAX_TAKE_COUNT, [first] = list; first !== undefined && left > 0; [first] = list) {
-    const ids = first.ids.splice(0, Math.max(1, Math.min(left, Math.floor(capacity.length / ID_LENGTH))));
+  for (let remaining = MAX_TAKE_COUNT, [first] = list; first !== undefined && remaining > 0; [first] = list) {
+    const ids = first.ids.splice(0, Math.max(1, Math.min(remaining, Math.floor(capacity.length / ID_LENGTH))));
     taken.push({ lease: first.lease, ids });
     capacity.length -= ENTRY_LENGTH + ID_LENGTH * ids.length;
-    left = capacity.length > 0 ? left - ids.length : 0;
+    remaining = capacity.length > 0 ? remaining - ids.length : 0;
     if (first.ids.length === 0) {
       list.shift();
     }

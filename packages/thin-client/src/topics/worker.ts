@@ -36,7 +36,7 @@ const BLOCKED_MS = 250;
 const SMOOTHING = 0.1;
 const MIN_HANDLER_MS = 0.001;
 /** The error texts for redeliveries that the previous worker could not report. The next worker reports them. */
-const UNREPORTED: Partial<Record<RedeliveryReason, string>> = {
+const REDELIVERY_ERRORS: Partial<Record<RedeliveryReason, string>> = {
   lost: 'its worker crashed, or was stalled or disconnected for longer than the deadline',
   order: 'an earlier message with the same key had to be redelivered',
   'dead-letter-deferred': 'its dead letter could not be written. Check the disks and the dead letter limits',
@@ -80,7 +80,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** When the worker's leases expire. Each acknowledged `aeron.take` renews them all. */
   #leaseEndMs = 0;
   /** When the current batch of unreported results was started. */
-  #collectingMs = 0;
+  #batchStartMs = 0;
   #isScheduled = false;
   #isYielding = false;
   #isStarting = false;
@@ -110,7 +110,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     // A message whose handler is still running keeps its lease, so that no other worker gets it before the deadline.
     const finish = (): Promise<void> => {
       this.#stop();
-      this.#running.forEach((inFlight) => void this.#giveUp(inFlight, 'its client was closed'));
+      this.#running.forEach((inFlight) => void this.#abandon(inFlight, 'its client was closed'));
       return reported;
     };
     if (signal?.aborted) {
@@ -139,7 +139,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   onTake() {
     const { concurrency } = this.#params;
     const prefetchRatio = Math.min(this.#calls.requestMs, MAX_PREFETCH_MS) / this.#handlerMs;
-    this.#collectingMs = this.#source.link.nowMs();
+    this.#batchStartMs = this.#source.link.nowMs();
     return this.#isStopping || this.#reservedCount === NO_TIMEOUT
       ? { concurrency: 0, prefetchCount: 0, keyBatchLength: 1 }
       : {
@@ -182,7 +182,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         timesMs[index] as number,
         isHidden ? -1 : start,
       );
-      const before = follows[index] as number;
+      const predecessor = follows[index] as number;
       inFlight.redelivery =
         redeliveryIndex < redeliveries.length && redeliveries[redeliveryIndex]?.index === index
           ? redeliveries[redeliveryIndex++]
@@ -197,13 +197,13 @@ export class Worker implements WorkerListener, DeliveryHost {
         continue;
       }
       this.#queuedCount++;
-      if (before < 0) {
+      if (predecessor < 0) {
         this.#queue.push(inFlight);
       } else {
-        (inFlightMessages[before] as InFlightMessage).follower = inFlight;
+        (inFlightMessages[predecessor] as InFlightMessage).nextWithKey = inFlight;
       }
     }
-    this.#collectingMs = this.#calls.hasReport ? this.#collectingMs : arrivedMs;
+    this.#batchStartMs = this.#calls.hasReport ? this.#batchStartMs : arrivedMs;
     this.#calls.renewedMs = Math.max(this.#calls.renewedMs, leasedMs);
     this.onProgress();
   }
@@ -261,8 +261,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     const nowMs = link.nowMs();
     while (calls.wantsTake) {
       const isIdle = this.#queuedCount === 0 && calls.pendingCount < MAX_PENDING_COUNT;
-      if (!(isIdle || this.#isStopping || nowMs >= this.#collectingMs + REPORT_MS)) {
-        this.#cancelReport ??= link.after(this.#collectingMs + REPORT_MS - nowMs, () => {
+      if (!(isIdle || this.#isStopping || nowMs >= this.#batchStartMs + REPORT_MS)) {
+        this.#cancelReport ??= link.after(this.#batchStartMs + REPORT_MS - nowMs, () => {
           this.#cancelReport = undefined;
           this.onProgress();
         });
@@ -273,9 +273,9 @@ export class Worker implements WorkerListener, DeliveryHost {
     if (this.#queuedCount > 0) {
       this.#checkAt(nowMs + this.#maxQueuedMs);
     }
-    for (const [holds, resolve] of this.#waits) {
-      if (holds()) {
-        this.#waits.delete(holds);
+    for (const [condition, resolve] of this.#waits) {
+      if (condition()) {
+        this.#waits.delete(condition);
         resolve();
       }
     }
@@ -300,15 +300,15 @@ export class Worker implements WorkerListener, DeliveryHost {
       }
       // The next handler may block the event loop. So first send the results that are due, and renew the leases if
       // needed.
-      const isDue = nowMs >= this.#collectingMs + REPORT_MS && calls.hasReport;
+      const isDue = nowMs >= this.#batchStartMs + REPORT_MS && calls.hasReport;
       if (isDue || nowMs >= calls.renewedMs + LEASE_SLACK_MS / 2) {
         this.#report();
         return true;
       }
-      const turn = this.#isYielding ? undefined : link.turn();
-      if (turn !== undefined) {
+      const yielding = this.#isYielding ? undefined : link.yieldIfDue();
+      if (yielding !== undefined) {
         this.#isYielding = true;
-        void turn.then(() => {
+        void yielding.then(() => {
           this.#isYielding = false;
           this.onProgress();
         });
@@ -319,7 +319,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       const inFlight = this.#queue[this.#next++] as InFlightMessage;
       // Release the message if it was queued for too long, or if little of its lease is left. That can happen after a
       // failover or a pause of this process.
-      if (nowMs >= inFlight.batch.arrivedMs + this.#maxQueuedMs || inFlight.coveredMs - nowMs < deadlineMs / 2) {
+      if (nowMs >= inFlight.batch.arrivedMs + this.#maxQueuedMs || inFlight.leaseEndMs - nowMs < deadlineMs / 2) {
         this.#release(inFlight);
       } else {
         this.#queuedCount--;
@@ -345,10 +345,10 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#isStarting = true;
     try {
       if (start >= 0) {
-        if (redelivery !== undefined && redelivery.reason in UNREPORTED) {
+        if (redelivery !== undefined && redelivery.reason in REDELIVERY_ERRORS) {
           this.#notify(
             inFlight,
-            new AeronError('CLUSTER', UNREPORTED[redelivery.reason] as string),
+            new AeronError('CLUSTER', REDELIVERY_ERRORS[redelivery.reason] as string),
             redelivery.reason,
             false,
           );
@@ -384,11 +384,11 @@ export class Worker implements WorkerListener, DeliveryHost {
    * because the missed deadline was already reported.
    */
   #end(inFlight: InFlightMessage, startMs: number): number {
-    const { choice, follower, outputs } = inFlight;
+    const { choice, nextWithKey: follower, outputs } = inFlight;
     const nowMs = this.#source.link.nowMs();
     const wasOverdue = inFlight.state === 'overdue';
-    const earlierMs = this.#handlerMs === NO_TIMEOUT ? nowMs - startMs : this.#handlerMs;
-    this.#handlerMs = Math.max(MIN_HANDLER_MS, earlierMs + SMOOTHING * (nowMs - startMs - earlierMs));
+    const averageMs = this.#handlerMs === NO_TIMEOUT ? nowMs - startMs : this.#handlerMs;
+    this.#handlerMs = Math.max(MIN_HANDLER_MS, averageMs + SMOOTHING * (nowMs - startMs - averageMs));
     inFlight.state = 'ended';
     if (choice !== undefined) {
       if (!wasOverdue) {
@@ -403,7 +403,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#calls.finish(inFlight, (error) => this.#onRejected(inFlight, error));
     }
     if (follower !== undefined) {
-      inFlight.follower = undefined;
+      inFlight.nextWithKey = undefined;
       follower.followsSimpleAck = outputs === undefined;
       this.#queue.push(follower);
     }
@@ -416,8 +416,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
     // INVALID_INPUT and SESSION_LOST would recur at each attempt, so they count as failures of the message. Other
     // errors don't count, because they stop once an operator frees space or corrects the permissions.
-    const isOwn = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
-    this.#fail(inFlight, isOwn ? 'failed' : 'rejected', error, null);
+    const isMessageFault = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
+    this.#fail(inFlight, isMessageFault ? 'failed' : 'rejected', error, null);
   }
 
   /**
@@ -433,7 +433,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     await this.#until(() => !isQueued() || this.#running.size < (inFlight.isLast ? 1 : concurrency));
     const sentMs = isQueued() ? await this.#extend(inFlight, deadlineMs, true) : undefined;
     if (this.#possiblePoisons.delete(inFlight)) {
-      if (sentMs === undefined || this.#isStopping || inFlight.coveredMs - link.nowMs() < deadlineMs / 2) {
+      if (sentMs === undefined || this.#isStopping || inFlight.leaseEndMs - link.nowMs() < deadlineMs / 2) {
         this.#calls.release(inFlight);
       } else {
         this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 0;
@@ -451,7 +451,10 @@ export class Worker implements WorkerListener, DeliveryHost {
     const completed = this.#calls.extend(inFlight, durationMs, isIsolated);
     this.onProgress();
     const sentMs = await completed;
-    inFlight.coveredMs = Math.max(inFlight.coveredMs, sentMs === undefined ? 0 : sentMs + durationMs + LEASE_SLACK_MS);
+    inFlight.leaseEndMs = Math.max(
+      inFlight.leaseEndMs,
+      sentMs === undefined ? 0 : sentMs + durationMs + LEASE_SLACK_MS,
+    );
     return sentMs;
   }
 
@@ -475,12 +478,12 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#timer = undefined;
     let dueMs = this.#releaseOlderThan(nowMs - this.#maxQueuedMs) + this.#maxQueuedMs;
     for (const inFlight of this.#running) {
-      const endMs = Math.max(inFlight.coveredMs, this.#leaseEndMs);
+      const endMs = Math.max(inFlight.leaseEndMs, this.#leaseEndMs);
       const wasBlocked = nowMs >= inFlight.deadlineMs + BLOCKED_MS && !inFlight.redelivery?.isPossiblePoison;
       if (nowMs >= endMs || wasBlocked) {
         this.#loseLease(inFlight);
       } else if (nowMs >= inFlight.deadlineMs) {
-        const error = this.#giveUp(inFlight, 'its deadline passed. Raise deadline, or call extend() in the handler');
+        const error = this.#abandon(inFlight, 'its deadline passed. Raise deadline, or call extend() in the handler');
         this.#fail(inFlight, 'deadline', error, null);
       } else {
         dueMs = Math.min(dueMs, endMs, inFlight.deadlineMs);
@@ -497,7 +500,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** Releases queued messages that arrived at or before `limitMs`. Returns the oldest remaining arrival time. */
   #releaseOlderThan(limitMs: number): number {
     let oldestMs = NO_TIMEOUT;
-    const keeps = (inFlight: InFlightMessage): boolean => {
+    const keepOrRelease = (inFlight: InFlightMessage): boolean => {
       const { arrivedMs } = inFlight.batch;
       if (arrivedMs <= limitMs) {
         this.#release(inFlight);
@@ -507,25 +510,26 @@ export class Worker implements WorkerListener, DeliveryHost {
       oldestMs = Math.min(oldestMs, arrivedMs);
       return true;
     };
-    this.#queue = this.#queue.slice(this.#next).filter(keeps);
+    this.#queue = this.#queue.slice(this.#next).filter(keepOrRelease);
     this.#next = 0;
     for (const inFlight of this.#running) {
-      inFlight.follower = inFlight.follower !== undefined && keeps(inFlight.follower) ? inFlight.follower : undefined;
+      inFlight.nextWithKey =
+        inFlight.nextWithKey !== undefined && keepOrRelease(inFlight.nextWithKey) ? inFlight.nextWithKey : undefined;
     }
     return oldestMs;
   }
 
   /** Releases a message whose handler has not started, together with the later messages of its key. */
   #release(first: InFlightMessage | undefined): void {
-    for (let inFlight = first; inFlight !== undefined; inFlight = inFlight.follower) {
+    for (let inFlight = first; inFlight !== undefined; inFlight = inFlight.nextWithKey) {
       this.#queuedCount--;
       this.#calls.release(inFlight);
     }
   }
 
   #fail(inFlight: InFlightMessage, reason: FailedMessage['reason'], error: unknown, next: FailedMessage['next']): void {
-    this.#release(inFlight.follower);
-    inFlight.follower = undefined;
+    this.#release(inFlight.nextWithKey);
+    inFlight.nextWithKey = undefined;
     this.#calls.fail(inFlight, { reason, error: formatHandlerError(error), next });
     this.#notify(inFlight, error, reason, reason !== 'rejected' && (next === 'never' || inFlight.isLast));
   }
@@ -533,17 +537,17 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** Abandons a running message whose lease expired. The worker that receives it next reports the redelivery. */
   #loseLease(inFlight: InFlightMessage): void {
     if (this.#running.has(inFlight)) {
-      this.#giveUp(inFlight, 'its worker stalled or lost its connection');
+      this.#abandon(inFlight, 'its worker stalled or lost its connection');
       this.#calls.fail(inFlight, { reason: 'lost', error: '', next: null });
     }
   }
 
   /** Abandons a message whose handler still runs. This frees the handler's concurrency slot, and fires its signal. */
-  #giveUp(inFlight: InFlightMessage, reason: string): CallError {
+  #abandon(inFlight: InFlightMessage, reason: string): CallError {
     const error = this.#lostError(inFlight, reason);
     this.#running.delete(inFlight);
-    this.#release(inFlight.follower);
-    inFlight.follower = undefined;
+    this.#release(inFlight.nextWithKey);
+    inFlight.nextWithKey = undefined;
     inFlight.state = 'overdue';
     inFlight.abort.abort(error);
     this.onProgress();
@@ -567,8 +571,8 @@ export class Worker implements WorkerListener, DeliveryHost {
       // Escape control characters to prevent log injection, because an error may quote an untrusted server's response.
       const cause = printable(formatHandlerError(error));
       const text =
-        reason in UNREPORTED
-          ? withFields`message redelivered: ${details} reason=${reason}: ${UNREPORTED[reason]}`
+        reason in REDELIVERY_ERRORS
+          ? withFields`message redelivered: ${details} reason=${reason}: ${REDELIVERY_ERRORS[reason]}`
           : withFields`a message failed, so ${consequence}: ${details}${limit} reason=${reason}: ${cause}`;
       link.report(new AeronError('MESSAGE_FAILED', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
     } catch (thrown) {
@@ -584,9 +588,9 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /** Resolves when the condition holds. The condition is checked after each `#step`. */
-  #until(holds: () => boolean): Promise<void> {
+  #until(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
-      this.#waits.set(holds, resolve);
+      this.#waits.set(condition, resolve);
       this.onProgress();
     });
   }

@@ -30,8 +30,8 @@ const OTHER_COMMANDS: readonly { readonly name: string; load(): Promise<Program>
   { name: 'aeron-typed', load: loadTypedToolProgram },
 ];
 
-const ALL: Readonly<
-  Record<string, Command & { run(call: Call, name: string, args: string[]): Promise<number | undefined> }>
+const ALL_COMMANDS: Readonly<
+  Record<string, Command & { run(call: Context, name: string, args: string[]): Promise<number | undefined> }>
 > = {
   serve: {
     group: 'Server',
@@ -63,12 +63,12 @@ const ALL: Readonly<
   ]),
 };
 
-type Call = ProgramContext<typeof toolSettings>;
+type Context = ProgramContext<typeof toolSettings>;
 
 const program: Program<typeof toolSettings> = {
   name: 'aeron-topics',
   description: `Runs a topic server and manages its topics\n\nA position is ${POSITIONS}.\nFor permissions, write ${PERMISSIONS}.`,
-  commands: ALL,
+  commands: ALL_COMMANDS,
   arguments: [
     { usage: '<command>', doc: 'the command to run' },
     { usage: '[arguments...]', doc: 'arguments of the command' },
@@ -92,7 +92,7 @@ const program: Program<typeof toolSettings> = {
   advise,
   run: async (call) => {
     const [name = '', ...args] = call.arguments;
-    return findCommand(ALL, name, args).run(call, name, args).catch(asUsageError);
+    return findCommand(ALL_COMMANDS, name, args).run(call, name, args).catch(asUsageError);
   },
 };
 
@@ -104,17 +104,17 @@ if (otherCommand === undefined) {
 }
 
 function advise(error: Error): string[] | undefined {
-  const named = OTHER_COMMANDS.find(({ name }) => error.message.includes(`${name} `));
-  if (named !== undefined) {
+  const mentioned = OTHER_COMMANDS.find(({ name }) => error.message.includes(`${name} `));
+  if (mentioned !== undefined) {
     return [
-      `If your shell does not find that command, run: aeron-topics ${named.name}`,
+      `If your shell does not find that command, run: aeron-topics ${mentioned.name}`,
       "CLUSTER_DIR and ARCHIVE_DIR are the cluster and archive subdirectories of a member's --directory.",
     ];
   }
   return error instanceof CallError ? [] : undefined;
 }
 
-async function runOnBackup({ resolve, signal, sources, has }: Call, name: string, [path = '']: string[]) {
+async function runOnBackup({ resolve, signal, sources, has }: Context, name: string, [path = '']: string[]) {
   return BACKUP_COMMANDS[name]?.run(
     { settings: resolve(), signal, properties: sources.properties, isJson: has('--json') },
     path,
@@ -128,7 +128,10 @@ function asUsageError(error: unknown): never {
     : error;
 }
 
-async function runServer({ signal, sources, logger, programLogger }: Call, settings: ToolSettings): Promise<undefined> {
+async function runServer(
+  { signal, sources, logger, programLogger }: Context,
+  settings: ToolSettings,
+): Promise<undefined> {
   const { self, members, directory, join, standby, health, securityKeyFile, securityPeersFile } = settings;
   const options = {
     self,
@@ -173,7 +176,7 @@ function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   return read;
 }
 
-async function runClient({ resolve, signal, sources, has }: Call, name: string, args: string[]): Promise<undefined> {
+async function runClient({ resolve, signal, sources, has }: Context, name: string, args: string[]): Promise<undefined> {
   const settings = resolve();
   const { members, url, standby, timeoutMs, securityKeyFile, securityPeersFile } = settings;
   if (url !== undefined && (members !== undefined || standby)) {

@@ -28,7 +28,7 @@ const TAIL_COUNT = 10;
 /** The maximum number of input lines that are published but not yet acknowledged. */
 const PUBLISH_WINDOW = 1000;
 /** Accepts every value. Values published with a schema are decoded, and all others arrive as bytes. */
-const ANY: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
+const ANY_SCHEMA: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 const TOPIC_OPTIONS: readonly OptionName[] = [
   'maxAge',
   'maxBytes',
@@ -313,7 +313,7 @@ async function consumersOf(call: ToolCall, name: string | undefined): Promise<Co
   const { client, signal } = call;
   const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
   // The list also has topics that this client may publish to but not read. Those are skipped with a warning.
-  const ofTopic = async (each: string) =>
+  const listConsumers = async (each: string) =>
     (await open(call, each)).consumers({ signal }).catch((error) => {
       if (name !== undefined || error.code !== 'FORBIDDEN') {
         throw error;
@@ -321,7 +321,7 @@ async function consumersOf(call: ToolCall, name: string | undefined): Promise<Co
       call.warn(`this key may not read a topic, so its consumers are omitted: topic=${each}`);
       return [];
     });
-  return (await Promise.all(names.map(ofTopic))).flat();
+  return (await Promise.all(names.map(listConsumers))).flat();
 }
 
 async function why(call: ToolCall, topic?: string, name?: string): Promise<void> {
@@ -335,15 +335,17 @@ async function why(call: ToolCall, topic?: string, name?: string): Promise<void>
     await show(call, [], () => ['no consumer has pending messages']);
   }
   for (const [index, each] of consumers.entries()) {
-    const found = await call.client.admin.inspect(each.topic, each.name, { signal: call.signal }).catch((error) => {
-      if (topic !== undefined || error.code !== 'FORBIDDEN') {
-        throw error;
-      }
-      call.warn(`this key may not manage a topic, so details are omitted: topic=${each.topic} consumer=${each.name}`);
-      return undefined;
-    });
-    const lines = inspectionLines(each, found);
-    await show(call, [{ ...each, instances: [], messages: [], ...found }], () =>
+    const inspection = await call.client.admin
+      .inspect(each.topic, each.name, { signal: call.signal })
+      .catch((error) => {
+        if (topic !== undefined || error.code !== 'FORBIDDEN') {
+          throw error;
+        }
+        call.warn(`this key may not manage a topic, so details are omitted: topic=${each.topic} consumer=${each.name}`);
+        return undefined;
+      });
+    const lines = inspectionLines(each, inspection);
+    await show(call, [{ ...each, instances: [], messages: [], ...inspection }], () =>
       index === 0 ? lines : ['', ...lines],
     );
   }
@@ -352,10 +354,10 @@ async function why(call: ToolCall, topic?: string, name?: string): Promise<void>
 async function create(call: ToolCall, name: string): Promise<void> {
   const { client, signal } = call;
   const settings = parseTopicSettings(call.settings);
-  const wanted = checkedSettingsOf(settings);
+  const requested = checkedSettingsOf(settings);
   const topic = await client.topic(name, { ...settings, signal });
   const info = await topic.info({ signal });
-  const differences = [...differencesOf(info, wanted).values()];
+  const differences = [...differencesOf(info, requested).values()];
   if (differences.length > 0) {
     const details = withFields`topic=${name} ${differences.join(' ')}`;
     throw new ConfigurationError(
@@ -363,7 +365,7 @@ async function create(call: ToolCall, name: string): Promise<void> {
     );
   }
   // `configure` marks the settings as set by an operator. Ignore FORBIDDEN, because the values already match.
-  if (Object.keys(wanted).length > 0) {
+  if (Object.keys(requested).length > 0) {
     await topic.configure(settings, { signal }).catch((error) => error.code === 'FORBIDDEN' || Promise.reject(error));
   }
   await showSettings(call, info);
@@ -419,7 +421,7 @@ async function showGrants(call: ToolCall, caller?: string): Promise<void> {
 
 /** Opens an existing topic. It never creates one, because the name may be mistyped. */
 function open({ client, signal }: ToolCall, name: string): Promise<Topic<unknown, unknown>> {
-  return client.topic(name, { schema: ANY, encoding: null, create: false, signal });
+  return client.topic(name, { schema: ANY_SCHEMA, encoding: null, create: false, signal });
 }
 
 function show<Row>(call: ToolCall, rows: readonly Row[], linesOf: (rows: readonly Row[]) => string[]): Promise<void> {
@@ -445,10 +447,10 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
       `--id requires a single value, because all lines after the first would be dropped as duplicates: --id=${id}`,
     );
   }
-  const ofBytes = await client.topic(name, { create: false, signal });
-  const { encoding } = await ofBytes.info({ signal });
+  const rawTopic = await client.topic(name, { create: false, signal });
+  const { encoding } = await rawTopic.info({ signal });
   const typed = call.settings.typed || encoding === 'values';
-  const topic = typed ? await open(call, name) : ofBytes;
+  const topic = typed ? await open(call, name) : rawTopic;
   const pending: Promise<unknown>[] = [];
   let lineCount = 0;
   let acknowledgedCount = 0;

@@ -48,8 +48,8 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
     const records = messages.map((_, index) => recordOf(index));
     for (let start = 0, end = 0; start < records.length; start = end) {
       end = batchEnd(records, start);
-      const marked = recordOf(end - 1, `${prefix}${messages[end - 1]?.checkpoint}`);
-      const last = marked.length > MAX_RECORD_LENGTH ? recordOf(end - 1) : marked;
+      const withCheckpoint = recordOf(end - 1, `${prefix}${messages[end - 1]?.checkpoint}`);
+      const last = withCheckpoint.length > MAX_RECORD_LENGTH ? recordOf(end - 1) : withCheckpoint;
       // Batches are sent one at a time, so that none can overtake a batch that fails.
       await target.publish(Buffer.concat([...records.slice(start, end - 1), last]), { signal });
       count += end - start;
@@ -71,12 +71,12 @@ function batchEnd(records: readonly Uint8Array[], start: number): number {
 /** Finds the newest message id with the prefix, searching backwards in exponentially growing steps. */
 async function lastId(topic: RecordTopic, prefix: string, signal: AbortSignal): Promise<string | undefined> {
   const { firstOffset, nextOffset } = await topic.info({ signal });
-  let found: string | undefined;
-  for (let end = nextOffset, count = 1; found === undefined && end > firstOffset; end -= count, count *= 8) {
+  let newestId: string | undefined;
+  for (let end = nextOffset, count = 1; newestId === undefined && end > firstOffset; end -= count, count *= 8) {
     const from = end - count > firstOffset ? { offset: end - count } : 'start';
     for await (const batch of topic.readBatches({ from, end: { offset: end }, signal })) {
-      found = batch.findLast(({ id }) => id?.startsWith(prefix))?.id ?? found;
+      newestId = batch.findLast(({ id }) => id?.startsWith(prefix))?.id ?? newestId;
     }
   }
-  return found;
+  return newestId;
 }

@@ -24,7 +24,7 @@ export const POSITIONS =
 export const PERMISSIONS = `the word "all", or a list such as read,consume. The permissions are ${TOPIC_PERMISSIONS.join(', ')}`;
 
 /** The prefix that marks the offset of a redriven dead letter. */
-const REDRIVEN = 'dead:';
+const REDRIVEN_PREFIX = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -57,8 +57,8 @@ export function parseCount(name: string, text: string): number {
 
 /** Parses an offset in the form that the command `why` prints. @throws ConfigurationError. */
 export function parseOffset(text: string): { readonly offset: number; readonly isRedriven: boolean } {
-  const isRedriven = text.startsWith(REDRIVEN);
-  return { offset: parseCount('offset', text.slice(isRedriven ? REDRIVEN.length : 0)), isRedriven };
+  const isRedriven = text.startsWith(REDRIVEN_PREFIX);
+  return { offset: parseCount('offset', text.slice(isRedriven ? REDRIVEN_PREFIX.length : 0)), isRedriven };
 }
 
 /** Parses `all` or a comma-separated list of permissions. @throws ConfigurationError. */
@@ -72,14 +72,14 @@ export function parsePermissions(text: string): TopicPermission[] {
 }
 
 /** Converts command-line options to topic settings, which the client validates later. @throws ConfigurationError. */
-export function parseTopicSettings(given: ToolSettings): TopicSettingsOptions {
-  const { maxAge, maxBytes, keepUnread, duplicateWindow } = given;
+export function parseTopicSettings(flags: ToolSettings): TopicSettingsOptions {
+  const { maxAge, maxBytes, keepUnread, duplicateWindow } = flags;
   const lists = {
-    publish: given.allowPublish,
-    read: given.allowRead,
-    consume: given.allowConsume,
-    share: given.allowShare,
-    manage: given.allowManage,
+    publish: flags.allowPublish,
+    read: flags.allowRead,
+    consume: flags.allowConsume,
+    share: flags.allowShare,
+    manage: flags.allowManage,
   };
   const access = Object.entries(lists)
     .filter(([, names]) => names !== undefined)
@@ -92,7 +92,7 @@ export function parseTopicSettings(given: ToolSettings): TopicSettingsOptions {
     maxBytes: maxBytes === 'none' ? null : maxBytes,
     keepUnread: keepUnread === undefined ? undefined : keepUnread === 'true',
     duplicateWindow,
-    encoding: given.encoding as TopicEncoding | undefined,
+    encoding: flags.encoding as TopicEncoding | undefined,
     access: access.length === 0 ? undefined : Object.fromEntries(access),
   };
 }
@@ -104,11 +104,11 @@ export function toJson(value: unknown): string {
     if (!(original instanceof Uint8Array)) {
       return typeof field === 'bigint' ? String(field) : field;
     }
-    return formatMessageValue(original) ?? { base64: Buffer.from(original).toString('base64') };
+    return decodeUtf8(original) ?? { base64: Buffer.from(original).toString('base64') };
   });
 }
 
-function formatMessageValue(bytes: Uint8Array): string | undefined {
+function decodeUtf8(bytes: Uint8Array): string | undefined {
   try {
     return utf8.decode(bytes);
   } catch {
@@ -120,8 +120,8 @@ export function messageLine({ offset, timeMs, key, id, headers, value }: Message
   const info = Object.entries({ key, id, ...headers }).flatMap(([name, text]) =>
     text === undefined ? [] : `${name}=${text}`,
   );
-  const shown = (value instanceof Uint8Array ? formatMessageValue(value) : undefined) ?? toJson(value);
-  return printable([offset, new Date(timeMs).toISOString(), ...info, shown].join('  '));
+  const valueText = (value instanceof Uint8Array ? decodeUtf8(value) : undefined) ?? toJson(value);
+  return printable([offset, new Date(timeMs).toISOString(), ...info, valueText].join('  '));
 }
 
 export function topicTable(topics: readonly TopicInfo[]): string[] {
@@ -196,7 +196,7 @@ export function inspectionLines(consumer: ConsumerInfo, inspection: Inspection |
     ...tableOf(
       ['OFFSET', 'KEY', 'AGE', 'STATE', 'ATTEMPTS', 'NEXT ATTEMPT', 'LAST ERROR'],
       messages.map((each) => [
-        each.isRedriven ? `${REDRIVEN}${each.offset}` : each.offset,
+        each.isRedriven ? `${REDRIVEN_PREFIX}${each.offset}` : each.offset,
         each.key ?? '-',
         each.timeMs === null ? '-' : formatHumanDuration(Math.max(0, nowMs - each.timeMs)),
         each.instance === null ? each.state : `${each.state} by ${each.instance}`,

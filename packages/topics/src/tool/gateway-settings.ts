@@ -4,28 +4,37 @@
 import { ConfigurationError, integer, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 import type { ServeOptions } from '@aeron/typed';
 
-const named = (suffix: string, doc: string) => ({ property: `aeron.topics.gateway${suffix}`, doc });
+const gatewayRow = (suffix: string, doc: string) => ({ property: `aeron.topics.gateway${suffix}`, doc });
 
 export const gatewaySettings = settingsTable({
   gateway: text(
-    named('', 'The host:port for HTTP and WebSocket, or "off". Default: localhost, at the port of --self plus 80.'),
+    gatewayRow(
+      '',
+      'The host:port for HTTP and WebSocket, or "off". Default: localhost, at the port of --self plus 80.',
+    ),
   ),
-  gatewayCert: text(named('.cert', 'The certificate chain for TLS, as a PEM file.')),
-  gatewayKey: text(named('.key', 'The private key of that certificate.')),
-  gatewayProxies: list(named('.proxies', 'The addresses or networks of the proxies that terminate TLS.')),
-  gatewayOrigins: list(named('.origins', 'The web origins that may use the gateway, such as https://app.example.com.')),
+  gatewayCert: text(gatewayRow('.cert', 'The certificate chain for TLS, as a PEM file.')),
+  gatewayKey: text(gatewayRow('.key', 'The private key of that certificate.')),
+  gatewayProxies: list(gatewayRow('.proxies', 'The addresses or networks of the proxies that terminate TLS.')),
+  gatewayOrigins: list(
+    gatewayRow('.origins', 'The web origins that may use the gateway, such as https://app.example.com.'),
+  ),
   gatewayPeersFile: text(
-    named('.peers.file', 'The file of keys whose tokens are accepted. Default: --security-peers-file.'),
+    gatewayRow('.peers.file', 'The file of keys whose tokens are accepted. Default: --security-peers-file.'),
   ),
-  gatewayJwks: text(named('.jwks', 'The URL or file of the JWKS of an identity provider whose tokens are accepted.')),
-  gatewayIssuer: text(named('.issuer', "The iss claim that the identity provider's tokens must have.")),
+  gatewayJwks: text(
+    gatewayRow('.jwks', 'The URL or file of the JWKS of an identity provider whose tokens are accepted.'),
+  ),
+  gatewayIssuer: text(gatewayRow('.issuer', "The iss claim that the identity provider's tokens must have.")),
   gatewayAudience: text(
-    named('.audience', "The aud claim (or else client_id or azp) that the identity provider's tokens must have."),
+    gatewayRow('.audience', "The aud claim (or else client_id or azp) that the identity provider's tokens must have."),
   ),
-  gatewayClaim: text(named('.claim', 'The claim that identifies the user. Default: sub.')),
-  gatewayRevokedFile: text(named('.revoked.file', 'A file of revoked callers, tokens or token ids, one per line.')),
+  gatewayClaim: text(gatewayRow('.claim', 'The claim that identifies the user. Default: sub.')),
+  gatewayRevokedFile: text(
+    gatewayRow('.revoked.file', 'A file of revoked callers, tokens or token ids, one per line.'),
+  ),
   gatewayMaxConnections: integer(
-    named('.max.connections', 'Maximum number of connections to the gateway. Default: 10000.'),
+    gatewayRow('.max.connections', 'Maximum number of connections to the gateway. Default: 10000.'),
   ),
 });
 

@@ -53,16 +53,12 @@ async function connectAsMember(
     '@aeron/cluster/internal'
   );
   const { properties } = sources;
-  const {
-    memberId,
-    self,
-    members: peers,
-  } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
+  const { memberId, self, members } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
   return ClusterClient.connect({
     aeronDirectoryName: properties['aeron.dir'],
     properties,
     clientName: `gateway-${memberId}`,
-    ingressEndpoints: formatIngressEndpoints(parseMemberAddresses(peers)),
+    ingressEndpoints: formatIngressEndpoints(parseMemberAddresses(members)),
     egressChannel: `aeron:udp?endpoint=${memberFromAddress(0, self).ingressEndpoint.replace(/(?<=:)\d+$/, '0')}`,
     credentialsSupplier: encodedCredentials && { encodedCredentials: () => encodedCredentials, onChallenge },
     errorHandler: (error) => {

@@ -52,11 +52,11 @@ export async function openClient<S extends Shape>(rules: Rules, params: ClientPa
   try {
     cluster = await params.open({ signal, connectTimeoutMs: params.timeoutMs });
     const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
-    const givenTimeout = withFields`connectTimeoutMs=${params.timeoutMs}`;
+    const timeoutOptionText = withFields`connectTimeoutMs=${params.timeoutMs}`;
     const transport = transportOf(cluster, params);
     cluster.hooks.reportOutagesTo(params.outages && new OutageReport(transport.host, params.outages));
     return {
-      ...(await createClient<S>(rules, transport, { signal, timeoutMs, timeoutOptionText: givenTimeout })),
+      ...(await createClient<S>(rules, transport, { signal, timeoutMs, timeoutOptionText: timeoutOptionText })),
       cluster,
     };
   } catch (error) {
@@ -84,7 +84,7 @@ export function transportOf(
         return () => platform.scheduler.cancel(timer);
       },
       // This is a getter, because the Aeron client is replaced when its media driver has restarted.
-      get turns() {
+      get yielder() {
         return cluster.aeron.waitSchedule.yielder;
       },
       report: errorHandler,

@@ -121,19 +121,21 @@ async function connectByUdp(
     ...rest
   } = options;
   const timeoutMs = toMilliseconds('connectTimeoutMs', connectTimeoutMs);
-  const { securityKeyFile, securityPeersFile, ...given } = rest;
-  const { aeron, aeronDirectoryName, properties } = given;
-  const { environment } = (given.platform ?? nodePlatform()).host;
-  const set = resolveSettings(addressSettings, { environment, properties: properties ?? {} });
-  const ownIngress = given.ingressEndpoints ?? (members === undefined ? set.ingressEndpoints : undefined);
-  const ownEgress = given.egressChannel ?? set.egressChannel;
-  const ingressEndpoints = ownIngress ?? formatIngressEndpoints(parseMemberAddresses(members ?? [DEFAULT_ADDRESS]));
+  const { securityKeyFile, securityPeersFile, ...baseOptions } = rest;
+  const { aeron, aeronDirectoryName, properties } = baseOptions;
+  const { environment } = (baseOptions.platform ?? nodePlatform()).host;
+  const settings = resolveSettings(addressSettings, { environment, properties: properties ?? {} });
+  const customIngress = baseOptions.ingressEndpoints ?? (members === undefined ? settings.ingressEndpoints : undefined);
+  const customEgress = baseOptions.egressChannel ?? settings.egressChannel;
+  const ingressEndpoints = customIngress ?? formatIngressEndpoints(parseMemberAddresses(members ?? [DEFAULT_ADDRESS]));
   const replyEndpoints =
-    given.replyEndpoints ??
-    ((ownIngress ?? ownEgress) === undefined ? replyEndpointsOf(members ?? [DEFAULT_ADDRESS]) : set.replyEndpoints);
+    baseOptions.replyEndpoints ??
+    ((customIngress ?? customEgress) === undefined
+      ? replyEndpointsOf(members ?? [DEFAULT_ADDRESS])
+      : settings.replyEndpoints);
   const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
-  const route = ownEgress === undefined ? await awaitRoute(endpoints, timeoutMs, signal) : undefined;
-  const egressChannel = ownEgress ?? `aeron:udp?endpoint=${route?.address}:0`;
+  const route = customEgress === undefined ? await awaitRoute(endpoints, timeoutMs, signal) : undefined;
+  const egressChannel = customEgress ?? `aeron:udp?endpoint=${route?.address}:0`;
   const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
     const files = withFields`securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
@@ -144,7 +146,7 @@ async function connectByUdp(
   const lease = needsDriver ? await leaseDriver(rest) : undefined;
   const driver = lease?.driver;
   const clientOptions = {
-    ...given,
+    ...baseOptions,
     ingressEndpoints,
     egressChannel,
     replyEndpoints,
@@ -157,7 +159,7 @@ async function connectByUdp(
         Promise.reject(driver === undefined ? error : explainTimeout(error, driver, members ?? endpoints)),
       ),
     nowMs: realTime.nowMs,
-    timeoutMs: route?.leftMs ?? timeoutMs,
+    timeoutMs: route?.remainingMs ?? timeoutMs,
     signal,
     batchLength: BATCH_LENGTH,
     outages: { onConnectionChange },
@@ -170,31 +172,31 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
   if (!isAeronError(error, 'TIMEOUT') || error.fields['step'] !== 'AWAIT_INGRESS_CONNECTED') {
     return error;
   }
-  const aboutKeys =
+  const keyAdvice =
     config.securityKeyFile === undefined
       ? 'This client has no key, so members with keys ignore it'
       : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
-  const text = withFields`no response from any member: members=${members}. Check that they are running at these addresses. ${aboutKeys}.`;
+  const text = withFields`no response from any member: members=${members}. Check that they are running at these addresses. ${keyAdvice}.`;
   return new AeronError('TIMEOUT', withFields`${text}\nDetails: ${error.message}`, { cause: error });
 }
 
 /** Waits for a route to any member, because a client may start before its network or DNS is ready. */
 async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signal: AbortSignal | undefined) {
   const deadlineMs = realTime.nowMs() + timeoutMs;
-  for (let leftMs = timeoutMs; ; ) {
+  for (let remainingMs = timeoutMs; ; ) {
     signal?.throwIfAborted();
-    const found = await ownAddress(endpoints);
-    if (typeof found === 'string') {
-      return { address: found, leftMs };
+    const lookup = await ownAddress(endpoints);
+    if (typeof lookup === 'string') {
+      return { address: lookup, remainingMs };
     }
-    const problem = withFields`no route to any member: members=${endpoints.join()}: ${found.message}`;
-    if (found.syscall === undefined) {
-      throw new ConfigurationError(problem, { cause: found });
+    const problem = withFields`no route to any member: members=${endpoints.join()}: ${lookup.message}`;
+    if (lookup.syscall === undefined) {
+      throw new ConfigurationError(problem, { cause: lookup });
     }
-    leftMs = Math.floor(deadlineMs - realTime.nowMs() - ROUTE_RETRY_MS);
-    if (leftMs <= 0) {
+    remainingMs = Math.floor(deadlineMs - realTime.nowMs() - ROUTE_RETRY_MS);
+    if (remainingMs <= 0) {
       throw new AeronError('TIMEOUT', withFields`timed out connecting: timeoutMs=${timeoutMs}; ${problem}`, {
-        cause: found,
+        cause: lookup,
       });
     }
     await realTime.sleep(ROUTE_RETRY_MS);
@@ -204,9 +206,9 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
 /** Finds this machine's source address for the members, by connecting a UDP socket without sending anything. */
 async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
-  const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const lookup = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   // Prefer a non-loopback address, which all members can reach. A member on this machine may resolve to loopback.
-  const address = found.find((each) => !isLoopback(each)) ?? found[0];
+  const address = lookup.find((each) => !isLoopback(each)) ?? lookup[0];
   return address ?? (results[0] as PromiseRejectedResult).reason;
 }
 

@@ -38,7 +38,8 @@ export function memberGatewayConfig(
   { self, sources, rules }: { readonly self: string; readonly sources: NodeSources; readonly rules: Rules },
 ): GatewayConfig {
   const { securityKeyFile, securityPeersFile } = resolveSettings(securitySettings, sources);
-  const authenticatorOf = (given: NodeSources) => resolveSettings(sessionSettings, given).authenticatorSupplier;
+  const authenticatorOf = (nodeSources: NodeSources) =>
+    resolveSettings(sessionSettings, nodeSources).authenticatorSupplier;
   return resolveGatewayConfig(option, {
     defaultPort: Number(/(?<=:)\d+$/.exec(self)?.[0]) + PORT_OFFSET,
     securityKeyFile,
@@ -63,18 +64,18 @@ export async function startGateway(
   const start = (plan: GatewayConfig) =>
     startServerThread(nodePlatform(), { name: 'gateway', module, heapMiB, data: { ...data, plan } }, handlers);
   const endChecks = serveInputChecks(data.plan, rules);
-  const first = await start(data.plan).catch((error) => {
+  const firstThread = await start(data.plan).catch((error) => {
     endChecks();
     throw error;
   });
-  const url = String(first.info);
-  const samePort = { ...data.plan, port: Number(/(?<=:)\d+$/.exec(url)?.[0]), isDefaultPort: false };
+  const url = String(firstThread.info);
+  const restartConfig = { ...data.plan, port: Number(/(?<=:)\d+$/.exec(url)?.[0]), isDefaultPort: false };
   let onClose = (): void => undefined;
   const closing = new Promise<'closing'>((resolve) => {
     onClose = () => resolve('closing');
   });
   const supervise = async (): Promise<void> => {
-    for (let starting = Promise.resolve(first); ; starting = start(samePort)) {
+    for (let starting = Promise.resolve(firstThread); ; starting = start(restartConfig)) {
       try {
         const thread = await starting;
         const logStop = logger.logStart('the gateway', withFields`url=${url}`);

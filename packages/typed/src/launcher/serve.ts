@@ -62,11 +62,11 @@ const DEFAULTS = {
 } as const;
 
 /** The environment variables that `serve` ignores, because they would override its options. */
-const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
+const IGNORED_VARIABLES = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
 
 /** Returns the settings tables of a member that `serve` runs. A command-line tool shows them in its help text. */
 export function servedMemberSettings(): SettingsTable[] {
-  const planned = [
+  const derivedNames = [
     'dir',
     'archive.dir',
     'archive.control.channel',
@@ -78,7 +78,7 @@ export function servedMemberSettings(): SettingsTable[] {
   const defaults = { ...DEFAULTS, ...typedTermDefaults(Number.POSITIVE_INFINITY) };
   return nodeSettings(
     defaults,
-    [...planned, ...options].map((name) => `aeron.${name}`),
+    [...derivedNames, ...options].map((name) => `aeron.${name}`),
   );
 }
 
@@ -178,7 +178,8 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const serviceLogger = new ComponentLogger('service', logger);
   const errorHandler = serviceLogger.errorHandlerFor(reporting);
   const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
-  const plans = gateway === false ? [] : [memberGatewayConfig(gateway, { self, sources, rules: service.rules })];
+  const gatewayConfigs =
+    gateway === false ? [] : [memberGatewayConfig(gateway, { self, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
   let node: RunningNode;
   preferArenas();
@@ -202,7 +203,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       serviceLogger.memberId = stored().memberId;
       return node;
     },
-    ...plans.map((plan) => async () => {
+    ...gatewayConfigs.map((plan) => async () => {
       const encodedCredentials = credentialsSupplier?.encodedCredentials();
       const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, {
         ...reporting,
@@ -230,13 +231,13 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     gatewayUrl,
     // A new promise, so that a rejection counts as unhandled until the caller handles it.
     closed: member.closed.then(),
-    async connect(more) {
+    async connect(overrides) {
       const client = await connect(service, {
         members: stored().members,
         aeronDirectoryName,
         logger,
-        errorHandler: more?.logger ? undefined : errorHandler,
-        ...more,
+        errorHandler: overrides?.logger ? undefined : errorHandler,
+        ...overrides,
       });
       for (const each of clients) {
         if (each.cluster.isClosed) {
@@ -294,7 +295,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
   const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${suffix}`;
   return {
     environment: {
-      ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !REPLACED.test(name))),
+      ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !IGNORED_VARIABLES.test(name))),
       ...(join !== undefined && { AERON_CLUSTER_JOIN: ingressEndpointsOf([join].flat()) }),
       ...(standby !== undefined && { AERON_CLUSTER_STANDBY: String(standby) }),
       ...(securityKeyFile !== undefined && { AERON_SECURITY_KEY_FILE: securityKeyFile }),

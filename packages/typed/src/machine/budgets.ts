@@ -70,17 +70,17 @@ export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
 }
 
 /** Returns an outcome's bytes for the replicated state, without the error message, which can differ between members. */
-export function storable({ code, bytes }: PackedOutcome): Uint8Array {
+export function storableBytes({ code, bytes }: PackedOutcome): Uint8Array {
   return code === null ? bytes : (STORED_REJECTIONS.get(code) ?? bytes);
 }
 
 /** Wraps the result of `storableBytes`, so that it can be sent again. */
-export function restored(bytes: Uint8Array): PackedOutcome {
-  return { code: bytes[1] === NIL ? null : unpacked(bytes).code, bytes, length: bytes.length };
+export function restoreOutcome(bytes: Uint8Array): PackedOutcome {
+  return { code: bytes[1] === NIL ? null : unpackOutcome(bytes).code, bytes, length: bytes.length };
 }
 
 /** Decodes the result of `storableBytes`. */
-export function unpacked(bytes: Uint8Array): Outcome {
+export function unpackOutcome(bytes: Uint8Array): Outcome {
   const fields = decode(bytes);
   assert(Array.isArray(fields), 'a stored outcome is not an array');
   return decodeOutcome(fields);

@@ -55,7 +55,7 @@ export class CallerQuotas {
   }
 
   /** Whether a new identity would get less than a quarter of the limit. Entries then expire at their minimum TTL. */
-  isCrowded(limit: number): boolean {
+  isNearlyFull(limit: number): boolean {
     return this.#total > 1.5 * limit;
   }
 
@@ -98,12 +98,12 @@ export function pickRoundRobin<Item extends { readonly owner: string }>(
   maxCount: number,
 ): Item[] {
   const counts = new Map<string, number>();
-  const turns = items.map((item) => {
+  const ranked = items.map((item) => {
     const turn = counts.get(item.owner) ?? 0;
     counts.set(item.owner, turn + 1);
     return { item, turn };
   });
-  return turns
+  return ranked
     .sort((a, b) => a.turn - b.turn)
     .slice(0, maxCount)
     .map(({ item }) => item);

@@ -8,7 +8,7 @@
 import { fail } from '@aeron/core/internal';
 import type { ServiceLimits } from '@aeron/service-protocol/internal';
 import { CallerQuotas, type Usage } from './caller-quotas.ts';
-import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
+import { QUEUE_OVERHEAD, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import type { RowLoader, Section } from './sections.ts';
 
 /** The maximum number of keys or responses to drop in one step, which bounds the pause when many expire together. */
@@ -97,11 +97,13 @@ export class IdempotencyKeys {
       return;
     }
     const ttlOf = ({ hasIds }: KeyQueue): number =>
-      hasIds || this.quotas.isCrowded(keyMemoryBytes) ? keyTtlMs : keyMaxTtlMs;
+      hasIds || this.quotas.isNearlyFull(keyMemoryBytes) ? keyTtlMs : keyMaxTtlMs;
     const dueOf = (queue: KeyQueue): number => queue.records.oldestRank + ttlOf(queue);
-    const due = [...this.#queues.values()].filter((queue) => dueOf(queue) < nowMs).sort((a, b) => dueOf(a) - dueOf(b));
+    const expiredQueues = [...this.#queues.values()]
+      .filter((queue) => dueOf(queue) < nowMs)
+      .sort((a, b) => dueOf(a) - dueOf(b));
     let dropsLeft = MAX_DROPS_PER_STEP;
-    for (const queue of due) {
+    for (const queue of expiredQueues) {
       while (dropsLeft > 0 && this.#dropOldest(queue, nowMs - ttlOf(queue))) {
         dropsLeft--;
       }
@@ -133,7 +135,7 @@ export class IdempotencyKeys {
     const accounts = owners.map((owner) => ({ owner, memoryLength: 0 }));
     const queue = { id, hasIds: typeof id === 'number', records: new RecordQueue(), accounts };
     this.#queues.set(id, queue);
-    this.#charge(queue, 0, QUEUE_LENGTH);
+    this.#charge(queue, 0, QUEUE_OVERHEAD);
     return queue;
   }
 
@@ -174,12 +176,12 @@ export class IdempotencyKeys {
 
 /** Returns the index of the owner's account. A new owner reuses an empty account, which keeps the list bounded. */
 function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
-  const own = accounts.findIndex((account) => account.owner === owner);
-  if (own >= 0) {
-    return own;
+  const ownerIndex = accounts.findIndex((account) => account.owner === owner);
+  if (ownerIndex >= 0) {
+    return ownerIndex;
   }
-  const empty = accounts.findIndex(({ memoryLength }) => memoryLength === 0);
-  const index = empty >= 0 ? empty : accounts.length;
+  const emptyIndex = accounts.findIndex(({ memoryLength }) => memoryLength === 0);
+  const index = emptyIndex >= 0 ? emptyIndex : accounts.length;
   accounts[index] = { owner, memoryLength: 0 };
   return index;
 }

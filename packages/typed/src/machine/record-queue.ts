@@ -17,7 +17,7 @@ const PAGE_LENGTH = 2048;
 /** Masks a position to its page offset. `&` keeps the low bits of any safe integer, so this works beyond 32 bits. */
 const OFFSET_MASK = PAGE_LENGTH - 1;
 /** The fixed memory overhead of a queue: partly used pages, the first buckets, and its objects. */
-export const QUEUE_LENGTH = 4096;
+export const QUEUE_OVERHEAD = 4096;
 /** The maximum number of free pages kept for reuse. With them, a steady flow of responses leaves no garbage. */
 const MAX_FREE_PAGES = 1024;
 const BUCKETS_PER_SEGMENT = 64;
@@ -76,29 +76,29 @@ class Pages {
   }
 
   write(position: number, bytes: Uint8Array, length: number): void {
-    for (let done = 0; done < length; ) {
-      const page = this.at(position + done);
-      const offset = (position + done) & OFFSET_MASK;
-      const count = Math.min(length - done, PAGE_LENGTH - offset);
+    for (let copiedLength = 0; copiedLength < length; ) {
+      const page = this.at(position + copiedLength);
+      const offset = (position + copiedLength) & OFFSET_MASK;
+      const count = Math.min(length - copiedLength, PAGE_LENGTH - offset);
       if (count > SHORT_LENGTH) {
-        copyArray(new Uint8Array(page.buffer), offset, bytes, done, count);
+        copyArray(new Uint8Array(page.buffer), offset, bytes, copiedLength, count);
       } else {
         for (let i = 0; i < count; i++) {
-          page.setUint8(offset + i, bytes[done + i] as number);
+          page.setUint8(offset + i, bytes[copiedLength + i] as number);
         }
       }
-      done += count;
+      copiedLength += count;
     }
   }
 
   /** @returns a copy. */
   read(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    for (let done = 0; done < length; ) {
-      const offset = (position + done) & OFFSET_MASK;
-      const count = Math.min(length - done, PAGE_LENGTH - offset);
-      bytes.set(new Uint8Array(this.at(position + done).buffer, offset, count), done);
-      done += count;
+    for (let copiedLength = 0; copiedLength < length; ) {
+      const offset = (position + copiedLength) & OFFSET_MASK;
+      const count = Math.min(length - copiedLength, PAGE_LENGTH - offset);
+      bytes.set(new Uint8Array(this.at(position + copiedLength).buffer, offset, count), copiedLength);
+      copiedLength += count;
     }
     return bytes;
   }

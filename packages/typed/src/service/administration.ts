@@ -26,7 +26,7 @@ export function checkPermission(dependencies: RequestDependencies, session: Clie
 /** Overrides a limit that the service declares. Null restores the declared limit. */
 export function setLimit(
   dependencies: RequestDependencies,
-  newest: Rules,
+  newestRules: Rules,
   session: ClientSession,
   { name, limitBytes }: SetLimit,
 ): Outcome {
@@ -44,8 +44,8 @@ export function setLimit(
   }
   const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
   scalars.operatorLimits = Object.fromEntries(limitBytes === null ? others : [...others, [name, limitBytes]]);
-  const declared = requireRules(newest, scalars.version, scalars.schemaHash, dependencies.cluster);
-  dependencies.executor = new Executor(dependencies, declared);
+  const declaredRules = requireRules(newestRules, scalars.version, scalars.schemaHash, dependencies.cluster);
+  dependencies.executor = new Executor(dependencies, declaredRules);
   configureEvents(dependencies);
   return { code: null, result: statusOf(dependencies) };
 }

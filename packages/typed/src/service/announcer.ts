@@ -40,7 +40,7 @@ export class Announcer {
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   /** The announcement that was sent to the current leader. */
-  #sent: NextVersion | undefined;
+  #sentVersion: NextVersion | undefined;
   #dueNs = Number.NEGATIVE_INFINITY;
   #failureCount = 0;
   #isReported = false;
@@ -88,7 +88,7 @@ export class Announcer {
     }
     this.#connecting = undefined;
     this.#session = undefined;
-    this.#sent = undefined;
+    this.#sentVersion = undefined;
   }
 
   /**
@@ -112,7 +112,7 @@ export class Announcer {
     const opened = this.#connecting.poll();
     if (opened !== undefined) {
       const onNewLeader = (): void => {
-        this.#sent = undefined;
+        this.#sentVersion = undefined;
       };
       this.#session = new AeronCluster(aeron, config, { onMessage: () => undefined, onNewLeader }, opened);
       this.#connecting = undefined;
@@ -126,10 +126,10 @@ export class Announcer {
     const workCount = session.pollEgress();
     if (session.isClosed) {
       this.close();
-    } else if (this.#sent !== next) {
+    } else if (this.#sentVersion !== next) {
       const announcement = { ...next, memberId, voterIds };
       const fields = requestFields({ type: ANNOUNCE, announcement, secret: this.#state.scalars.memberSecret });
-      this.#sent = session.offer(encode(fields)) > 0 ? next : undefined;
+      this.#sentVersion = session.offer(encode(fields)) > 0 ? next : undefined;
     } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
       this.#dueNs = nowNs + config.settings.keepAliveIntervalNs;
     }

@@ -12,10 +12,10 @@ interface AuditRow {
   /** The fields of the input and of the result that the log message shows. `access` is the topic's setting. */
   readonly fields: readonly string[];
   /** Whether only an admin may run the command. Log messages for all other commands are rate-limited. */
-  readonly isOfAdmin?: true;
+  readonly isAdminOnly?: true;
 }
 
-const GRANT = { code: 'PERMISSIONS_CHANGED', fields: ['caller', 'permissions', 'topics'], isOfAdmin: true } as const;
+const GRANT = { code: 'PERMISSIONS_CHANGED', fields: ['caller', 'permissions', 'topics'], isAdminOnly: true } as const;
 const ACCESS: AuditRow = {
   code: 'PERMISSIONS_CHANGED',
   text: 'topic access changed',
@@ -38,7 +38,7 @@ const AUDITED = new Map<string, AuditRow>([
 export class AuditLog {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
-  readonly #records = new CallerLogLimiter();
+  readonly #logLimiter = new CallerLogLimiter();
   #unloggedCount = 0;
 
   constructor(cluster: Cluster, state: ServiceState) {
@@ -69,11 +69,11 @@ export class AuditLog {
   }
 
   #log(
-    { code, text, fields, isOfAdmin }: AuditRow,
+    { code, text, fields, isAdminOnly }: AuditRow,
     { caller, nowMs }: BuiltInCall,
     values: Record<string, unknown>,
   ): void {
-    if (isOfAdmin === undefined && !this.#records.admit(caller, nowMs)) {
+    if (isAdminOnly === undefined && !this.#logLimiter.admit(caller, nowMs)) {
       this.#unloggedCount++;
       return;
     }

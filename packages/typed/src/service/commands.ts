@@ -24,10 +24,10 @@ import {
   type PackedOutcome,
   packed,
   rejection,
-  restored,
+  restoreOutcome,
   type StoredOutcome,
-  storable,
-  unpacked,
+  storableBytes,
+  unpackOutcome,
   workOfBytes,
 } from '../machine/budgets.ts';
 import { identityOf } from '../machine/identity.ts';
@@ -39,7 +39,7 @@ import { PUBLISH, type TopicCalls } from './topic-calls.ts';
 import { clientExpired, INVALID_MESSAGE } from './validation.ts';
 
 /** The work budget of a command list, as a multiple of `maxWork`. Commands beyond the budget are rejected. */
-const COMMANDS_OF_WORK = 2;
+const LIST_WORK_FACTOR = 2;
 const INVALID = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = rejection(
   'HANDLER_FAILED',
@@ -71,7 +71,7 @@ export class Commands {
   onList(session: ClientSession, messages: readonly unknown[]): void {
     const { executor, replies, state } = this.#dependencies;
     const { work } = state;
-    const workEnd = work.total + COMMANDS_OF_WORK * executor.rules.limits.maxWork;
+    const workEnd = work.total + LIST_WORK_FACTOR * executor.rules.limits.maxWork;
     let list: Reply | undefined;
     let capacity = 0;
     for (const message of messages) {
@@ -121,7 +121,7 @@ export class Commands {
     }
     const stored = clients.responseOf(client, id);
     if (stored !== undefined) {
-      return restored(stored);
+      return restoreOutcome(stored);
     }
     keys.expire(nowMs, rules.limits);
     const call = callOf('commands', command, identity, key);
@@ -140,7 +140,7 @@ export class Commands {
     this.hasRun ||= execution.hasRun === true;
     // Store rejections too. Otherwise a duplicate could succeed after the client was told "not applied".
     const outcome = execution.packed ?? packed(execution);
-    clients.store(client, id, storable(outcome));
+    clients.store(client, id, storableBytes(outcome));
     clients.trim(identity, nowMs, rules.limits);
     this.#listener.onChange();
     replies.track(execution, name);
@@ -163,14 +163,14 @@ export class Commands {
     }
     const callHash = mixHashString(copier.hash, name);
     const scope = { owner: identity };
-    const first = keys.get(scope, key);
-    if (first !== undefined) {
-      return first.callHash === callHash
+    const firstCall = keys.get(scope, key);
+    if (firstCall !== undefined) {
+      return firstCall.callHash === callHash
         ? {
-            outcome: unpacked(first.outcome),
-            length: first.outcome.length,
+            outcome: unpackOutcome(firstCall.outcome),
+            length: firstCall.outcome.length,
             isDuplicate: true,
-            packed: restored(first.outcome),
+            packed: restoreOutcome(firstCall.outcome),
           }
         : rejection('KEY_REUSED', `the idempotency key was already used by a different call: key=${key}`);
     }
@@ -186,7 +186,7 @@ export class Commands {
       return execution;
     }
     execution.packed = packed(execution);
-    keys.add(scope, key, { outcome: storable(execution.packed), callHash, timeMs: nowMs });
+    keys.add(scope, key, { outcome: storableBytes(execution.packed), callHash, timeMs: nowMs });
     return execution;
   }
 }

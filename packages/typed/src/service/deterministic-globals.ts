@@ -18,8 +18,8 @@ const reject = (name: string, advice: string) => (): never => {
   );
 };
 
-const OWN_VALUES: ClusterValues = { nowMs: realTime.epochMs, random: Math.random };
-let values = OWN_VALUES;
+const REAL_VALUES: ClusterValues = { nowMs: realTime.epochMs, random: Math.random };
+let values = REAL_VALUES;
 
 const clusterNow = (): number => values.nowMs();
 const clusterRandom = (): number => values.random();
@@ -49,7 +49,7 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
   try {
     return run();
   } finally {
-    values = OWN_VALUES;
+    values = REAL_VALUES;
     RealDate.now = now;
     globalThis.Date = RealDate;
     Math.random = random;
@@ -70,7 +70,7 @@ function exemptTracer(): void {
     exempted.add(owner);
     owner['startSpan'] = function (...args) {
       const outer = values;
-      values = OWN_VALUES;
+      values = REAL_VALUES;
       try {
         return method.apply(this, args);
       } finally {

@@ -6,11 +6,11 @@ import { DISK_EXHAUSTED, DISK_OK, deadlineOf, type EntryTime, nowMsOf, updateCrc
 import { AeronError, AgentTerminationError, type Duration, toMilliseconds } from '@aeron/core';
 import { isValidName, mixHashString, mixHashWord, withFields } from '@aeron/core/internal';
 import {
+  appendOptional,
   type EffectiveRules,
   EVENTS_TOPIC,
   encode,
   encodeRecord,
-  endingWith,
   errorMessageOf,
   FrozenCopier,
   formatCheckpoint,
@@ -157,7 +157,7 @@ export class Executor implements TopicHost {
       }
       const growthLength = tables.heapBytes - heapBytes + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
       if (this.#state.scalars.diskLevel !== DISK_OK) {
-        this.#requireNoDisk(growthLength);
+        this.#requireNoDiskGrowth(growthLength);
       }
       const topicNames = (this.#effects as Effects | undefined)?.topicNames;
       if (topicNames !== undefined) {
@@ -289,15 +289,15 @@ export class Executor implements TopicHost {
   allows(caller: string, check: PermissionCheck, isInLog: boolean): boolean {
     const { name, value, fallback } = check;
     const { permissions } = this.rules;
-    const own = permissions.get(name);
+    const explicit = permissions.get(name);
     // `*` can only restrict an action that is allowed by default. It never applies to `admin`, to avoid a lockout.
-    const permission = own ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
+    const permission = explicit ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
     if (permission === undefined) {
       return fallback;
     }
     return this.#run(
       caller,
-      () => this.#ask(permission, own ? inputCopier.copy(value, name, MAX_VALUE_LENGTH) : NO_INPUT),
+      () => this.#evaluate(permission, explicit ? inputCopier.copy(value, name, MAX_VALUE_LENGTH) : NO_INPUT),
       isInLog,
     );
   }
@@ -307,13 +307,13 @@ export class Executor implements TopicHost {
     return (commands.has(name) || queries.has(name)) && this.#run(caller, () => this.#forbidsAnyInput(name), false);
   }
 
-  #ask(permission: Permission, value: unknown): boolean {
+  #evaluate(permission: Permission, value: unknown): boolean {
     return permission(this.#callerContext as never, value as never) === true;
   }
 
   /** @throws Rejection FORBIDDEN. */
   #requirePermission(name: string, permission: Permission | undefined, value: unknown): void {
-    if (permission !== undefined && !this.#ask(permission, value)) {
+    if (permission !== undefined && !this.#evaluate(permission, value)) {
       this.#throwForbidden(name);
     }
   }
@@ -339,12 +339,12 @@ export class Executor implements TopicHost {
   #call(handler: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
     const { run } = handler;
     this.#hasRun = false;
-    const valid =
+    const validInput =
       permissionName === undefined
         ? validInputOf(handler, input)
         : this.#permittedInput(handler, input, permissionName);
     this.#hasRun = true;
-    return run(context as never, valid as never);
+    return run(context as never, validInput as never);
   }
 
   /**
@@ -360,15 +360,15 @@ export class Executor implements TopicHost {
       this.#throwForbidden(name);
     }
     const host = this.#isInLog ? undefined : this.#cluster.aeron.platform.host;
-    const valid = validInputOf(handler, input, limits.maxInputValues, host);
-    this.#requirePermission(name, inputPermissions.get(name), valid);
-    return valid;
+    const validInput = validInputOf(handler, input, limits.maxInputValues, host);
+    this.#requirePermission(name, inputPermissions.get(name), validInput);
+    return validInput;
   }
 
   #forbidsAnyInput(name: string): boolean {
     const { permissions, inputPermissions } = this.rules;
     const permission = permissions.get(name) ?? (inputPermissions.has(name) ? undefined : permissions.get('*'));
-    return permission !== undefined && !this.#ask(permission, NO_INPUT);
+    return permission !== undefined && !this.#evaluate(permission, NO_INPUT);
   }
 
   /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */
@@ -405,7 +405,7 @@ export class Executor implements TopicHost {
    * timers is rejected only at the later level `DISK_EXHAUSTED`, because it needs little space: rows have their own
    * limit, and a timer that reschedules itself adds only to the log.
    */
-  #requireNoDisk(growthLength: number): void {
+  #requireNoDiskGrowth(growthLength: number): void {
     if (this.#hasMessages() || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
       throw new Rejection(rejection('DISK_FULL', DISK_FULL_TEXT));
     }
@@ -422,12 +422,15 @@ export class Executor implements TopicHost {
 
   #requireRowCapacity(allowance: number): void {
     const limit = this.rules.limits.tableMemoryBytes;
-    const needed = this.#tables.heapBytes + this.#state.timers.heapBytes + (this.#effects?.timerLength ?? 0);
-    if (needed > allowance * limit) {
+    const neededBytes = this.#tables.heapBytes + this.#state.timers.heapBytes + (this.#effects?.timerLength ?? 0);
+    if (neededBytes > allowance * limit) {
       const advice =
         'Delete rows, or have an operator raise the limit with aeron-typed CLUSTER_DIR set-limit tableMemoryBytes SIZE';
       throw new Rejection(
-        rejection('LIMIT_REACHED', `the tables are full: neededBytes=${needed} tableMemoryBytes=${limit}. ${advice}`),
+        rejection(
+          'LIMIT_REACHED',
+          `the tables are full: neededBytes=${neededBytes} tableMemoryBytes=${limit}. ${advice}`,
+        ),
       );
     }
   }
@@ -458,7 +461,7 @@ export class Executor implements TopicHost {
     rejectUnknown('emit', options, EMIT_NAMES);
     const key = options?.key;
     const { topics, work } = this.#state;
-    const value = encode(eventOf(name, checked(this.rules.events, 'event', name, data)));
+    const value = encode(eventOf(name, validateData(this.rules.events, 'event', name, data)));
     if (key !== undefined && !(isValidName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {
       throw new AeronError(
         'INVALID_ARGUMENT',
@@ -490,7 +493,7 @@ export class Executor implements TopicHost {
   }
 
   #fail(code: string, data: unknown): never {
-    const frozen = checked(this.rules.errors, 'error', code, data);
+    const frozen = validateData(this.rules.errors, 'error', code, data);
     // the outcome is stored, so it has no message; `failureMessage` adds one when it is shown
     const outcome = { code, message: '', data: frozen };
     throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
@@ -505,7 +508,7 @@ export class Executor implements TopicHost {
     const schedule = (name: string, schema: Schema, input: unknown): number => {
       const effects = this.#effectsOf('scheduling a timer');
       const what = `input of the timer ${name}`;
-      const timer = endingWith([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
+      const timer = appendOptional([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mixHashWord(mixHashString(effects.hash, `${name} ${delayMs}`), copier.hash);
       const heapBytes = TIMER_LENGTH + copier.heapBytes;
@@ -563,8 +566,8 @@ function eventOf(name: string, data: unknown): object {
 
 /** Builds the context that all handler calls share. Values that change per call are getters. */
 function contextOf(fields: object, getters: Record<string, () => unknown>): object {
-  const described = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
-  return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(described)));
+  const descriptors = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
+  return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(descriptors)));
 }
 
 function isGenerator(value: unknown): value is Iterator<unknown> {
@@ -581,8 +584,8 @@ function success(result: unknown): Execution {
     // avoids an unhandled rejection; the copy below rejects a promise, and says why
     result.then(undefined, () => undefined);
   }
-  const plain = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);
-  return { outcome: { code: null, result: plain }, length: resultCopier.length, hasRun: true };
+  const resultCopy = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);
+  return { outcome: { code: null, result: resultCopy }, length: resultCopier.length, hasRun: true };
 }
 
 function executionOf(thrown: unknown): Execution {
@@ -595,7 +598,7 @@ function executionOf(thrown: unknown): Execution {
 }
 
 /** Validates and copies the data of an event or an error. It leaves the length and the hash of the data in `copier`. */
-function checked(schemas: ReadonlyMap<string, Schema>, kind: string, name: string, data: unknown): unknown {
+function validateData(schemas: ReadonlyMap<string, Schema>, kind: string, name: string, data: unknown): unknown {
   const schema = schemas.get(name);
   if (schema === undefined) {
     throw new AeronError('INVALID_ARGUMENT', withFields`the service declares no such ${kind}: name=${name}`);

@@ -11,10 +11,10 @@ export function onHello(dependencies: RequestDependencies, session: ClientSessio
   const { id, protocolVersion, secret } = hello;
   const { executor, replies, state } = dependencies;
   const { scalars, clients, earlyHellos } = state;
-  const newer = newerVersionError(FORMATS.envelope, protocolVersion);
-  if (newer !== undefined) {
+  const versionError = newerVersionError(FORMATS.envelope, protocolVersion);
+  if (versionError !== undefined) {
     // The response names our protocol version, so that a newer client can retry its hello in that version.
-    replies.respond(session, id, { ...failure('FORMAT_TOO_NEW', newer.message), data: PROTOCOL_VERSION });
+    replies.respond(session, id, { ...failure('FORMAT_TOO_NEW', versionError.message), data: PROTOCOL_VERSION });
   } else if (protocolVersion !== PROTOCOL_VERSION) {
     const details = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
     replies.respond(session, id, failure('INVALID_MESSAGE', `unknown envelope version: ${details}`));

@@ -54,7 +54,7 @@ const TIMED_METRICS: readonly (readonly [metric: string, measure: (info: Consume
 interface ReportedConsumer {
   readonly topic: Topic;
   readonly consumer: Consumer;
-  readonly timed: readonly { readonly label: string; readonly measure: (info: ConsumerInfo) => number }[];
+  readonly timedMetrics: readonly { readonly label: string; readonly measure: (info: ConsumerInfo) => number }[];
 }
 
 type CallStats = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
@@ -64,7 +64,7 @@ export class Observer {
   readonly #state: ServiceState;
   readonly #requests: Requests;
   readonly #statsByCall = new Map<string, CallStats>();
-  readonly #warned = new ActiveProblems<string>();
+  readonly #warnings = new ActiveProblems<string>();
   /** The counters, by label. The value is undefined if the driver rejected the counter. */
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
@@ -214,9 +214,9 @@ export class Observer {
     }
     const { nowMs } = this.#requests.time;
     try {
-      for (const { topic, consumer, timed } of this.#lagging) {
+      for (const { topic, consumer, timedMetrics } of this.#lagging) {
         const info = timedInfoOf(this.#state.topics, topic, consumer, nowMs);
-        for (const { label, measure } of timed) {
+        for (const { label, measure } of timedMetrics) {
           this.#set(label, measure(info));
         }
       }
@@ -288,10 +288,10 @@ export class Observer {
     this.#checkedRules = rules;
     const problem = heapProblem(rules, aeron.platform.host.heapBytes);
     if (problem !== undefined) {
-      this.#warned.begin(HEAP_WARNING, context.logger, 'SERVICE_HEAP_SMALL');
+      this.#warnings.begin(HEAP_WARNING, context.logger, 'SERVICE_HEAP_SMALL');
       context.onError(new AeronError('SERVICE_HEAP_SMALL', problem));
-    } else if (this.#warned.has(HEAP_WARNING)) {
-      this.#warned.end(HEAP_WARNING, "the service limits were lowered, and now fit this member's heap");
+    } else if (this.#warnings.has(HEAP_WARNING)) {
+      this.#warnings.end(HEAP_WARNING, "the service limits were lowered, and now fit this member's heap");
     }
   }
 
@@ -311,16 +311,16 @@ export class Observer {
       const { lagMessages, deadLetterCount } = info;
       const labels = { topic: topic.name, consumer: consumer.name };
       const metrics = consumer.kind === 'shared' ? TIMED_METRICS : TIMED_METRICS.slice(0, 2);
-      const timed = metrics.map(([metric, measure]) => ({ label: labelOf(metric, labels), measure }));
+      const timedMetrics = metrics.map(([metric, measure]) => ({ label: labelOf(metric, labels), measure }));
       yield [labelOf('consumer_lag_messages', labels), lagMessages];
-      yield* timed.map(({ label, measure }) => [label, measure(info)] as const);
+      yield* timedMetrics.map(({ label, measure }) => [label, measure(info)] as const);
       yield [labelOf('consumer_done_messages', labels), Math.max(0, topic.log.nextOffset - lagMessages)];
       yield [labelOf('consumer_instances', labels), info.instanceCount];
       if (consumer.kind === 'shared') {
         yield [labelOf('consumer_dead_letters', labels), deadLetterCount];
       }
       if (lagMessages > 0) {
-        this.#lagging.push({ topic, consumer, timed });
+        this.#lagging.push({ topic, consumer, timedMetrics });
       }
     }
   }
@@ -361,14 +361,14 @@ export class Observer {
     const { context } = this.#cluster;
     const { used, limit } = usage;
     if (used < RECOVERY_FRACTION * limit) {
-      if (this.#warned.has(resource)) {
-        this.#warned.end(
+      if (this.#warnings.has(resource)) {
+        this.#warnings.end(
           resource,
           withFields`no longer near a service limit: name=${resource} used=${used} limit=${limit}`,
         );
       }
-    } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
-      this.#warned.begin(resource, context.logger, 'SERVICE_NEAR_LIMIT');
+    } else if (used >= WARNING_FRACTION * limit && !this.#warnings.has(resource)) {
+      this.#warnings.begin(resource, context.logger, 'SERVICE_NEAR_LIMIT');
       const text = withFields`approaching a service limit: ${formatUsage(resource, usage)}`;
       context.onError(new AeronError('SERVICE_NEAR_LIMIT', text));
     }
@@ -380,6 +380,7 @@ export class Observer {
  * distinct.
  */
 function labelOf(metric: string, labels: Readonly<Record<string, string | number>>): string {
-  const plain = (value: unknown): string => `${value}`.replace(/[^ -~]|["%\\]/gu, encodeURIComponent).slice(0, 160);
-  return `${metric}{${Object.entries(labels).map(([name, value]) => `${name}="${plain(value)}"`)}}`;
+  const escapeValue = (value: unknown): string =>
+    `${value}`.replace(/[^ -~]|["%\\]/gu, encodeURIComponent).slice(0, 160);
+  return `${metric}{${Object.entries(labels).map(([name, value]) => `${name}="${escapeValue(value)}"`)}}`;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How permissions are granted and revoked, and what they show of topics and events. `rights-matrix.test.ts` has who may
- * call what.
+ * How permissions are granted and revoked, and what they show of topics and events. `permissions-matrix.test.ts` has
+ * who may call what.
  */
 
 import { type Definition, defineService } from '@aeron/service-protocol/definition/service-definition';

@@ -97,7 +97,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     const audit = new AuditLog(cluster, state);
     requests = new Requests(cluster, state, rules, {
       run: (call, execute) => observer.run(call, execute),
-      runTopicQuery: (name, response) => observer.runTopicQuery(name, response),
+      runTopicQuery: (name, respond) => observer.runTopicQuery(name, respond),
       onSwitch: scheduleWork,
       onLoss: () => scheduleWork(true),
       runBuiltIn: (call, execute) => audit.run(call, execute),
@@ -125,8 +125,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     hasTypedCalls: true,
     // The application version is unused: the state records its own version and feature level, and loading checks both.
     minReaderVersion: '0.0.1',
-    async onStart(given, snapshot) {
-      cluster = given;
+    async onStart(startedCluster, snapshot) {
+      cluster = startedCluster;
       rules = options.rules(cluster);
       state = new ServiceState(cluster.files, options.supportedLevels?.(cluster));
       isSnapshotDue = false;
@@ -174,7 +174,7 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
   const { config, environment, properties } = cluster.context;
   const { storageReserveBytes } = resolveSettings(reserveSetting, { environment, properties });
   const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
-  const first = {
+  const firstVersion = {
     version: rules.version,
     schemaHash: schemaHashOf(rules),
     secret: secret.join(''),
@@ -183,7 +183,7 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
     reserveBytes: storageReserveBytes || DEFAULT_RESERVE_BYTES,
     featureLevel: supportedLevels.newestLevel,
   };
-  cluster.offerFromLeader(encode(firstVersionFields(first)));
+  cluster.offerFromLeader(encode(firstVersionFields(firstVersion)));
 }
 
 /**
@@ -205,9 +205,9 @@ function decodeBounded(bytes: Uint8Array): unknown {
   }
   const marker = bytes[0] as number; // a short array has its length in the four low bits
   const inputStart = skipPackedValues(bytes, 1, MAX_LIST_LENGTH, (marker & 0x0f) - 1);
-  const others =
+  const otherFields =
     inputStart > MAX_LIST_LENGTH
       ? undefined
       : decode(Buffer.concat([Buffer.of(marker - 1), bytes.subarray(1, inputStart)]));
-  return Array.isArray(others) ? [...others, UNDECODED_INPUT] : undefined;
+  return Array.isArray(otherFields) ? [...otherFields, UNDECODED_INPUT] : undefined;
 }

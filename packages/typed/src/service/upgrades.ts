@@ -83,9 +83,9 @@ export class Upgrades {
       // until the members agree on the failure, and any client could trigger it.
       cluster.asQuery(() => cluster.reportFailure(`version announcement ignored: ${problem}: ${details}`));
     } else if (hasVersion || featureLevel > scalars.featureLevel) {
-      const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
-      announcements.set(memberId, { sessionId: session.id, announcement: kept });
-      this.#raiseLevel(kept);
+      const accepted = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
+      announcements.set(memberId, { sessionId: session.id, announcement: accepted });
+      this.#raiseLevel(accepted);
       if (hasVersion && !needsActivation && isAgreed(announcement, announcedVersions(state))) {
         this.#upgrade(announcement, () => undefined);
       }
@@ -100,8 +100,8 @@ export class Upgrades {
     const { scalars } = state;
     const respond = (outcome: Outcome): void => replies.respond(session, id, outcome);
     const permission = checkPermission(this.#dependencies, session, 'activate');
-    const ready = announcedVersions(state).filter((each) => each.version === version);
-    const agreed = ready.find((each) => isAgreed(each, ready));
+    const announced = announcedVersions(state).filter((each) => each.version === version);
+    const agreed = announced.find((each) => isAgreed(each, announced));
     if (permission.code !== null || version === scalars.version) {
       respond(permission);
     } else if (version > 0 && version === scalars.failedVersion) {
@@ -109,15 +109,15 @@ export class Upgrades {
     } else if (agreed !== undefined) {
       this.#upgrade(agreed, respond);
     } else {
-      const details = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each.memberId)}`;
+      const details = `version=${version} currentVersion=${scalars.version} readyMembers=${announced.map((each) => each.memberId)}`;
       respond(failure('NOT_READY', `not all members have this as their next version: ${details}`));
     }
   }
 
   #raiseLevel(latest: Announcement): void {
     const { announcements, supportedLevels, scalars } = this.#dependencies.state;
-    const all = Array.from(announcements.values(), ({ announcement }) => announcement);
-    const level = agreedLevel(latest, all);
+    const allAnnounced = Array.from(announcements.values(), ({ announcement }) => announcement);
+    const level = agreedLevel(latest, allAnnounced);
     if (level > scalars.featureLevel && !scalars.isFeatureLevelHeld) {
       requireFeatureLevel(supportedLevels, level);
       scalars.featureLevel = level;

@@ -91,8 +91,8 @@ describe('a command', () => {
   });
 
   it('that has run is not invalid, even if it has failed, or could not run again', () => {
-    let askedCount = 0;
-    const { ann } = start(shop.allow('miss', () => askedCount++ === 0));
+    let requestCount = 0;
+    const { ann } = start(shop.allow('miss', () => requestCount++ === 0));
     expect(ann.log(ann.command('miss'))).toMatchObject({ outcome: { code: 'SOLD_OUT' }, isInvalid: false });
     expect(ann.log(messageFor(ann, 'aeron.delete'))).toMatchObject({ outcome: { code: null }, isInvalid: false });
   });

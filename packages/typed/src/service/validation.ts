@@ -33,7 +33,7 @@ import {
   responseIdOf,
   STATUS,
 } from '@aeron/service-protocol/internal';
-import { unpacked } from '../machine/budgets.ts';
+import { unpackOutcome } from '../machine/budgets.ts';
 import { CallerQuotas, formatUsage, highestUsageOf, type Usage } from '../machine/caller-quotas.ts';
 import { identityOf, isMember } from '../machine/identity.ts';
 import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.ts';
@@ -230,7 +230,7 @@ export class Validation {
     }
     // Resend only small stored responses, to prevent amplification. Otherwise the caller gets the outcome "unknown".
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
-      return { kind: 'responded', outcome: unpacked(stored) };
+      return { kind: 'responded', outcome: unpackOutcome(stored) };
     }
     return { kind: hasKey ? 'tolerated' : 'responded', outcome: notLogged(outcome) };
   }

@@ -108,9 +108,9 @@ function rejectChange({ context }: Cluster, change: MessageText, advice: string)
 /** Finds the rules for the version that the log or a snapshot requires. @throws AgentTerminationError. */
 export function requireRules(newest: Rules, version: number, schemaHash: string, cluster: Cluster): Rules {
   const { logPosition } = cluster;
-  const known = versionsOf(newest);
-  const rules = known.find((each) => each.version === version);
-  const details = withFields`version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
+  const knownVersions = versionsOf(newest);
+  const rules = knownVersions.find((each) => each.version === version);
+  const details = withFields`version=${version} knownVersions=${knownVersions.map((each) => each.version).join()} logPosition=${logPosition}`;
   if (rules === undefined) {
     const advice =
       version > newest.version

@@ -9,7 +9,7 @@ import { defineService } from '@aeron/service-protocol/definition/service-defini
 import { type Schema, table } from '@aeron/service-protocol/definition/shape';
 import { decode, encode } from '@aeron/service-protocol/wire/encoding';
 import { variants } from '../../../../tests/support/variants.ts';
-import { packed, storable } from '../machine/budgets.ts';
+import { packed, storableBytes } from '../machine/budgets.ts';
 import { Executor } from '../service/executor.ts';
 import { memoryFiles } from '../topics/store/fixtures/memory-files.ts';
 import { ServiceState } from './service-state.ts';
@@ -107,7 +107,7 @@ describe.each(['keys', 'clients'] as const)('what the %s keep', (part) => {
   it.each(results)('of %s takes less than twice what is counted', (shape) => {
     let client: ReturnType<ServiceState['clients']['add']> | undefined;
     const ratio = ratioOf((executor, state, index) => {
-      const stored = storable(packed(executor.apply('commands', 'echo', inputOf(shape, index))));
+      const stored = storableBytes(packed(executor.apply('commands', 'echo', inputOf(shape, index))));
       client ??= state.clients.add(1, '', 0, 0);
       if (part === 'keys') {
         state.keys.add({ owner: '' }, received(`key-${index}`) as string, {
@@ -126,7 +126,9 @@ describe.each(['keys', 'clients'] as const)('what the %s keep', (part) => {
 
 it('a million keys take at most 150 MiB, nearly all of it outside the heap, and what is counted for them is true @weekly', () => {
   const { keys } = new ServiceState(memoryFiles());
-  const outcome = storable(packed({ outcome: { code: null, result: { orderId: 123_456, isOpen: true } }, length: 0 }));
+  const outcome = storableBytes(
+    packed({ outcome: { code: null, result: { orderId: 123_456, isOpen: true } }, length: 0 }),
+  );
   const keyOf = (index: number): string => `${index}`.padStart(36, '0'); // as long as a UUID
   const before = usage();
   for (let index = 0; index < 1_000_000; index++) {

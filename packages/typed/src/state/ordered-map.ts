@@ -89,8 +89,8 @@ export class Index {
     if (!this.spec.isUnique || !this.#covers(value)) {
       return undefined;
     }
-    const [found] = this.range(this.#fields.map(({ name }) => (value as Row)[name] as TableKey));
-    return found !== undefined && compareValues(found.key, key) !== 0 ? found : undefined;
+    const [match] = this.range(this.#fields.map(({ name }) => (value as Row)[name] as TableKey));
+    return match !== undefined && compareValues(match.key, key) !== 0 ? match : undefined;
   }
 
   /**

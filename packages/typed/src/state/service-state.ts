@@ -14,10 +14,10 @@ import { assert, fail, storedCodec, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
+  appendOptional,
   decodeAnnouncement,
   decodeRequest,
   type EffectiveRules,
-  endingWith,
   FrozenCopier,
   HELLO,
   type Hello,
@@ -32,7 +32,7 @@ import {
 import { Work } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';
-import { QUEUE_LENGTH, RecordQueue, type StoredRecord } from '../machine/record-queue.ts';
+import { QUEUE_OVERHEAD, RecordQueue, type StoredRecord } from '../machine/record-queue.ts';
 import {
   type Chunks,
   type RowLoader,
@@ -210,10 +210,10 @@ export class ServiceState {
           Object.assign(this.scalars, SCALARS.decode({ [name]: value }));
         };
       case 'timers':
-        return (timerId, [name, given]: StoredTimer) => {
+        return (timerId, [name, storedInput]: StoredTimer) => {
           // The copy also ensures that byte arrays no longer point into the chunk of the snapshot.
-          const input = copier.copy(given, 'input of a timer', MAX_VALUE_LENGTH);
-          this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapBytes);
+          const input = copier.copy(storedInput, 'input of a timer', MAX_VALUE_LENGTH);
+          this.timers.set(timerId, appendOptional([name], input), TIMER_LENGTH + copier.heapBytes);
         };
       case 'postponedTimers':
         return (_index, timerId) => this.postponedTimers.add(timerId);
@@ -280,7 +280,7 @@ class RegisteredClients {
    */
   readonly #idsByIdentity = new Map<string, Set<number>>();
   /** The most recently active client, which need not be moved to the end of the order again. */
-  #last: RegisteredClient | undefined;
+  #lastActive: RegisteredClient | undefined;
 
   constructor(work: Work) {
     this.#work = work;
@@ -308,14 +308,14 @@ class RegisteredClients {
   };
 
   responseLoader(clientId: number): RowLoader<Uint8Array, StoredRecord> {
-    return (_key, [id, , outcome]) => this.store(this.#known(clientId), id, outcome);
+    return (_key, [id, , outcome]) => this.store(this.#requireClient(clientId), id, outcome);
   }
 
   add(clientId: number, identity: string, secret: number, timeMs: number): RegisteredClient {
     const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, responses: new RecordQueue() };
     this.#append(clientId, client);
     // Charge each client to the quota even without responses, which bounds the number of clients.
-    this.quotas.add(identity, QUEUE_LENGTH);
+    this.quotas.add(identity, QUEUE_OVERHEAD);
     return client;
   }
 
@@ -331,7 +331,7 @@ class RegisteredClients {
     if (client === undefined) {
       return undefined;
     }
-    if (client.timeMs !== nowMs && client !== this.#last) {
+    if (client.timeMs !== nowMs && client !== this.#lastActive) {
       this.#remove(clientId, client);
       this.#append(clientId, client);
     }
@@ -340,7 +340,7 @@ class RegisteredClients {
     // Drop responses in FIFO order. If a client's command ids are out of order, some just stay in its quota longer.
     const { responses } = client;
     const { memoryLength } = responses;
-    for (let left = MAX_DROPS_PER_STEP; left > 0 && responses.dropOldest(oldestPendingId); left--) {
+    for (let remaining = MAX_DROPS_PER_STEP; remaining > 0 && responses.dropOldest(oldestPendingId); remaining--) {
       this.#work.total++;
     }
     if (responses.memoryLength < memoryLength) {
@@ -368,7 +368,7 @@ class RegisteredClients {
   trim(identity: string, nowMs: number, { responseMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;
     if (quotas.isFull(identity, limit)) {
-      this.#removeWhile(this.#clients.keys(), ({ timeMs }) => quotas.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
+      this.#removeWhile(this.#clients.keys(), ({ timeMs }) => quotas.isNearlyFull(limit) && timeMs < nowMs - keyTtlMs);
       this.#removeWhile(this.#idsByIdentity.get(identity) ?? [], () => quotas.isFull(identity, limit));
     }
   }
@@ -378,24 +378,24 @@ class RegisteredClients {
     this.#removeWhile(this.#idsByIdentity.get(identity) ?? [], () => true);
   }
 
-  #known(clientId: number): RegisteredClient {
+  #requireClient(clientId: number): RegisteredClient {
     return this.#clients.get(clientId) ?? fail(`a client is listed, but does not exist: clientId=${clientId}`);
   }
 
   #removeWhile(clientIds: Iterable<number>, shouldContinue: (client: RegisteredClient) => boolean): void {
     for (const clientId of clientIds) {
-      const client = this.#known(clientId);
+      const client = this.#requireClient(clientId);
       if (!shouldContinue(client)) {
         return;
       }
       this.#remove(clientId, client);
-      this.#last = undefined; // this reference must not keep an evicted client's responses in memory
-      this.quotas.add(client.identity, -QUEUE_LENGTH - client.responses.memoryLength);
+      this.#lastActive = undefined; // this reference must not keep an evicted client's responses in memory
+      this.quotas.add(client.identity, -QUEUE_OVERHEAD - client.responses.memoryLength);
     }
   }
 
   #append(clientId: number, client: RegisteredClient): void {
-    this.#last = client;
+    this.#lastActive = client;
     this.#clients.set(clientId, client);
     const ids = this.#idsByIdentity.get(client.identity) ?? new Set();
     this.#idsByIdentity.set(client.identity, ids.add(clientId));

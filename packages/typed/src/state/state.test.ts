@@ -13,7 +13,7 @@ import type { Outcome } from '@aeron/service-protocol/wire/envelope';
 import { decodeRecord, encodeRecord } from '@aeron/service-protocol/wire/records';
 import { EVENTS_TOPIC } from '@aeron/service-protocol/wire/topic-values';
 import fc from 'fast-check';
-import { packed, storable } from '../machine/budgets.ts';
+import { packed, storableBytes } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../machine/idempotency-keys.ts';
 import { Deliveries } from '../topics/store/deliveries.ts';
@@ -35,7 +35,7 @@ const rules = nextRules(NO_RULES, {
   limits: { keyMemoryBytes: 3000 },
 });
 const { limits } = rules;
-const bytesOf = (outcome: Outcome) => storable(packed({ outcome, length: 0 })).slice();
+const bytesOf = (outcome: Outcome) => storableBytes(packed({ outcome, length: 0 })).slice();
 const NO_RESULT = bytesOf({ code: null, result: undefined });
 const rowsOf = <Each>({ tables }: ServiceState) => tables.view(['rows'])['rows'] as Table<Each, TableKey, Indexes>;
 

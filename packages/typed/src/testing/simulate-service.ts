@@ -108,19 +108,19 @@ export async function simulateService<S extends Shape>(
       credentialsSupplier,
     });
   return simulate({ ...simulation, service: create }, (cluster) => {
-    const connect = (given?: ClusterConnectOptions): Promise<ServiceClient<S>> =>
+    const connect = (overrides?: ClusterConnectOptions): Promise<ServiceClient<S>> =>
       openClient(service.rules, {
-        open: (attempt) => cluster.connect({ credentialsSupplier, ...given, ...attempt }),
+        open: (attempt) => cluster.connect({ credentialsSupplier, ...overrides, ...attempt }),
         nowMs: () => cluster.nowMs,
         timeoutMs: WAIT_MS,
         signal: undefined,
         batchLength: BATCH_LENGTH,
       });
-    const connectStandby = ({ address }: SimulatedNode, given?: ClusterConnectOptions): Promise<StandbyClient<S>> =>
+    const connectStandby = ({ address }: SimulatedNode, overrides?: ClusterConnectOptions): Promise<StandbyClient<S>> =>
       connect({
         ingressEndpoints: formatIngressEndpoints([memberFromAddress(0, address)]),
         readFromStandby: true,
-        ...given,
+        ...overrides,
       }) as Promise<never>;
     const deploy = (node: SimulatedNode, release: Definition): void => {
       cluster.note(`node${node.id} gets the code of version ${release.rules.version}`);

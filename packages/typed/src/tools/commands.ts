@@ -34,13 +34,13 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
     group: 'Operate a typed service',
     doc: 'Keeps the feature level from rising, so that an upgrade of these packages can be rolled back.',
     options: ['timeoutNs'],
-    run: withMark((call) => holdFeatureLevel(call, true)),
+    run: withMark((context) => holdFeatureLevel(context, true)),
   },
   'finalize-feature-level': {
     group: 'Operate a typed service',
     doc: 'Lets the feature level rise. After that, the members cannot roll back to a release that does not support it.',
     options: ['timeoutNs'],
-    run: withMark((call) => holdFeatureLevel(call, false)),
+    run: withMark((context) => holdFeatureLevel(context, false)),
   },
   ...CLUSTER_COMMANDS,
 };

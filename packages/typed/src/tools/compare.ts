@@ -14,22 +14,25 @@ import { formatCall, formatJson, RecordedHashes } from './inspect.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
-export async function compare(call: TypedToolCall, [newPath = '', deployedPath]: readonly string[]): Promise<number> {
-  const rules = await importRules(call, newPath);
-  const deployedRules = deployedPath === undefined ? undefined : await importRules(call, deployedPath);
-  const storedLog = new StoredLog(call);
-  const start = storedLog.startFor(call.settings.fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
-  const recordedHashes = new RecordedHashes(call.platform.files, storedLog, start);
-  return withServices(call, async (startService) => {
+export async function compare(
+  context: TypedToolCall,
+  [newPath = '', deployedPath]: readonly string[],
+): Promise<number> {
+  const rules = await importRules(context, newPath);
+  const deployedRules = deployedPath === undefined ? undefined : await importRules(context, deployedPath);
+  const storedLog = new StoredLog(context);
+  const start = storedLog.startFor(context.settings.fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
+  const recordedHashes = new RecordedHashes(context.platform.files, storedLog, start);
+  return withServices(context, async (startService) => {
     const service = await startService(rules, start);
     const deployed = deployedRules && (await startService(deployedRules, start));
     let [callCount, lastCallPosition] = [0, 0];
-    for (const entry of storedLog.entries(start.logPosition, toPositionOf(call))) {
+    for (const entry of storedLog.entries(start.logPosition, toPositionOf(context))) {
       const { resultHash } = service.state.scalars;
       const calls = await service.apply(entry);
       const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);
       if (difference !== undefined) {
-        return fail(call, difference);
+        return fail(context, difference);
       }
       const { text, snapshot } = (await recordedHashes.check(service)) ?? {};
       if (text !== undefined) {
@@ -37,26 +40,26 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
         const advice = deployed
           ? 'The deployed code has the same difference'
           : 'Also pass the deployed code to see that call';
-        return fail(call, `${text}. ${advice}${row}`);
+        return fail(context, `${text}. ${advice}${row}`);
       }
       callCount += calls.length;
       lastCallPosition = resultHash === service.state.scalars.resultHash ? lastCallPosition : entry.position;
     }
-    if (deployed === undefined && lastCallPosition > recordedHashes.ackedPosition) {
-      const range = `fromPosition=${recordedHashes.ackedPosition} toPosition=${lastCallPosition}`;
+    if (deployed === undefined && lastCallPosition > recordedHashes.verifiedPosition) {
+      const range = `fromPosition=${recordedHashes.verifiedPosition} toPosition=${lastCallPosition}`;
       const advice = 'Also pass the deployed code, or end the comparison with --to';
       return fail(
-        call,
+        context,
         `the files contain no recorded results for the calls between these positions: ${range}. ${advice}`,
       );
     }
     const range = withFields`fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
     if (callCount === 0) {
       const advice = 'Use a log with commands, or widen --from and --to';
-      return fail(call, `there are no calls to compare: ${range}. ${advice}`);
+      return fail(context, `there are no calls to compare: ${range}. ${advice}`);
     }
-    call.print(withFields`no difference: calls=${callCount} ${range}`);
-    dryRunMigrations(call, service, rules);
+    context.print(withFields`no difference: calls=${callCount} ${range}`);
+    dryRunMigrations(context, service, rules);
     return EXIT_SUCCESS;
   });
 }
@@ -74,15 +77,15 @@ function differenceOf(
   if (index < 0 && deployed.state.scalars.resultHash === service.state.scalars.resultHash) {
     return undefined;
   }
-  const [old, now] = [before[index], after[index]];
+  const [deployedValue, newValue] = [before[index], after[index]];
   const calls =
-    old && now
-      ? `\n  deployed: ${formatCall(old)}\n  new:      ${formatCall(now)}`
+    deployedValue && newValue
+      ? `\n  deployed: ${formatCall(deployedValue)}\n  new:      ${formatCall(newValue)}`
       : ', in a migration, or in a permission for events or consumers';
   const row = firstDifferentRow(deployed, service);
-  const isSameOutcome = formatJson(old?.outcome) === formatJson(now?.outcome);
+  const isSameOutcome = formatJson(deployedValue?.outcome) === formatJson(newValue?.outcome);
   const rest =
-    row === '' && old !== undefined && isSameOutcome
+    row === '' && deployedValue !== undefined && isSameOutcome
       ? '\n  Its events or timers differ, or the order of its changes.'
       : row;
   return `the first difference is at logPosition=${service.cluster.logPosition}${calls}${rest}`;
@@ -94,9 +97,11 @@ function firstDifferentRow(deployed: ReplayedService, service: ReplayedService):
   for (const [name, table] of Object.entries(after ?? {})) {
     const other = before?.[name];
     for (const key of [...(other?.keys() ?? []), ...table.keys()]) {
-      const [old, now] = [other, table].map((each) => (each?.has(key) ? formatJson(each.get(key)) : 'no row'));
-      if (old !== now) {
-        return `\nthe first row that differs is table=${name} key=${formatJson(key)}\n  deployed: ${old}\n  new:      ${now}`;
+      const [deployedValue, newValue] = [other, table].map((each) =>
+        each?.has(key) ? formatJson(each.get(key)) : 'no row',
+      );
+      if (deployedValue !== newValue) {
+        return `\nthe first row that differs is table=${name} key=${formatJson(key)}\n  deployed: ${deployedValue}\n  new:      ${newValue}`;
       }
     }
   }

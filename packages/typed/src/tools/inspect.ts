@@ -9,39 +9,39 @@ import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
-export async function inspect(call: TypedToolCall, args: readonly string[]): Promise<number> {
+export async function inspect(context: TypedToolCall, args: readonly string[]): Promise<number> {
   const [path = '', subject = 'tables', ...names] = args;
   if (subject !== 'calls' && subject !== 'tables') {
     throw new ConfigurationError(withFields`expected calls or tables: argument=${subject}`);
   }
-  const { fromPosition } = call.settings;
-  const toPosition = toPositionOf(call);
+  const { fromPosition } = context.settings;
+  const toPosition = toPositionOf(context);
   if (subject === 'tables' && fromPosition !== undefined) {
     throw new ConfigurationError(`tables are shown at a single position, set with --to: --from=${fromPosition}`);
   }
-  const rules = await importRules(call, path);
-  const storedLog = new StoredLog(call);
+  const rules = await importRules(context, path);
+  const storedLog = new StoredLog(context);
   const from = subject === 'tables' ? toPosition : (fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
   const start = storedLog.startFor(Math.min(from, toPosition));
-  const recordedHashes = new RecordedHashes(call.platform.files, storedLog, start);
-  return withServices(call, async (startService) => {
+  const recordedHashes = new RecordedHashes(context.platform.files, storedLog, start);
+  return withServices(context, async (startService) => {
     const service = await startService(rules, start);
     let shownPosition: number | undefined;
     const finish = (): number => {
       if (subject === 'tables') {
-        printTables(call, service, names);
+        printTables(context, service, names);
       }
       return service.cluster.logPosition;
     };
     // Replay past the requested position to the next stored hash, which proves that the cluster ran this code.
     for (const entry of storedLog.entries(start.logPosition)) {
       shownPosition ??= entry.position > toPosition ? finish() : undefined;
-      if (shownPosition !== undefined && recordedHashes.ackedPosition >= shownPosition) {
+      if (shownPosition !== undefined && recordedHashes.verifiedPosition >= shownPosition) {
         break;
       }
-      for (const past of await service.apply(entry)) {
-        if (past.logPosition > from && shownPosition === undefined && matchesFilter(past.name, names)) {
-          call.print(formatCall(past), plainData(callRecord(past)));
+      for (const pastCall of await service.apply(entry)) {
+        if (pastCall.logPosition > from && shownPosition === undefined && matchesFilter(pastCall.name, names)) {
+          context.print(formatCall(pastCall), plainData(callRecord(pastCall)));
         }
       }
       const mismatch = await recordedHashes.check(service);
@@ -89,9 +89,9 @@ function plainData(info: object): object {
   return { toJSON: () => JSON.parse(formatJson(info)) };
 }
 
-function callRecord(past: PastCall) {
-  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate, traceparent } = past;
-  const { outcome } = past;
+function callRecord(pastCall: PastCall) {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate, traceparent } = pastCall;
+  const { outcome } = pastCall;
   return {
     logPosition,
     time: new Date(timeMs).toISOString(),
@@ -106,9 +106,9 @@ function callRecord(past: PastCall) {
   };
 }
 
-export function formatCall(past: PastCall): string {
-  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate } = past;
-  const { outcome } = past;
+export function formatCall(pastCall: PastCall): string {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isDuplicate } = pastCall;
+  const { outcome } = pastCall;
   const details = [
     caller !== '' && `caller=${formatJson(caller)}`,
     idempotencyKey !== null && `idempotencyKey=${formatJson(idempotencyKey)}`,
@@ -143,13 +143,13 @@ export interface HashMismatch {
 
 export class RecordedHashes {
   /** The position up to which the replay's results are verified. */
-  ackedPosition: number;
+  verifiedPosition: number;
   /** The hash of the results that the member stored last. A backup has none. */
   readonly #recorded: ReturnType<typeof newestRecord>;
   readonly #snapshots: ReadonlyMap<number, ReplayStart>;
 
   constructor(files: Files, { clusterDirectory, starts }: StoredLog, start: ReplayStart) {
-    this.ackedPosition = start.logPosition;
+    this.verifiedPosition = start.logPosition;
     const path = `${clusterDirectory}/${RESULTS_FILE_NAME}`;
     this.#recorded =
       clusterDirectory !== undefined && files.kind(path) === 'file'
@@ -165,13 +165,13 @@ export class RecordedHashes {
       this.#recorded?.logPosition === logPosition && this.#recorded.time === time ? this.#recorded : undefined;
     const hash = snapshot === undefined ? recorded?.hash : await resultHashOf(snapshot);
     if (hash !== undefined && hash !== state.scalars.resultHash) {
-      const range = `fromPosition=${this.ackedPosition} toPosition=${logPosition}`;
+      const range = `fromPosition=${this.verifiedPosition} toPosition=${logPosition}`;
       return {
         snapshot,
         text: `a call between these positions produced a different result than it did originally: ${range}`,
       };
     }
-    this.ackedPosition = hash === undefined ? this.ackedPosition : logPosition;
+    this.verifiedPosition = hash === undefined ? this.verifiedPosition : logPosition;
     return undefined;
   }
 }
@@ -179,12 +179,12 @@ export class RecordedHashes {
 /** Reads the hash of the results from a snapshot. The scalars come first, so the rest of the snapshot is not read. */
 async function resultHashOf({ readSnapshot }: ReplayStart): Promise<number | undefined> {
   let hash: number | undefined;
-  const found = new Error('the hash was found');
+  const stopSignal = new Error('the hash was found');
   await readSections(readSnapshot?.().body ?? [], () => (name: string, value: number) => {
     if (name === 'resultHash') {
       hash = value;
-      throw found;
+      throw stopSignal;
     }
-  }).catch((error) => (error === found ? undefined : Promise.reject(error)));
+  }).catch((error) => (error === stopSignal ? undefined : Promise.reject(error)));
   return hash;
 }

@@ -51,12 +51,12 @@ export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isDuplicate
 export async function importRules(call: ClusterToolContext, path: string): Promise<Rules> {
   const file = serviceModuleOf(call, path);
   const load = async (specifier: string) => ({ all: await importService(specifier) });
-  const all = (await importConfigured('service', file, 'all', load)) as { readonly default?: object };
+  const moduleExports = (await importConfigured('service', file, 'all', load)) as { readonly default?: object };
   // The exports of a CommonJS module may appear only under `default`, so that object is searched too.
-  const exported = [...Object.values(all), ...Object.values(all.default ?? {})].flatMap(
+  const exported = [...Object.values(moduleExports), ...Object.values(moduleExports.default ?? {})].flatMap(
     (value) => (value as Partial<Definition> | undefined)?.rules ?? [],
   );
-  const newest = exported.find((rules) => exported.every((other) => follows(rules, other)));
+  const newest = exported.find((rules) => exported.every((other) => isSuccessorOf(rules, other)));
   if (newest === undefined) {
     const problem = 'expected a module that exports the result of defineService, and no other service';
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: path=${file} serviceCount=${exported.length}`);
@@ -65,7 +65,7 @@ export async function importRules(call: ClusterToolContext, path: string): Promi
 }
 
 /** Whether `other` is `rules` itself or one of its predecessors, which a module may export too. */
-function follows(rules: Rules, other: Rules): boolean {
+function isSuccessorOf(rules: Rules, other: Rules): boolean {
   if (rules.version > other.version) {
     return true;
   }
@@ -197,7 +197,7 @@ export class ReplayedService {
     };
     const listener: RequestListener = {
       run,
-      runTopicQuery: (_, response) => response(),
+      runTopicQuery: (_, respond) => respond(),
       onSwitch: nothing,
       onChange: nothing,
       onEntryEnd: nothing,

@@ -13,9 +13,12 @@ import { transportOf } from '../client/open-client.ts';
 
 const SHORT_TERM = 'term-length=64k';
 
-export function setServiceLimit(call: ClusterToolContext, [name = '', size = '']: readonly string[]): Promise<number> {
-  const { signal } = call;
-  return withService(call, 'setLimit', async (calls) => {
+export function setServiceLimit(
+  context: ClusterToolContext,
+  [name = '', size = '']: readonly string[],
+): Promise<number> {
+  const { signal } = context;
+  return withService(context, 'setLimit', async (calls) => {
     const { memoryLimits, diskLimits, tableMemoryUsedBytes } = await setLimit(
       calls,
       name,
@@ -24,32 +27,36 @@ export function setServiceLimit(call: ClusterToolContext, [name = '', size = '']
     );
     const limits = { ...memoryLimits, tableMemoryUsedBytes, ...diskLimits };
     const { option } = requiredHeap(memoryLimits);
-    call.print(
+    context.print(
       `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,
       { ...limits, heapOption: option },
     );
   });
 }
 
-export function holdFeatureLevel(call: ClusterToolContext, isHeld: boolean): Promise<number> {
-  return withService(call, 'admin.holdFeatureLevel', async (calls) => {
-    const level = await calls.command('aeron.holdFeatureLevel', undefined, { isHeld }, { signal: call.signal });
+export function holdFeatureLevel(context: ClusterToolContext, isHeld: boolean): Promise<number> {
+  return withService(context, 'admin.holdFeatureLevel', async (calls) => {
+    const level = await calls.command('aeron.holdFeatureLevel', undefined, { isHeld }, { signal: context.signal });
     const text = isHeld
       ? `the feature level is ${level}, and is held until finalize-feature-level`
       : `feature level ${level} is no longer held. If all voters support a higher level, it rises now, and cannot be rolled back. \`members\` shows it`;
-    call.print(text, { level, isHeld });
+    context.print(text, { level, isHeld });
   });
 }
 
 /** Connects to the service, and runs `use`. `method` is the equivalent client method, for the error message. */
-function withService(call: ClusterToolContext, method: string, use: (calls: Calls) => Promise<void>): Promise<number> {
-  const { platform, signal } = call;
-  return withNode(call, async (node) => {
-    const membership = await queryMembers(call, node);
+function withService(
+  context: ClusterToolContext,
+  method: string,
+  use: (calls: Calls) => Promise<void>,
+): Promise<number> {
+  const { platform, signal } = context;
+  return withNode(context, async (node) => {
+    const membership = await queryMembers(context, node);
     const members = [...(membership?.activeMembers ?? []), ...(membership?.passiveMembers ?? [])];
     const self = members.find(({ memberId }) => memberId === membership?.memberId);
     if (self === undefined) {
-      return fail(call, 'timeout waiting for response from node');
+      return fail(context, 'timeout waiting for response from node');
     }
     let client: ClusterClient | undefined;
     try {
@@ -69,11 +76,11 @@ function withService(call: ClusterToolContext, method: string, use: (calls: Call
       return EXIT_SUCCESS;
     } catch (error) {
       if (error instanceof CallError) {
-        return fail(call, `${error.message}${error.outcome === 'unknown' ? '. The change may still happen' : ''}`);
+        return fail(context, `${error.message}${error.outcome === 'unknown' ? '. The change may still happen' : ''}`);
       }
       if (isAeronError(error, 'AUTHENTICATION_REJECTED')) {
         return fail(
-          call,
+          context,
           `the cluster has an authenticator, and the tool has no credentials. Call ${method} on a client`,
         );
       }

@@ -13,11 +13,11 @@ export type TypedToolOptions = SettingsOptions<typeof typedToolSettings> & Clust
  * Inspects and controls a member or a backup of a typed service on this machine. It holds no resources between calls.
  */
 export class TypedTool {
-  readonly #call: TypedToolCall;
+  readonly #context: TypedToolCall;
 
   /** @param directory the cluster directory of the member or backup. @throws ConfigurationError for invalid options. */
   constructor(directory: string, options: TypedToolOptions = {}) {
-    this.#call = createToolContext(directory, typedToolSettings, options);
+    this.#context = createToolContext(directory, typedToolSettings, options);
   }
 
   /**
@@ -27,6 +27,6 @@ export class TypedTool {
    * @throws AeronError if the arguments are wrong, a file is corrupt, or the node can't be reached.
    */
   run(command: string, ...args: readonly string[]): Promise<number> {
-    return runCommand(this.#call, COMMANDS, command, args);
+    return runCommand(this.#context, COMMANDS, command, args);
   }
 }

@@ -18,11 +18,11 @@ export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: F
     close.current?.closest('section')?.scrollIntoView({ block: 'nearest' });
     return () => opener?.focus({ preventScroll: true });
   }, []);
-  const front = source.position.value;
-  const rear = front - backlogOf(flow);
-  const scale = Math.max((publication?.limit ?? 0) - rear, front - rear, 1);
+  const maxPosition = source.position.value;
+  const minPosition = maxPosition - backlogOf(flow);
+  const scale = Math.max((publication?.limit ?? 0) - minPosition, maxPosition - minPosition, 1);
   // Each bar is at least 8% wide, so that the bar of the lowest position stays visible.
-  const widthOf = (position: number): string => percent(0.08 + (0.92 * (position - rear)) / scale);
+  const widthOf = (position: number): string => percent(0.08 + (0.92 * (position - minPosition)) / scale);
   return (
     <Card
       title={titleOf(flow)}
@@ -52,7 +52,9 @@ export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: F
             ),
             Position: ({ value }) => formatNumber(value),
             Distance: ({ value }) =>
-              value === front ? '–' : `${formatBytes(Math.abs(front - value))} ${value < front ? 'behind' : 'ahead'}`,
+              value === maxPosition
+                ? '–'
+                : `${formatBytes(Math.abs(maxPosition - value))} ${value < maxPosition ? 'behind' : 'ahead'}`,
           }}
         />
         {isSkewed(flow) && <small>The receiving driver is sampled at a different time, which inflates its lag.</small>}

@@ -37,12 +37,12 @@ export function layOut(model: ViewModel, flows: readonly Flow[]) {
   for (const [flowRow, flow] of flows.entries()) {
     const { publication, driver, source, readers, images } = flow;
     const { tone, word } = stateOf(model, flow);
-    const isHeld = (publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS;
+    const isBackPressured = (publication?.backPressuredMs ?? 0) >= MIN_DURATION_MS;
     const blockingSubscriber = findBlockingSubscriber(flow);
     link(left, publication ? processIdentityOf(driver, publication.client) : REMOTE_PROCESS, {
       flowRow,
       rate: source.position.rate,
-      problem: isHeld ? { tone, word } : undefined,
+      problem: isBackPressured ? { tone, word } : undefined,
     });
     for (const reader of readers) {
       const { client, consumed, stalledMs } = reader.subscriber;
@@ -85,9 +85,9 @@ function processIdentityOf({ id, machine }: DriverState, client: ClientState): I
 }
 
 function link(column: Map<string, ProcessNode>, identity: Identity, added: Link): void {
-  const program = column.get(identity.key) ?? { ...identity, links: [], row: 0 };
-  program.links.push(added);
-  column.set(identity.key, program);
+  const node = column.get(identity.key) ?? { ...identity, links: [], row: 0 };
+  node.links.push(added);
+  column.set(identity.key, node);
 }
 
 /** If there are too many processes, merges the surplus into one box. Those with problems are merged last. */
@@ -97,7 +97,7 @@ function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
   }
   const sorted = processes.toSorted((a, b) => Number(!problemOf(a)) - Number(!problemOf(b)));
   const rest = sorted.splice(MAX_PROCESSES - 1);
-  const links = new Map(rest.flatMap((program) => program.links).map((each) => [each.flowRow, each]));
+  const links = new Map(rest.flatMap((node) => node.links).map((each) => [each.flowRow, each]));
   return [
     ...sorted,
     {
@@ -112,14 +112,14 @@ function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
 
 /** Places each process as near to its streams as possible, without overlapping another process. */
 function assignRows(processes: ProcessNode[], firstFlowRow: number, rowCount: number): ProcessNode[] {
-  for (const program of processes) {
-    program.row = firstFlowRow + program.links.reduce((sum, { flowRow }) => sum + flowRow, 0) / program.links.length;
+  for (const node of processes) {
+    node.row = firstFlowRow + node.links.reduce((sum, { flowRow }) => sum + flowRow, 0) / node.links.length;
   }
   processes.sort((a, b) => a.row - b.row);
   let freeRow = 0;
-  for (const [index, program] of processes.entries()) {
-    program.row = Math.min(Math.max(program.row, freeRow), rowCount - (processes.length - index));
-    freeRow = program.row + 1;
+  for (const [index, node] of processes.entries()) {
+    node.row = Math.min(Math.max(node.row, freeRow), rowCount - (processes.length - index));
+    freeRow = node.row + 1;
   }
   return processes;
 }

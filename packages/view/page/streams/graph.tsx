@@ -56,9 +56,9 @@ export function Graph({
 function Processes({ processes }: { processes: readonly ProcessNode[] }) {
   return (
     <div>
-      {processes.map((program) => {
-        const { key, name, detail, links, row } = program;
-        const problem = problemOf(program);
+      {processes.map((node) => {
+        const { key, name, detail, links, row } = node;
+        const problem = problemOf(node);
         return (
           <div key={key} class={`node ${problem?.tone ?? ''}`} style={{ top: row * ROW_HEIGHT }} title={name}>
             <b>{name}</b>

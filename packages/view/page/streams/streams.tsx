@@ -126,14 +126,14 @@ function WindowBar({ flow, tone }: { flow: Flow; tone: string }) {
     return <>–</>;
   }
   const used = backlogOf(flow);
-  const whole = used + Math.max(0, publication.limit - publication.position.value);
+  const windowLength = used + Math.max(0, publication.limit - publication.position.value);
   return (
     <>
       <div class={`bar ${tone}`}>
-        <i style={{ width: percent(used / whole) }} />
+        <i style={{ width: percent(used / windowLength) }} />
       </div>
       <small>
-        {formatBytes(used)} of {formatBytes(whole)}
+        {formatBytes(used)} of {formatBytes(windowLength)}
       </small>
     </>
   );

@@ -122,16 +122,16 @@ const PAGE_FILES = [
 ];
 
 const SELF = ["'self'"];
-const NOTHING = ["'none'"];
+const NONE = ["'none'"];
 const CONTENT_POLICY = {
-  defaultSrc: NOTHING,
+  defaultSrc: NONE,
   scriptSrc: SELF,
   styleSrc: SELF,
   imgSrc: SELF,
   connectSrc: SELF,
-  baseUri: NOTHING,
-  formAction: NOTHING,
-  frameAncestors: NOTHING,
+  baseUri: NONE,
+  formAction: NONE,
+  frameAncestors: NONE,
 };
 
 function createRoutes(monitor: Monitor, token: string, logger: ComponentLogger): Hono {

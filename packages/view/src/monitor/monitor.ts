@@ -92,7 +92,7 @@ export class Monitor {
       void remote.refresh(); // a slow machine must not delay the others
     }
     this.#sampledMs = this.#nowMs();
-    this.#rest(this.#sampledMs - startMs);
+    this.#scheduleSample(this.#sampledMs - startMs);
   }
 
   close(): void {
@@ -102,7 +102,7 @@ export class Monitor {
     }
   }
 
-  #rest(costMs: number): void {
+  #scheduleSample(costMs: number): void {
     const { scheduler } = this.#platform;
     // Use the shorter of the last two sample durations, because one sample may have been slowed by waiting for a CPU.
     const idleDelayMs = Math.min(costMs, this.#lastCostMs) * IDLE_BACKOFF.factor;

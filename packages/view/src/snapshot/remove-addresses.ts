@@ -75,14 +75,14 @@ function redactDriver(driver: DriverState, rename: Rename): DriverState {
 
 function redactChannel(channel: string, rename: Rename): string {
   const [media = '', ...parameters] = channel.split(/[?|]/);
-  const kept = parameters.flatMap((parameter) => {
+  const safeParameters = parameters.flatMap((parameter) => {
     const [, name, value = ''] = NAMING_PARAMETER.exec(parameter) ?? [];
     if (name !== undefined) {
       return `${name}=${rename(name === 'alias' ? 'alias' : 'address', value)}`;
     }
     return SAFE_PARAMETER.test(parameter) ? parameter : [];
   });
-  return `aeron:${media.endsWith('ipc') ? 'ipc' : 'udp'}${kept.length > 0 ? '?' : ''}${kept.join('|')}`;
+  return `aeron:${media.endsWith('ipc') ? 'ipc' : 'udp'}${safeParameters.length > 0 ? '?' : ''}${safeParameters.join('|')}`;
 }
 
 function errorClassOf(text: string): string {

@@ -37,11 +37,11 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
       values.set(`member ${id}/${clusterId} commit`, commit.rate);
     }
   }
-  for (const { key, referenceMember: witness } of groupIntoClusters(drivers)) {
-    for (const { name, published } of witness?.member.topics ?? []) {
+  for (const { key, referenceMember: reference } of groupIntoClusters(drivers)) {
+    for (const { name, published } of reference?.member.topics ?? []) {
       values.set(`topic ${key}/${name} rate`, published.rate);
     }
-    for (const { topic, name, done, lagMessages } of witness?.member.consumers ?? []) {
+    for (const { topic, name, done, lagMessages } of reference?.member.consumers ?? []) {
       values.set(`consumer ${key}/${topic}/${name} rate`, done.rate);
       values.set(`consumer ${key}/${topic}/${name} lag`, lagMessages);
     }

@@ -10,10 +10,10 @@ const decoder = new TextDecoder();
 export function createAuthenticator() {
   const sessions = new Map();
   const decide = (session) => {
-    const { principal, verdict } = sessions.get(session.sessionId);
-    if (verdict === 'accept') {
+    const { principal, verdict: outcome } = sessions.get(session.sessionId);
+    if (outcome === 'accept') {
       session.authenticate(encoder.encode(principal));
-    } else if (verdict === 'challenge') {
+    } else if (outcome === 'challenge') {
       session.challenge(encoder.encode('question'));
     } else {
       session.reject();
@@ -29,8 +29,8 @@ export function createAuthenticator() {
       });
     },
     onChallengeResponse: (sessionId, encodedCredentials) => {
-      const verdict = decoder.decode(encodedCredentials) === 'answer' ? 'accept' : 'reject';
-      sessions.set(sessionId, { ...sessions.get(sessionId), verdict });
+      const outcome = decoder.decode(encodedCredentials) === 'answer' ? 'accept' : 'reject';
+      sessions.set(sessionId, { ...sessions.get(sessionId), verdict: outcome });
     },
     onConnectedSession: decide,
     onChallengedSession: (session) => {

@@ -22,11 +22,11 @@ jest.setTimeout(240_000);
 afterEach(() => jest.restoreAllMocks());
 
 async function open(options: ArchiveClientOptions = {}, where: 'local' | 'remote' = 'remote') {
-  const stage = new ArchiveFixture(new SimulatedWorld(SEED));
-  const [vault, shop] = [new Machine(stage, VAULT), new Machine(stage, 'shop')];
+  const fixture = new ArchiveFixture(new SimulatedWorld(SEED));
+  const [vault, shop] = [new Machine(fixture, VAULT), new Machine(fixture, 'shop')];
   await vault.start();
   await shop.start();
-  const until = (condition: () => boolean) => stage.until(condition, 60_000, STEP_MS);
+  const until = (condition: () => boolean) => fixture.until(condition, 60_000, STEP_MS);
   const settle = async <T>(promise: Promise<T>): Promise<T> => {
     const outcomes: unknown[] = [];
     void Promise.allSettled([promise]).then((outcome) => outcomes.push(outcome));
@@ -72,7 +72,7 @@ async function open(options: ArchiveClientOptions = {}, where: 'local' | 'remote
   const plain = () => begin(client.addRecordedPublication(feed.channel, feed.streamId));
   const resuming = (maxUnackedBytes?: number) =>
     begin(client.addRecordedPublication(feed.channel, feed.streamId, { autoRecover: true, maxUnackedBytes }));
-  return { stage, vault, shop, client, connect, reports, until, settle, read, readToEnd, plain, resuming };
+  return { stage: fixture, vault, shop, client, connect, reports, until, settle, read, readToEnd, plain, resuming };
 }
 
 const notRecorded = (text: string) =>
@@ -94,17 +94,17 @@ describe('the random run', () => {
 
 describe('a recording', () => {
   it('ends with the image of a publisher that has died, and has all that has arrived', async () => {
-    const { stage, vault, shop, connect, plain, settle } = await open();
+    const { stage: fixture, vault, shop, connect, plain, settle } = await open();
     const { publication } = await plain();
     const observer = await connect(vault);
     const position = await settle(publication.offerAsync('last'));
-    await stage.advance(100, STEP_MS);
+    await fixture.advance(100, STEP_MS);
     await shop.end('driver', 'kill');
-    const startNs = stage.world.nowNs;
-    await stage.poll(async () => (await observer.getStopPosition(0)) > 0);
+    const startNs = fixture.world.nowNs;
+    await fixture.poll(async () => (await observer.getStopPosition(0)) > 0);
     expect(await settle(observer.getStopPosition(0))).toBe(position);
     // The image liveness timeout is 3 s here, and the driver's timer takes up to 2 s more.
-    expect(stage.world.nowNs - startNs).toBeLessThan(5.5e9);
+    expect(fixture.world.nowNs - startNs).toBeLessThan(5.5e9);
   });
 });
 
@@ -118,9 +118,9 @@ describe('a position that was acknowledged as durable', () => {
     expect(await confirm()).toEqual([64, 64]);
     await vault.start();
     await until(() => client.isConnected);
-    const rival = await connect(vault);
-    const theirs = (await settle(rival.extendRecording(0, { channel: 'aeron:ipc' }))).publication;
-    await settle(rival.awaitDurable(0, await settle(theirs.offerAsync('theirs'))));
+    const competitor = await connect(vault);
+    const theirs = (await settle(competitor.extendRecording(0, { channel: 'aeron:ipc' }))).publication;
+    await settle(competitor.awaitDurable(0, await settle(theirs.offerAsync('theirs'))));
     expect(await confirm()).toEqual([64, 64]);
     await expect(settle(client.awaitDurable(0, 128))).rejects.toThrow();
     theirs.close();
@@ -179,14 +179,14 @@ describe('a recorded publication', () => {
   );
 
   it('accepts no message that its closing client does not wait for', async () => {
-    const { stage, vault, client, connect, plain, settle } = await open({}, 'local');
+    const { stage: fixture, vault, client, connect, plain, settle } = await open({}, 'local');
     const { publication } = await plain();
     let position = publication.offer('new');
     const invoke = (): number => {
       position = Math.max(position, publication.offer('late'));
       return 0;
     };
-    stage.invoke({ invoke });
+    fixture.invoke({ invoke });
     await settle(client.close().then(() => vault.end('driver', 'kill')));
     await vault.start();
     expect(await settle((await connect()).getMaxRecordedPosition(0))).toBe(position);
@@ -217,30 +217,35 @@ describe('a publication with autoRecover', () => {
     ['kill', 'remote'],
     ['pause', 'remote'],
   ] as const)('survives a %s of a %s archive that lasts almost as long as its limit', async (fault, where) => {
-    const { stage, vault, client, resuming, settle, readToEnd, reports } = await open(
-      { reconnectTimeoutNs: '8s' },
-      where,
-    );
+    const {
+      stage: fixture,
+      vault,
+      client,
+      resuming,
+      settle,
+      readToEnd,
+      reports,
+    } = await open({ reconnectTimeoutNs: '8s' }, where);
     const { publication } = await resuming();
-    const startNs = stage.world.nowNs;
+    const startNs = fixture.world.nowNs;
     vault.isPaused = fault === 'pause';
     await (fault === 'kill' ? vault.end('archive', 'kill') : undefined);
     const last = publication.offerAsync('new');
-    await stage.advance(7900, STEP_MS);
+    await fixture.advance(7900, STEP_MS);
     vault.isPaused = false;
-    await stage.advance(50, STEP_MS);
+    await fixture.advance(50, STEP_MS);
     await vault.start();
     await settle(client.awaitDurable(0, await settle(last)));
     expect(await readToEnd()).toEqual(['old', 'new']);
     const outageMs = Number(/outageMs=(\d+)/.exec(reports.join())?.[1]);
     expect(outageMs).toBeGreaterThanOrEqual(7900);
-    expect(outageMs).toBeLessThan((stage.world.nowNs - startNs) / 1e6 + 1100);
+    expect(outageMs).toBeLessThan((fixture.world.nowNs - startNs) / 1e6 + 1100);
   });
 
   it('does not mistake a recorded message for a durable one, and sends it again after a power failure', async () => {
-    const { stage, vault, client, resuming, settle, readToEnd } = await open();
+    const { stage: fixture, vault, client, resuming, settle, readToEnd } = await open();
     const { publication } = await resuming();
-    const { faults } = stage.world.host(VAULT).disk;
+    const { faults } = fixture.world.host(VAULT).disk;
     faults.syncMs = Number.POSITIVE_INFINITY;
     const position = await settle(client.awaitRecorded(0, publication.offer('only recorded')));
     expect(publication.ackedPosition).toBe(64);
@@ -277,9 +282,9 @@ describe('a publication with autoRecover', () => {
   it.each(['600ms', '850ms'] as const)(
     'names a full disk as the cause when it gives up after %s',
     async (reconnectTimeoutNs) => {
-      const { stage, client, resuming, settle } = await open({ reconnectTimeoutNs });
+      const { stage: fixture, client, resuming, settle } = await open({ reconnectTimeoutNs });
       const { publication } = await resuming();
-      const volume = stage.world.host(VAULT).disk.volumeOf(ARCHIVE_DIRECTORY);
+      const volume = fixture.world.host(VAULT).disk.volumeOf(ARCHIVE_DIRECTORY);
       volume.capacity = volume.used;
       await expect(settle(client.awaitDurable(0, publication.offer(new Uint8Array(8000))))).rejects.toEqual(
         notRecorded('space'),
@@ -288,25 +293,27 @@ describe('a publication with autoRecover', () => {
   );
 
   it('does not mistake the messages of another publisher for its own', async () => {
-    const { stage, vault, shop, client, connect, resuming, settle } = await open();
+    const { stage: fixture, vault, shop, client, connect, resuming, settle } = await open();
     const { publication } = await resuming();
-    stage.world.network.partition(vault.addresses, shop.addresses);
+    fixture.world.network.partition(vault.addresses, shop.addresses);
     const position = publication.offer('ours');
-    const rival = await connect(vault);
-    await settle((await settle(rival.extendRecording(0, { channel: 'aeron:ipc' }))).publication.offerAsync('theirs'));
-    await settle(rival.close());
-    stage.world.network.heal();
+    const competitor = await connect(vault);
+    await settle(
+      (await settle(competitor.extendRecording(0, { channel: 'aeron:ipc' }))).publication.offerAsync('theirs'),
+    );
+    await settle(competitor.close());
+    fixture.world.network.heal();
     await expect(settle(client.awaitRecorded(0, position))).rejects.toEqual(notRecorded('another publication'));
   });
 
   it('does not mistake truncated messages that a restore brings back for its own', async () => {
-    const { stage, vault, client, settle, readToEnd } = await open();
+    const { stage: fixture, vault, client, settle, readToEnd } = await open();
     const first = (await settle(client.addRecordedPublication(live.channel, live.streamId))).publication;
     await settle(Promise.all([first.offerAsync('old'), first.offerAsync('theirs')]));
     first.close();
     await readToEnd({ end: 'stopped' });
-    await stage.advance(500, STEP_MS);
-    const { files } = stage.world.platform(VAULT);
+    await fixture.advance(500, STEP_MS);
+    const { files } = fixture.world.platform(VAULT);
     const backup = files
       .list(ARCHIVE_DIRECTORY)
       .map((name) => `${ARCHIVE_DIRECTORY}/${name}`)
@@ -390,10 +397,15 @@ describe('the claims and batches of a publication with autoRecover', () => {
     ['abort', 'kill', ['old', 'behind']],
     ['commit', 'stall', ['old', 'held', 'behind']],
   ] as const)('outlast an outage, and %s after a %s of the archive', async (end, fault, texts) => {
-    const { stage, vault, client, resuming, settle, until, readToEnd } = await open(
-      { messageTimeoutNs: '300ms' },
-      'local',
-    );
+    const {
+      stage: fixture,
+      vault,
+      client,
+      resuming,
+      settle,
+      until,
+      readToEnd,
+    } = await open({ messageTimeoutNs: '300ms' }, 'local');
     const { publication } = await resuming();
     const { claim } = claimOf(publication, 'held');
     const position = publication.offer('behind');
@@ -401,9 +413,9 @@ describe('the claims and batches of a publication with autoRecover', () => {
     vault.stalled = fault === 'stall' ? 'archive' : undefined;
     await (fault === 'kill' ? vault.end('driver', 'kill') : undefined);
     await until(() => !publication.isConnected);
-    await (fault === 'kill' ? vault.start() : stage.advance(500, STEP_MS));
+    await (fault === 'kill' ? vault.start() : fixture.advance(500, STEP_MS));
     vault.stalled = undefined;
-    await stage.advance(5000, STEP_MS);
+    await fixture.advance(5000, STEP_MS);
     expect(publication.ackedPosition).toBe(64);
     claim[end]();
     await settle(client.awaitDurable(0, position));
@@ -411,14 +423,14 @@ describe('the claims and batches of a publication with autoRecover', () => {
   });
 
   it('fail, and acknowledge nothing, if the archive has recorded padding in place of a committed claim', async () => {
-    const { stage, client, resuming, settle } = await open({}, 'local');
+    const { stage: fixture, client, resuming, settle } = await open({}, 'local');
     const { publication } = await resuming();
     const tryClaim = jest.spyOn(ExclusivePublication.prototype, 'tryClaim');
     const { claim, position } = claimOf(publication, 'held');
     tryClaim.mock.calls[0]?.[1].abort(); // as a media driver that considers the publisher dead
     const wait = client.awaitDurable(0, position);
     wait.catch(() => undefined); // it may reject before the test checks it below
-    await stage.advance(1000, STEP_MS);
+    await fixture.advance(1000, STEP_MS);
     claim.commit();
     await expect(settle(wait)).rejects.toEqual(notRecorded('replaced a claim with padding'));
     expect(publication.ackedPosition).toBe(64);
@@ -453,10 +465,14 @@ describe('the claims and batches of a publication with autoRecover', () => {
 
 describe('a reader', () => {
   it('outlasts two short stalls of the archive that are far apart', async () => {
-    const { stage, vault, client, settle, read, until } = await open(
-      { messageTimeoutNs: '1s', reconnectTimeoutNs: '3s' },
-      'local',
-    );
+    const {
+      stage: fixture,
+      vault,
+      client,
+      settle,
+      read,
+      until,
+    } = await open({ messageTimeoutNs: '1s', reconnectTimeoutNs: '3s' }, 'local');
     (await settle(client.addRecordedPublication(ipc.channel, ipc.streamId))).publication.close();
     let timeoutCount = 0;
     const onError = ({ message }: Error): void => {
@@ -464,7 +480,7 @@ describe('a reader', () => {
     };
     const reader = read({ live: ipc, onError });
     for (let count = 0; count < 2; count++) {
-      await stage.advance(4000, STEP_MS);
+      await fixture.advance(4000, STEP_MS);
       vault.stalled = 'archive';
       await until(() => timeoutCount > count || reader.end !== undefined);
       vault.stalled = undefined;
@@ -516,15 +532,15 @@ describe('a reader', () => {
   });
 
   it.each(['second', 'restarted'])('does not delay a %s publisher', async (kind) => {
-    const { stage, client, plain, settle, until } = await open();
+    const { stage: fixture, client, plain, settle, until } = await open();
     const first = await plain();
     if (kind === 'restarted') {
       first.publication.close();
     }
     const { publication } = await settle(client.addRecordedPublication(`${live.channel}|fc=min`, live.streamId));
-    const startNs = stage.world.nowNs;
+    const startNs = fixture.world.nowNs;
     await until(() => publication.offer(new Uint8Array(1000)) > 4 * publication.termBufferLength);
-    expect(stage.world.nowNs - startNs).toBeLessThan(4e9);
+    expect(fixture.world.nowNs - startNs).toBeLessThan(4e9);
     expect(first.reader).toMatchObject({ texts: ['old'], end: undefined });
   });
 

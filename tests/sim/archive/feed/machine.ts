@@ -21,10 +21,10 @@ export class Machine {
   readonly #stage: ArchiveFixture;
   readonly #running = new Map<Part, { readonly server: MediaDriver | Archive; readonly platform: SimulatedPlatform }>();
 
-  constructor(stage: ArchiveFixture, name: string) {
+  constructor(fixture: ArchiveFixture, name: string) {
     this.name = name;
-    this.#stage = stage;
-    stage.invoke({
+    this.#stage = fixture;
+    fixture.invoke({
       invoke: () =>
         [...this.#running]
           .filter(([part]) => part !== this.stalled && !this.isPaused)

@@ -37,7 +37,7 @@ export const PROPERTIES = {
 
 export async function withFixture(
   options: Partial<SimulationOptions<Tally>>,
-  script: (stage: BackupFixture) => Promise<void>,
+  script: (fixture: BackupFixture) => Promise<void>,
 ): Promise<void> {
   await simulate(
     {

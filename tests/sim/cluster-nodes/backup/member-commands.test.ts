@@ -16,9 +16,9 @@ const REQUEST = {
   encodedCredentials: new Uint8Array(0),
 };
 
-const on = (stage: BackupFixture, id: number, ...args: string[]) => stage.tool(`node${id}`, DIRECTORY, args);
-const countOf = (stage: BackupFixture, type: string) =>
-  stage.entries('node0', DIRECTORY).filter((entry) => entry.type === type && entry.isValid).length;
+const on = (fixture: BackupFixture, id: number, ...args: string[]) => fixture.tool(`node${id}`, DIRECTORY, args);
+const countOf = (fixture: BackupFixture, type: string) =>
+  fixture.entries('node0', DIRECTORY).filter((entry) => entry.type === type && entry.isValid).length;
 
 /** Sends as a standby does. @returns the responses. */
 async function sendToMember<Name extends 'StandbySnapshot' | 'HeartbeatRequest'>(
@@ -38,11 +38,11 @@ async function sendToMember<Name extends 'StandbySnapshot' | 'HeartbeatRequest'>
 
 describe('cluster-tool', () => {
   it.each(['snapshot', 'shutdown'])('%s reports no success and no stack if its member is killed meanwhile', (command) =>
-    withFixture({ nodes: 1 }, async (stage) => {
-      const leader = await stage.cluster.awaitLeader();
+    withFixture({ nodes: 1 }, async (fixture) => {
+      const leader = await fixture.cluster.awaitLeader();
       leader.pause('service');
-      const output = on(stage, leader.id, command);
-      await stage.cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
+      const output = on(fixture, leader.id, command);
+      await fixture.cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
       leader.kill();
       expect(await output).toMatch(/^1 Member .0.: The member stopped before it completed [^\n]*$/);
     }),
@@ -51,18 +51,18 @@ describe('cluster-tool', () => {
   it(
     'shuts the cluster down only through its leader, and does not seed a running member',
     () =>
-      withFixture({}, async (stage) => {
-        const { cluster } = stage;
-        await stage.send(5);
-        await stage.disconnect();
+      withFixture({}, async (fixture) => {
+        const { cluster } = fixture;
+        await fixture.send(5);
+        await fixture.disconnect();
         const { id } = await cluster.awaitLeader();
         const follower = (id + 1) % 3;
-        expect(await on(stage, follower, 'is-leader')).toBe('1 ');
-        expect(await on(stage, follower, 'shutdown')).toBe(
+        expect(await on(fixture, follower, 'is-leader')).toBe('1 ');
+        expect(await on(fixture, follower, 'shutdown')).toBe(
           `1 Member [${follower}]: Current node is not the leader (leaderMemberId = ${id}), unable to SHUTDOWN`,
         );
-        await expect(on(stage, id, 'seed-recording-log-from-snapshot')).rejects.toThrow('stop it first');
-        expect(await on(stage, id, 'shutdown')).toMatch(/^0 /);
+        await expect(on(fixture, id, 'seed-recording-log-from-snapshot')).rejects.toThrow('stop it first');
+        expect(await on(fixture, id, 'shutdown')).toMatch(/^0 /);
         await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
       }),
     LIMIT_MS,
@@ -71,9 +71,9 @@ describe('cluster-tool', () => {
   it(
     'prints one JSON object for each result, with its figures as fields',
     () =>
-      withFixture({}, async (stage) => {
-        await stage.send(5);
-        const { id } = await stage.cluster.awaitLeader();
+      withFixture({}, async (fixture) => {
+        await fixture.send(5);
+        const { id } = await fixture.cluster.awaitLeader();
         const expected = {
           snapshot: { memberId: id, action: 'SNAPSHOT' },
           'is-leader': { isLeader: true },
@@ -88,7 +88,7 @@ describe('cluster-tool', () => {
           'purge 1': { message: expect.any(String) },
         };
         for (const [line, first] of Object.entries(expected)) {
-          const output = await stage.tool(`node${id}`, DIRECTORY, line.split(' '), { isJson: true });
+          const output = await fixture.tool(`node${id}`, DIRECTORY, line.split(' '), { isJson: true });
           const objects = output
             .slice('0 '.length)
             .split('\n')
@@ -97,7 +97,7 @@ describe('cluster-tool', () => {
         }
         const rejections: string[] = [];
         const options = { isJson: true, printError: (text: string) => rejections.push(text) };
-        expect(await stage.tool(`node${(id + 1) % 3}`, DIRECTORY, ['snapshot'], options)).toBe('1 ');
+        expect(await fixture.tool(`node${(id + 1) % 3}`, DIRECTORY, ['snapshot'], options)).toBe('1 ');
         expect(rejections).toEqual([expect.stringContaining('not the leader')]);
       }),
     LIMIT_MS,
@@ -106,16 +106,16 @@ describe('cluster-tool', () => {
   it(
     'accepts the data directory of a member too, and reports what is wrong with another one, and with a stopped member',
     () =>
-      withFixture({}, async (stage) => {
-        const { id } = await stage.cluster.awaitLeader();
-        expect(await stage.tool(`node${id}`, '/data', ['list-members'])).toMatch(/^0 .*leaderMemberId/);
-        expect(await stage.tool(`node${id}`, '/other', ['list-members'])).toBe('1 cluster-mark.dat does not exist.');
+      withFixture({}, async (fixture) => {
+        const { id } = await fixture.cluster.awaitLeader();
+        expect(await fixture.tool(`node${id}`, '/data', ['list-members'])).toMatch(/^0 .*leaderMemberId/);
+        expect(await fixture.tool(`node${id}`, '/other', ['list-members'])).toBe('1 cluster-mark.dat does not exist.');
         const follower = (id + 1) % 3;
-        await stage.cluster.nodes[follower]?.stop();
-        await expect(on(stage, follower, 'list-members')).rejects.toThrow(
+        await fixture.cluster.nodes[follower]?.stop();
+        await expect(on(fixture, follower, 'list-members')).rejects.toThrow(
           'requires a running node: path=/data/cluster',
         );
-        await stage.cluster.recover();
+        await fixture.cluster.recover();
       }),
     LIMIT_MS,
   );
@@ -123,20 +123,20 @@ describe('cluster-tool', () => {
   it(
     'invalidates a snapshot whose recording is gone',
     () =>
-      withFixture({ nodes: 1 }, async (stage) => {
-        await stage.send(1);
-        await on(stage, 0, 'snapshot');
+      withFixture({ nodes: 1 }, async (fixture) => {
+        await fixture.send(1);
+        await on(fixture, 0, 'snapshot');
         const archive = await AeronArchive.connect({
-          platform: stage.cluster.world.platform('node0'),
+          platform: fixture.cluster.world.platform('node0'),
           aeronDirectoryName: '/dev/shm/aeron',
         });
-        const recordingId = stage.entries('node0', DIRECTORY).at(-1)?.recordingId ?? -1;
-        await stage.cluster.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
+        const recordingId = fixture.entries('node0', DIRECTORY).at(-1)?.recordingId ?? -1;
+        await fixture.cluster.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
         await archive.purgeRecording(recordingId);
-        expect(await on(stage, 0, 'validate-recording-log')).toMatch(/^0 /);
-        await stage.cluster.until(() => countOf(stage, 'SNAPSHOT') === 1);
-        expect(await on(stage, 0, 'abort')).toMatch(/^0 /);
-        await stage.cluster.until(() => stage.cluster.nodes[0]?.isRunning === false);
+        expect(await on(fixture, 0, 'validate-recording-log')).toMatch(/^0 /);
+        await fixture.cluster.until(() => countOf(fixture, 'SNAPSHOT') === 1);
+        expect(await on(fixture, 0, 'abort')).toMatch(/^0 /);
+        await fixture.cluster.until(() => fixture.cluster.nodes[0]?.isRunning === false);
       }),
     LIMIT_MS,
   );
@@ -151,44 +151,44 @@ describe('a member', () => {
   it.each(['when asked', 'when it starts'])(
     'copies the snapshot of a standby %s, and skips a standby that lacks it',
     (when) =>
-      withFixture({ nodes: 1, properties }, async (stage) => {
-        const { cluster } = stage;
+      withFixture({ nodes: 1, properties }, async (fixture) => {
+        const { cluster } = fixture;
         const restart = async (): Promise<void> => {
           await cluster.nodes[0]?.stop();
           await cluster.recover();
         };
-        await stage.send(3);
-        await stage.disconnect();
+        await fixture.send(3);
+        await fixture.disconnect();
         await cluster.snapshot();
-        await stage.mirror();
-        await stage.startArchive();
+        await fixture.mirror();
+        await fixture.startArchive();
         // The state stays the same over this entry, so the backup's snapshot is what a standby would take.
-        expect(await on(stage, 0, 'standby-snapshot')).toMatch(/^0 /);
+        expect(await on(fixture, 0, 'standby-snapshot')).toMatch(/^0 /);
         await cluster.advance(100);
         const logPosition = cluster.leader?.counter('COMMIT_POSITION')?.get() ?? 0;
         const announce = (changes: object) => {
-          const set = stage.entries(VAULT, BACKUP).filter(({ type }) => type === 'SNAPSHOT');
+          const set = fixture.entries(VAULT, BACKUP).filter(({ type }) => type === 'SNAPSHOT');
           const snapshots = set.map((entry) => ({
             ...entry,
             logPosition,
             archiveEndpoint: `${VAULT}:8010`,
             ...changes,
           }));
-          return sendToMember(stage, 'StandbySnapshot', { ...REQUEST, version: 0, snapshots });
+          return sendToMember(fixture, 'StandbySnapshot', { ...REQUEST, version: 0, snapshots });
         };
         await announce({});
-        expect(countOf(stage, 'STANDBY_SNAPSHOT')).toBe(0);
+        expect(countOf(fixture, 'STANDBY_SNAPSHOT')).toBe(0);
         await announce({ archiveEndpoint: 'node0:9001', recordingId: 99 });
         await announce({ logPosition: 2 * logPosition });
         expect(String(await announce({ archiveEndpoint: 'a:1|mtu=32' }))).toContain('invalid StandbySnapshot');
-        await cluster.until(() => countOf(stage, 'STANDBY_SNAPSHOT') >= 4);
+        await cluster.until(() => countOf(fixture, 'STANDBY_SNAPSHOT') >= 4);
         await cluster.throughout(1000, () =>
-          expect([countOf(stage, 'STANDBY_SNAPSHOT'), countOf(stage, 'SNAPSHOT')]).toEqual([4, 2]),
+          expect([countOf(fixture, 'STANDBY_SNAPSHOT'), countOf(fixture, 'SNAPSHOT')]).toEqual([4, 2]),
         );
-        await (when === 'when asked' ? on(stage, 0, 'replicate-standby-snapshot') : restart());
-        await cluster.until(() => countOf(stage, 'SNAPSHOT') === 4);
+        await (when === 'when asked' ? on(fixture, 0, 'replicate-standby-snapshot') : restart());
+        await cluster.until(() => countOf(fixture, 'SNAPSHOT') === 4);
         expect(String(cluster.nodes[0]?.errors)).toContain('archiveEndpoint=node0:9001');
-        expect(await stage.send(1)).toBe(4);
+        expect(await fixture.send(1)).toBe(4);
       }),
     LIMIT_MS,
   );
@@ -196,14 +196,14 @@ describe('a member', () => {
   it(
     'responds to heartbeats, and rejects standby snapshots by default',
     () =>
-      withFixture({ nodes: 1 }, async (stage) => {
+      withFixture({ nodes: 1 }, async (fixture) => {
         const BODY_OFFSET = 8;
-        await stage.cluster.settle();
-        await stage.startArchive();
-        const [response] = await sendToMember(stage, 'HeartbeatRequest', REQUEST);
+        await fixture.cluster.settle();
+        await fixture.startArchive();
+        const [response] = await sendToMember(fixture, 'HeartbeatRequest', REQUEST);
         expect(response?.readInt32LE(BODY_OFFSET)).toBe(REQUEST.correlationId);
         expect(
-          String(await sendToMember(stage, 'StandbySnapshot', { ...REQUEST, version: 0, snapshots: [] })),
+          String(await sendToMember(fixture, 'StandbySnapshot', { ...REQUEST, version: 0, snapshots: [] })),
         ).toContain('Not configured');
       }),
     LIMIT_MS,

@@ -15,14 +15,14 @@ function stageOf({ cluster }: FileFixture): BackupFixture {
 
 it('the mirror of a ClusterBackup has the files, and a restore brings them back', () =>
   withFileFixture({ nodes: 1, stepMs: 4 }, async (site) => {
-    const stage = stageOf(site);
+    const fixture = stageOf(site);
     await site.append('a', 70_000, 3);
     await site.cluster.snapshot();
     await site.append('a', 27);
-    await stage.mirror();
-    await expect(stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).rejects.toThrow('a dedicated directory');
+    await fixture.mirror();
+    await expect(fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints])).rejects.toThrow('a dedicated directory');
     site.cluster.permitLoss();
-    await stage.restoreAll();
+    await fixture.restoreAll();
     await site.expectWhole();
   }));
 
@@ -67,11 +67,11 @@ it('with keys, a replica may read the files, and no name leads out of their dire
     },
     async (site) => {
       const { cluster, leader } = site;
-      const stage = stageOf(site);
+      const fixture = stageOf(site);
       await site.append('a', 100);
       await cluster.snapshot();
       const properties = { ...PROPERTIES, ...KEY_PROPERTIES };
-      expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints], { properties })).toMatch(
+      expect(await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints], { properties })).toMatch(
         /^0 .*backup is complete/s,
       );
       const local = await AeronArchive.connect({
@@ -116,19 +116,19 @@ it.each(['when asked', 'when it starts'])(
       { nodes: 1, stepMs: 4, properties: { 'aeron.cluster.accept.standby.snapshots': 'true' } },
       async (site) => {
         const { cluster, leader } = site;
-        const stage = stageOf(site);
-        const tool = (command: string) => stage.tool('node0', '/data/cluster', [command]);
+        const fixture = stageOf(site);
+        const tool = (command: string) => fixture.tool('node0', '/data/cluster', [command]);
         const countOf = (type: string) =>
-          stage.entries('node0', '/data/cluster').filter((entry) => entry.type === type && entry.isValid).length;
+          fixture.entries('node0', '/data/cluster').filter((entry) => entry.type === type && entry.isValid).length;
         await site.append('a', 70_000, 2);
         await cluster.snapshot();
-        await stage.mirror();
-        const { platform } = await stage.startArchive();
+        await fixture.mirror();
+        const { platform } = await fixture.startArchive();
         const { aeron, session } = await AeronArchive.connect({ platform });
         session.request('ShareFilesRequest', { clusterId: 0, directory: Buffer.from(`${BACKUP}/service-files`) });
         // The state stays the same over this entry, so the backup's snapshot is what a standby would take.
         expect(await tool('standby-snapshot')).toMatch(/^0 /);
-        const set = stage.entries(VAULT, BACKUP).filter(({ type }) => type === 'SNAPSHOT');
+        const set = fixture.entries(VAULT, BACKUP).filter(({ type }) => type === 'SNAPSHOT');
         const position = (): number => leader.counter('COMMIT_POSITION')?.get() ?? 0;
         await cluster.until(() => position() > (set[0]?.logPosition ?? 0));
         const snapshots = set.map((entry) => ({ ...entry, logPosition: position(), archiveEndpoint: `${VAULT}:8010` }));
@@ -152,7 +152,7 @@ it.each(['when asked', 'when it starts'])(
           leader.start();
         }
         await cluster.until(() =>
-          stage
+          fixture
             .entries('node0', '/data/cluster')
             .some(
               (entry) =>

@@ -25,15 +25,15 @@ export interface ActionContext {
 
 interface Action {
   /** Its share of the random choice; 0 where it is not possible. */
-  weight(scene: ActionContext): number;
-  run(scene: ActionContext): Promise<unknown>;
+  weight(fixture: ActionContext): number;
+  run(fixture: ActionContext): Promise<unknown>;
 }
 
 const hasSpareVoter = ({ operator }: ActionContext): boolean => operator.voters.length >= 3;
 const anyMember = ({ operator }: ActionContext): MemberMachine => operator.cluster.random.pick(operator.members);
 /** The first machine has the settings of an initial member, which are the most dangerous ones. */
-const likelyInitialMember = (scene: ActionContext): MemberMachine =>
-  scene.operator.cluster.random.chance(0.5) ? (scene.operator.members[0] as MemberMachine) : anyMember(scene);
+const likelyInitialMember = (fixture: ActionContext): MemberMachine =>
+  fixture.operator.cluster.random.chance(0.5) ? (fixture.operator.members[0] as MemberMachine) : anyMember(fixture);
 
 /**
  * The only voter of an old incarnation would serve it again. The command that has ended that incarnation has warned of
@@ -66,10 +66,10 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     },
   },
   'removes a member': {
-    weight: (scene) => (scene.operator.members.length === MAX_MEMBERS ? 4 : hasSpareVoter(scene) ? 1 : 0),
-    async run(scene) {
-      const { operator } = scene;
-      const machine = likelyInitialMember(scene);
+    weight: (fixture) => (fixture.operator.members.length === MAX_MEMBERS ? 4 : hasSpareVoter(fixture) ? 1 : 0),
+    async run(fixture) {
+      const { operator } = fixture;
+      const machine = likelyInitialMember(fixture);
       await interrupt(operator, ['remove-member', machine.address]);
       await operator.cluster.poll(async () => {
         const other = operator.members.find((each) => each !== machine) as MemberMachine;
@@ -81,7 +81,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     },
   },
   'asks for a move': {
-    weight: (scene) => (hasSpareVoter(scene) ? 1 : 0),
+    weight: (fixture) => (hasSpareVoter(fixture) ? 1 : 0),
     async run({ operator }) {
       const machine = operator.cluster.random.pick(operator.members.filter((each) => each !== operator.leader));
       await interrupt(operator, ['move-member', machine.address, machine.nextAddress()], 1);
@@ -89,8 +89,8 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   },
   'gives a member a new address': {
     weight: () => 1,
-    async run(scene) {
-      await readdress([anyMember(scene)]);
+    async run(fixture) {
+      await readdress([anyMember(fixture)]);
     },
   },
   'gives all members new addresses': {
@@ -107,10 +107,10 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     },
   },
   'wipes a disk': {
-    weight: (scene) => (hasSpareVoter(scene) ? 2 : 0),
-    async run(scene) {
-      const { addresses, cluster } = scene.operator;
-      const machine = likelyInitialMember(scene);
+    weight: (fixture) => (hasSpareVoter(fixture) ? 2 : 0),
+    async run(fixture) {
+      const { addresses, cluster } = fixture.operator;
+      const machine = likelyInitialMember(fixture);
       machine.node.wipeDisk();
       if (cluster.random.chance(0.4)) {
         Object.assign(machine, { peers: cluster.random.chance(0.5) ? addresses : addresses.toReversed(), join: [] });
@@ -119,9 +119,9 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     },
   },
   'rolls a machine back': {
-    weight: (scene) => (hasSpareVoter(scene) && usableImages(scene).length > 0 ? 3 : 0),
-    async run(scene) {
-      const { files, machine } = scene.operator.cluster.random.pick(usableImages(scene));
+    weight: (fixture) => (hasSpareVoter(fixture) && usableImages(fixture).length > 0 ? 3 : 0),
+    async run(fixture) {
+      const { files, machine } = fixture.operator.cluster.random.pick(usableImages(fixture));
       machine.rollBack(files);
       machine.start();
     },
@@ -131,21 +131,21 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     run: ({ operator }) => rollBackBetweenBackups(operator),
   },
   'restores one member of a running cluster': {
-    weight: (scene) => (hasSpareVoter(scene) && scene.operator.backups.length > 0 ? 3 : 0),
-    async run(scene) {
-      const { operator } = scene;
+    weight: (fixture) => (hasSpareVoter(fixture) && fixture.operator.backups.length > 0 ? 3 : 0),
+    async run(fixture) {
+      const { operator } = fixture;
       const { random } = operator.cluster;
-      const machine = likelyInitialMember(scene);
+      const machine = likelyInitialMember(fixture);
       const named = random.chance(0.25) ? [machine.address] : [];
       await operator.restore(machine, random.pick(operator.backups), named, killTime(operator));
       machine.start();
     },
   },
   'forces one member of a running cluster': {
-    weight: (scene) => (hasSpareVoter(scene) ? 1 : 0),
-    async run(scene) {
-      const machine = anyMember(scene);
-      await scene.operator.force(machine);
+    weight: (fixture) => (hasSpareVoter(fixture) ? 1 : 0),
+    async run(fixture) {
+      const machine = anyMember(fixture);
+      await fixture.operator.force(machine);
       machine.start();
     },
   },
@@ -155,11 +155,11 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   },
   'loses a majority': {
     weight: ({ operator }) => (operator.voters.length > 1 ? 1 : 0),
-    async run(scene) {
-      const { operator } = scene;
-      const survivor = anyMember(scene);
+    async run(fixture) {
+      const { operator } = fixture;
+      const survivor = anyMember(fixture);
       const others = operator.members.filter((each) => each !== survivor);
-      if (hasSpareVoter(scene) && !operator.standbys.has(survivor) && operator.cluster.random.chance(0.5)) {
+      if (hasSpareVoter(fixture) && !operator.standbys.has(survivor) && operator.cluster.random.chance(0.5)) {
         await startEmptyMajority(operator, survivor, others);
       }
       // The operator may forget to stop a member that has survived too.

@@ -67,8 +67,8 @@ export class OperatorRun implements SimulatedRun {
   }
 }
 
-async function operate(cluster: Cluster, scene: ActionContext): Promise<void> {
-  const { images, operator } = scene;
+async function operate(cluster: Cluster, fixture: ActionContext): Promise<void> {
+  const { images, operator } = fixture;
   const { random } = cluster;
   cluster.permitLoss(); // the write checker knows which losses were announced
   cluster.setIdleStep(IDLE_STEP_MS);
@@ -77,10 +77,10 @@ async function operate(cluster: Cluster, scene: ActionContext): Promise<void> {
     const machine = index === 0 ? (operator.members[0] as MemberMachine) : random.pick(operator.members);
     const { incarnationId } = operator.writeChecker;
     images.push({ machine, files: machine.image(), incarnationId, voterCount: operator.voters.length });
-    const choices = Object.entries(ACTIONS).flatMap((row) => Array<typeof row>(row[1].weight(scene)).fill(row));
+    const choices = Object.entries(ACTIONS).flatMap((row) => Array<typeof row>(row[1].weight(fixture)).fill(row));
     const [name, action] = random.pick(choices);
     operator.count(name);
-    await action.run(scene);
+    await action.run(fixture);
     await operator.recover();
   }
 }

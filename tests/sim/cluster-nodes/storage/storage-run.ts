@@ -25,7 +25,7 @@ import {
   rollBackAllDisks,
   startWithWrongClock,
 } from './backups.ts';
-import { corruptAll, corruptOne, corruptOtherPositions, corruptRecording } from './damage.ts';
+import { corruptAll, corruptOne, corruptOtherPositions, corruptRecording } from './corruption.ts';
 import { type Client, crash, LIVENESS_LIMIT_MS, StorageClusterFixture, storageService } from './fixture.ts';
 import {
   addForeignFile,

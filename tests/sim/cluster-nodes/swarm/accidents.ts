@@ -34,8 +34,8 @@ const MAX_SYNC_MS = 2000;
 const SEGMENT_LENGTH = 64 * 1024;
 
 export const ACCIDENTS = {
-  'wrong-clock': async (scene) => {
-    const { cluster, node } = scene;
+  'wrong-clock': async (fixture) => {
+    const { cluster, node } = fixture;
     const { random, nodes } = cluster;
     const offsetMs = random.pick([-1, 1, 1]) * (3000 + skewed(random, 20 * YEAR_MS));
     node.stepClock(offsetMs);
@@ -57,36 +57,36 @@ export const ACCIDENTS = {
       node.stepClock(-stepCount * stepMs);
     }
   },
-  'stays-away': async (scene) => {
-    scene.takeOut();
-    scene.node.kill();
-    await expectBoundedDisks(scene);
+  'stays-away': async (fixture) => {
+    fixture.takeOut();
+    fixture.node.kill();
+    await expectBoundedDisks(fixture);
   },
-  'volume-of-another-cluster': (scene) => expectRejection(scene, scene.cluster.random.pick(foreignVolumes)),
-  'volume-of-another-member': (scene) => {
-    const { cluster, node } = scene;
-    return expectRejection(scene, volumeOf(cluster.random.pick(cluster.nodes.filter((other) => other !== node))));
+  'volume-of-another-cluster': (fixture) => expectRejection(fixture, fixture.cluster.random.pick(foreignVolumes)),
+  'volume-of-another-member': (fixture) => {
+    const { cluster, node } = fixture;
+    return expectRejection(fixture, volumeOf(cluster.random.pick(cluster.nodes.filter((other) => other !== node))));
   },
-  'slow-disk': (scene) => {
-    scene.node.disk.slowSyncs(scene.cluster.random.pick([1000, 2000]));
-    return expectFastService(scene);
+  'slow-disk': (fixture) => {
+    fixture.node.disk.slowSyncs(fixture.cluster.random.pick([1000, 2000]));
+    return expectFastService(fixture);
   },
   'failover-on-slow-disks': expectFailoverOnSlowDisks,
-  'slow-cpu': (scene) => {
-    scene.node.limitCpu(scene.cluster.random.pick([0.1, 0.3]));
-    return expectServiceDespite(scene);
+  'slow-cpu': (fixture) => {
+    fixture.node.limitCpu(fixture.cluster.random.pick([0.1, 0.3]));
+    return expectServiceDespite(fixture);
   },
-  'far-away': (scene) => {
-    scene.cluster.delayMember(scene.node, 75);
-    return expectServiceDespite(scene);
+  'far-away': (fixture) => {
+    fixture.cluster.delayMember(fixture.node, 75);
+    return expectServiceDespite(fixture);
   },
-  'hidden-from-clients': (scene) => {
-    const { cluster, node } = scene;
+  'hidden-from-clients': (fixture) => {
+    const { cluster, node } = fixture;
     const isInboundBlocked = cluster.random.chance(0.5);
     cluster.partitionOneWay(isInboundBlocked ? 'clients' : node, isInboundBlocked ? node : 'clients');
-    return expectFastService(scene);
+    return expectFastService(fixture);
   },
-} satisfies Record<string, (scene: FaultContext) => Promise<void>>;
+} satisfies Record<string, (fixture: FaultContext) => Promise<void>>;
 
 export type AccidentKind = keyof typeof ACCIDENTS;
 
@@ -114,10 +114,10 @@ function volumeOf({ disk }: SimulatedNode): FileCopy[] {
 }
 
 /** The member must not take part with this volume, and the others serve. Then the operator empties its disk. */
-async function expectRejection(scene: FaultContext, volume: readonly FileCopy[]): Promise<void> {
-  const { cluster, load, node } = scene;
+async function expectRejection(fixture: FaultContext, volume: readonly FileCopy[]): Promise<void> {
+  const { cluster, load, node } = fixture;
   const others = cluster.nodes.filter((other) => other !== node);
-  scene.takeOut();
+  fixture.takeOut();
   node.losePower();
   for (const path of node.disk.files()) {
     node.disk.delete(path);
@@ -134,7 +134,7 @@ async function expectRejection(scene: FaultContext, volume: readonly FileCopy[])
   }
   await cluster.advance(JOIN_MS);
   const index = load.sentCount;
-  await scene.expect('service beside a wrong volume', () => load.completedIndex >= index);
+  await fixture.expect('service beside a wrong volume', () => load.completedIndex >= index);
   if (node.role !== undefined) {
     throw new Error(`a member takes part with a wrong volume: memberId=${node.id} role=${node.role}`);
   }
@@ -142,8 +142,8 @@ async function expectRejection(scene: FaultContext, volume: readonly FileCopy[])
 }
 
 /** The plan has retention, short segments and long messages. */
-async function expectBoundedDisks(scene: FaultContext): Promise<void> {
-  const { cluster, load, node } = scene;
+async function expectBoundedDisks(fixture: FaultContext): Promise<void> {
+  const { cluster, load, node } = fixture;
   const others = cluster.nodes.filter((other) => other !== node);
   const segmentsOf = ({ disk }: SimulatedNode): string[] => disk.files().filter((path) => path.endsWith('.rec'));
   // The member that is down is missing the segments that start from now on.
@@ -158,7 +158,7 @@ async function expectBoundedDisks(scene: FaultContext): Promise<void> {
     return [...(seen[index] ?? [])].some((path) => !segments.includes(path));
   };
   let snapshotLength = load.sentLength;
-  await scene.expect('retention to go on without a member', () => {
+  await fixture.expect('retention to go on without a member', () => {
     if (load.sentLength - snapshotLength < 2 * SEGMENT_LENGTH) {
       load.burst();
     } else if (cluster.requestSnapshot()) {
@@ -169,10 +169,10 @@ async function expectBoundedDisks(scene: FaultContext): Promise<void> {
 }
 
 /** All disks become slow together, as when they share a storage system. Then the leader dies. */
-async function expectFailoverOnSlowDisks(scene: FaultContext): Promise<void> {
-  const { cluster, load, plan } = scene;
+async function expectFailoverOnSlowDisks(fixture: FaultContext): Promise<void> {
+  const { cluster, load, plan } = fixture;
   const { random, nodes } = cluster;
-  const { leaderHeartbeatTimeoutNs } = resolveSettings(electionSettings, { properties: scene.node.properties });
+  const { leaderHeartbeatTimeoutNs } = resolveSettings(electionSettings, { properties: fixture.node.properties });
   const timeoutMs = leaderHeartbeatTimeoutNs && leaderHeartbeatTimeoutNs / NS_PER_MS;
   // A commit can take three syncs, and a leader that commits nothing within its timeout steps down.
   const mostMs = Math.min(MAX_SYNC_MS, Math.floor((timeoutMs ?? Number.POSITIVE_INFINITY) / 4));
@@ -181,9 +181,9 @@ async function expectFailoverOnSlowDisks(scene: FaultContext): Promise<void> {
     disk.slowSyncs(syncMs);
   }
   const index = load.sentCount;
-  await scene.expect('service on slow disks', () => load.completedIndex >= index);
+  await fixture.expect('service on slow disks', () => load.completedIndex >= index);
   const leader = await cluster.awaitLeader();
-  const durationMs = await timeNextTerm(cluster, () => scene.holdDown(leader));
+  const durationMs = await timeNextTerm(cluster, () => fixture.holdDown(leader));
   const limitMs = failoverLimitMs(syncMs, timeoutMs) + 100 * plan.stepMs + 40 * plan.delayMs;
   if (durationMs > limitMs) {
     throw new Error(`the failover is too slow: syncMs=${syncMs} durationMs=${durationMs} limitMs=${limitMs}`);
@@ -191,14 +191,14 @@ async function expectFailoverOnSlowDisks(scene: FaultContext): Promise<void> {
 }
 
 /** The cluster does not notice that its leader is slow in these ways. But a follower must slow no other member down. */
-async function expectServiceDespite(scene: FaultContext): Promise<void> {
-  const { cluster, load, node } = scene;
+async function expectServiceDespite(fixture: FaultContext): Promise<void> {
+  const { cluster, load, node } = fixture;
   if (node !== cluster.leader) {
-    return expectFastService(scene);
+    return expectFastService(fixture);
   }
   await cluster.advance(3000);
   const index = load.sentCount;
-  await scene.expect('service by a slow leader', () => load.completedIndex >= index);
+  await fixture.expect('service by a slow leader', () => load.completedIndex >= index);
 }
 
 async function expectFastService({ cluster, load, plan }: FaultContext): Promise<void> {

@@ -308,14 +308,14 @@ export class Script {
     }
     this.#count(kind);
     const begin = (): unknown => fault.begin({ cluster, node, random: cluster.random, corrupter: this.#corrupter });
-    await (fault.isCorruption && cluster.random.chance(0.4) ? this.#asLastWitness(node, begin) : begin());
+    await (fault.isCorruption && cluster.random.chance(0.4) ? this.#asLastCopy(node, begin) : begin());
   }
 
   /**
    * Corruption loses an entry only if the member then forms a quorum with members that are missing the entry. Chance
    * seldom does that.
    */
-  async #asLastWitness(node: SimulatedNode, corrupt: () => unknown): Promise<void> {
+  async #asLastCopy(node: SimulatedNode, corrupt: () => unknown): Promise<void> {
     const cluster = this.#cluster;
     const { held } = this.#supervisor;
     const witnesses = cluster.random.shuffle(cluster.nodes.filter((other) => other !== node));

@@ -209,15 +209,17 @@ class Search {
       const isCommitted = committedTermId > (configuration?.changeTermId ?? committedTermId);
       const mayEnd = configuration !== undefined && (isCommitted || this.#bounds.moves === true);
       for (let offset = 1; mayEnd && offset < members.length; offset++) {
-        const hearer = memberOf(world, id + offset);
-        const heard = { ...this.#local.heard(configuration, offset), isCommitted };
-        const { action } = choiceOf(hearer.disk, hearer.committed.length, heard);
+        const listener = memberOf(world, id + offset);
+        const received = { ...this.#local.heard(configuration, offset), isCommitted };
+        const { action } = choiceOf(listener.disk, listener.committed.length, received);
         for (let step = 0; (action === 'removed' || action === 'moved') && step < members.length; step++) {
-          const rivalId = (id + offset + step) % members.length;
+          const competitorId = (id + offset + step) % members.length;
           const hearerOffset = (members.length - step) % members.length;
-          const entry = memberOf(world, rivalId).disk.configuration?.members.find((each) => each.id === hearerOffset);
+          const entry = memberOf(world, competitorId).disk.configuration?.members.find(
+            (each) => each.id === hearerOffset,
+          );
           expectThat(
-            entry?.endpoints !== HOME || bestBallot(world, rivalId) === undefined,
+            entry?.endpoints !== HOME || bestBallot(world, competitorId) === undefined,
             'a member ends, though a leader could be elected that lists it',
           );
         }
@@ -349,8 +351,10 @@ function checkSafety(world: World): void {
     );
     expectThat(
       ballots.every(
-        (rival) =>
-          !ballot || !rival || new Set([...ballot.voterIds, ...rival.voterIds]).size < ballot.quorum + rival.quorum,
+        (competitor) =>
+          !ballot ||
+          !competitor ||
+          new Set([...ballot.voterIds, ...competitor.voterIds]).size < ballot.quorum + competitor.quorum,
       ),
       'two members could be elected by different voters',
     );

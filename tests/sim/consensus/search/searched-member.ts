@@ -67,12 +67,12 @@ export const HOME = 'home';
 export function choiceOf(
   { configuration, terms }: Disk,
   commitPosition: number,
-  heard: ReceivedConfiguration,
+  received: ReceivedConfiguration,
 ): ConfigurationDecision {
   const committedTermId = terms.findLast((term) => term.termBaseLogPosition < commitPosition)?.leadershipTermId ?? -1;
   const isAt = (endpoints: string): boolean => endpoints === HOME;
   const own = { memberId: 0, configuration: configuration as MemberConfiguration, committedTermId, isAt };
-  return chooseConfiguration(own, heard);
+  return chooseConfiguration(own, received);
 }
 
 /**
@@ -201,8 +201,8 @@ export class SearchedMember {
    * A member that would terminate continues here, which allows more than can happen. The search checks each such
    * termination.
    */
-  #hear(heard: ReceivedConfiguration): void {
-    const { action, configuration } = choiceOf(this.disk, this.member.log.quorumPosition, heard);
+  #hear(received: ReceivedConfiguration): void {
+    const { action, configuration } = choiceOf(this.disk, this.member.log.quorumPosition, received);
     if (action === 'fork') {
       throw new Error('a member asks for a repair, though no disk has gone back');
     }

@@ -28,10 +28,10 @@ const MEMBER: Fields<Member> = {
   leadershipTermId: ({ leadershipTermId }) => leadershipTermId,
   isRejoining: ({ isRejoining }) => isRejoining,
   voters: CONFIGURED,
-  ...excuse(CONSTANT, 'settings', 'memberId', 'module', 'diskLevel', 'missedLiveLogTermId'),
-  ...excuse(WITHIN_EVENT, 'stateCount', 'effects'),
-  ...excuse(TIMING, 'detector', 'backoff', 'announcedTransfer', 'isFirstCanvass'),
-  ...excuse(TIMING, 'nowMs', 'stateEnteredMs', 'lastSentMs', 'lastProgressMs'),
+  ...exempt(CONSTANT, 'settings', 'memberId', 'module', 'diskLevel', 'missedLiveLogTermId'),
+  ...exempt(WITHIN_EVENT, 'stateCount', 'effects'),
+  ...exempt(TIMING, 'detector', 'backoff', 'announcedTransfer', 'isFirstCanvass'),
+  ...exempt(TIMING, 'nowMs', 'stateEnteredMs', 'lastSentMs', 'lastProgressMs'),
   isStartup: REPORTING,
 };
 
@@ -48,12 +48,12 @@ const LOG: Fields<Member['log']> = {
   appendPosition: ({ appendPosition }) => appendPosition,
   quorumPosition: ({ quorumPosition }) => quorumPosition,
   commitPosition: ({ commitPosition }) => commitPosition,
-  ...excuse(WITHIN_EVENT, 'isClosing', 'effects'),
+  ...exempt(WITHIN_EVENT, 'isClosing', 'effects'),
 };
 
 const PEERS: Fields<Peers> = {
   all: ({ all }, member) => all.map((peer) => keyOf(PEER, peer, member)),
-  ...excuse(CONFIGURED, 'voters', 'byId'),
+  ...exempt(CONFIGURED, 'voters', 'byId'),
 };
 
 const PEER: Fields<Peer> = {
@@ -67,7 +67,7 @@ const PEER: Fields<Peer> = {
 
 const ELECTOR: Fields<Elector> = {
   name: ({ name }) => name,
-  ...excuse(TIMING, 'sinceMs', 'randomDelayMs', 'stoppedLeaderId'),
+  ...exempt(TIMING, 'sinceMs', 'randomDelayMs', 'stoppedLeaderId'),
   skipped: JAVA,
   rejection: 'A refusal fails the search.',
 };
@@ -81,7 +81,7 @@ const FOLLOWER: Fields<Follower> = {
   leaderPosition: ({ leaderPosition }, { electionState }) => electionState !== 'CLOSED' && leaderPosition,
   mergePosition: ({ mergePosition }, { electionState }) => electionState !== 'CLOSED' && mergePosition,
   isReplaying: WITHIN_EVENT,
-  ...excuse(CONSTANT, 'catchupEndpoint', 'hasClientContact'),
+  ...exempt(CONSTANT, 'catchupEndpoint', 'hasClientContact'),
 };
 
 const LEADER: Fields<Leader> = {
@@ -91,18 +91,18 @@ const LEADER: Fields<Leader> = {
   publishedPosition: ({ publishedPosition }, { log }) => Math.max(publishedPosition, log.appendPosition),
   pendingTransfer: ({ pendingTransfer }) => pendingTransfer?.configuration,
   voters: CONFIGURED,
-  ...excuse(REPORTING, 'isStartup', 'reportedCommitPosition'),
-  ...excuse(TIMING, 'diskLatency', 'clientIsolation', 'transferAtMs'),
-  ...excuse(WITHIN_EVENT, 'logSessionId', 'isReplaying', 'isAppendingTerm'),
+  ...exempt(REPORTING, 'isStartup', 'reportedCommitPosition'),
+  ...exempt(TIMING, 'diskLatency', 'clientIsolation', 'transferAtMs'),
+  ...exempt(WITHIN_EVENT, 'logSessionId', 'isReplaying', 'isAppendingTerm'),
 };
 
 const PROGRESS: Fields<FollowerProgress> = {
   // Once the term is committed, a position below the commit position can commit nothing.
   ackedPosition: ({ ackedPosition }, { electionState, log }) =>
     Math.max(ackedPosition, electionState === 'CLOSED' ? log.quorumPosition : -1),
-  ...excuse(CONFIGURED, 'memberId', 'isVoter'),
-  ...excuse(TIMING, 'reportedPosition', 'hasJoined', 'isDegraded', 'diskLevel', 'isBusy'),
-  ...excuse(TRANSPORT, 'isCatchingUp', 'announcedPosition', 'catchup'),
+  ...exempt(CONFIGURED, 'memberId', 'isVoter'),
+  ...exempt(TIMING, 'reportedPosition', 'hasJoined', 'isDegraded', 'diskLevel', 'isBusy'),
+  ...exempt(TRANSPORT, 'isCatchingUp', 'announcedPosition', 'catchup'),
   hasTerminated: CONSTANT,
 };
 
@@ -132,6 +132,6 @@ function keyOf<Owner>(fields: Fields<Owner>, owner: Owner, member: Member): unkn
     .map((read) => read(owner, member));
 }
 
-function excuse(reason: string, ...names: string[]): Record<string, string> {
+function exempt(reason: string, ...names: string[]): Record<string, string> {
   return Object.fromEntries(names.map((name) => [name, reason]));
 }

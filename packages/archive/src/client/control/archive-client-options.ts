@@ -41,8 +41,8 @@ export async function resolveWithLocalAddress(
   const { signal } = options;
   const endpoint = endpointWithoutResponseChannel(config.settings);
   const address = endpoint === undefined ? undefined : await findLocalAddress(config.platform, endpoint, signal);
-  const found = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
-  return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...found }) });
+  const detected = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
+  return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...detected }) });
 }
 
 /** Validates options early, before they are used to connect. @throws as `resolveArchiveClientOptions`. */

@@ -105,9 +105,9 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
   }
 
   protected onOpened(session: ArchiveSession): void {
-    const silent = this.#session;
-    silent?.markLost();
-    silent?.close();
+    const oldSession = this.#session;
+    oldSession?.markLost();
+    oldSession?.close();
     if (this.#isClosed) {
       session.close(); // a listener has closed the client
       return;

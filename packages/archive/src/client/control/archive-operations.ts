@@ -57,15 +57,15 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * @throws as with a subscription id.
    */
   stopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<void>;
-  async stopRecording(...given: StopRecordingArguments): Promise<void> {
-    await this.#stopRecording(given);
+  async stopRecording(...args: StopRecordingArguments): Promise<void> {
+    await this.#stopRecording(args);
   }
 
   /** Like `stopRecording`. @returns false if there was nothing to stop. @throws as `request`. */
   tryStopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   tryStopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<boolean>;
-  async tryStopRecording(...given: StopRecordingArguments): Promise<boolean> {
-    return await falseOnErrorCode('UNKNOWN_SUBSCRIPTION', this.#stopRecording(given));
+  async tryStopRecording(...args: StopRecordingArguments): Promise<boolean> {
+    return await falseOnErrorCode('UNKNOWN_SUBSCRIPTION', this.#stopRecording(args));
   }
 
   /** Stops an active recording. @returns false if it was not active. @throws ArchiveError UNKNOWN_RECORDING. */
@@ -198,7 +198,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * @throws AeronError ARCHIVE if the archive does not support this request, as is the case with a Java archive.
    */
   getDurablePosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
-    return this.#extension('DurablePositionRequest', { recordingId }, options);
+    return this.#requestExtension('DurablePositionRequest', { recordingId }, options);
   }
 
   /**
@@ -209,7 +209,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    */
   async getPositionAtTime(recordingId: number, time: Date, options?: ArchiveWaitOptions): Promise<number> {
     checkArgument('time', time, Expect.date);
-    return await this.#extension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
+    return await this.#requestExtension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
   }
 
   /**
@@ -242,7 +242,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     const fields = retentionFields(retention);
     // Probes for retention support with a request without limits, which gets an immediate response.
     const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
-    await this.#extension('RetentionRequest', withoutLimits, options);
+    await this.#requestExtension('RetentionRequest', withoutLimits, options);
     return (await this.request('RetentionRequest', fields, options)).descriptors;
   }
 
@@ -338,7 +338,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Sends an extension request, followed by a standard one. Archives ignore unknown requests, so the call fails as
    * unsupported if the standard response arrives first.
    */
-  async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
+  async #requestExtension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
     options?: ArchiveWaitOptions,

@@ -58,13 +58,13 @@ export class ArchiveProxy {
    */
   offer<Name extends ArchiveRequestName>(name: Name, fields: ArchiveRequestFields<Name>): number {
     checkRequest(name, fields);
-    const sent = channelsWithAeronUnits(fields);
-    const requiredLength = FIXED_LENGTH + variableLength(sent);
+    const wireFields = channelsWithAeronUnits(fields);
+    const requiredLength = FIXED_LENGTH + variableLength(wireFields);
     if (requiredLength > this.#buffer.capacity) {
       this.#buffer = AtomicBuffer.allocate(requiredLength);
     }
     const message = new ARCHIVE_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(this.#buffer, 0);
-    message.set({ ...sent, controlSessionId: this.controlSessionId } as never);
+    message.set({ ...wireFields, controlSessionId: this.controlSessionId } as never);
     return this.publication.offer(this.#buffer, 0, message.encodedLength);
   }
 }

@@ -21,7 +21,7 @@ import {
   type ArchiveErrorCode,
   archiveErrorCode,
 } from '../../common/archive-error.ts';
-import { toCorruption } from '../../common/recording-damage.ts';
+import { toCorruption } from '../../common/recording-corruption.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
@@ -222,8 +222,8 @@ export class ArchiveSession {
   /** @internal Marks the session as disconnected, and fails its pending requests. */
   markLost(): void {
     this.#state = 'DISCONNECTED';
-    for (const follower of this.#requestObservers.values()) {
-      follower.onDisconnected?.();
+    for (const observer of this.#requestObservers.values()) {
+      observer.onDisconnected?.();
     }
     this.#pending.failAll((request) => this.#disconnected(request));
     this.listener.onDisconnected?.();

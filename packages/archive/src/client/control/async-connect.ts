@@ -172,11 +172,11 @@ export class AsyncConnect {
         withFields`Archive connect timeout: the archive rejected this client: ${rejection}: ${details}${natAdvice}`,
       );
     }
-    const awaited: Partial<Record<ConnectStep, string>> = {
+    const channelByStep: Partial<Record<ConnectStep, string>> = {
       AWAIT_PUBLICATION_CONNECTED: channels.request,
       AWAIT_CONNECT_RESPONSE: channels.response,
     };
-    const causes = awaited[step] === undefined ? '' : connectionAdvice(awaited[step]);
+    const causes = channelByStep[step] === undefined ? '' : connectionAdvice(channelByStep[step]);
     return new AeronError(
       'TIMEOUT',
       withFields`Archive connect timeout: ${CONNECT_STEPS[step]}: ${details}${causes}${natAdvice}`,

@@ -26,7 +26,7 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
     request.remove('session-id');
     response.remove('session-id');
   }
-  return { request: complete(request, settings), response: complete(response, settings) };
+  return { request: withDefaults(request, settings), response: withDefaults(response, settings) };
 }
 
 /** Rejects an application stream that is an IPC control stream, whose messages the archive would read as requests. */
@@ -36,10 +36,10 @@ export function checkNotControlStream(
   streamId: number,
 ): void {
   const { controlRequestStreamId, controlResponseStreamId } = settings;
-  const isTaken =
+  const isControlStream =
     (streamId === controlRequestStreamId && isIpc(channels.request)) ||
     (streamId === controlResponseStreamId && isIpc(channels.response));
-  if (isTaken && isIpc(channel)) {
+  if (isControlStream && isIpc(channel)) {
     const text = withFields`the stream is reserved for archive control, use another stream id: channel=${channel} streamId=${streamId}`;
     throw new AeronError('INVALID_ARGUMENT', text);
   }
@@ -70,7 +70,7 @@ function chooseResponseChannel(request: ChannelUri): string {
   );
 }
 
-function complete(uri: ChannelUri, settings: ArchiveClientSettings): string {
+function withDefaults(uri: ChannelUri, settings: ArchiveClientSettings): string {
   const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = settings;
   putIfAbsent(uri, 'term-length', controlTermBufferLength);
   putIfAbsent(uri, 'mtu', controlMtuLength);

@@ -10,9 +10,9 @@ it.each([
   ['has neither position', [], [], -1],
 ])('an older archive gives the highest position of a recording that %s', (_, active, stopped, expected) => {
   const respond: ArchiveSession['request'] = (name, _fields, options) => {
-    const asked = new ArchiveRequest(name, 2, options?.onDone);
-    asked.succeed(BigInt((name === 'StopPositionRequest' ? stopped : active).shift() ?? -1));
-    return asked;
+    const requested = new ArchiveRequest(name, 2, options?.onDone);
+    requested.succeed(BigInt((name === 'StopPositionRequest' ? stopped : active).shift() ?? -1));
+    return requested;
   };
   const request = new ArchiveRequest('MaxRecordedPositionRequest', 1);
   emulateForLegacyArchive({ request: respond } as ArchiveSession, request, { recordingId: 0 }, undefined);

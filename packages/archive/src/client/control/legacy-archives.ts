@@ -49,14 +49,14 @@ export function emulateForLegacyArchive(
   if (request.name === 'ArchiveIdRequest') {
     request.succeed(BigInt(NULL_VALUE));
   } else if (request.name === 'MaxRecordedPositionRequest') {
-    const ask = (step: number): void => {
+    const query = (step: number): void => {
       const onDone = ({ error, relevantIdExact }: ArchiveRequest<unknown>): void => {
         if (error !== undefined) {
           request.fail(error);
         } else if (relevantIdExact >= 0n || step === LAST_POSITION_STEP) {
           request.succeed(relevantIdExact);
         } else {
-          ask(step + 1);
+          query(step + 1);
         }
       };
       session.request(
@@ -65,7 +65,7 @@ export function emulateForLegacyArchive(
         { onDone, timeoutNs },
       );
     };
-    ask(0);
+    query(0);
   } else {
     const versions = withFields`protocolVersion=${formatVersion(session.archiveVersion)} needed=${formatVersion(requiredVersion(request.name, fields))}`;
     request.fail(

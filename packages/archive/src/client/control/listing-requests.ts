@@ -5,7 +5,7 @@
  */
 
 import type { PositionReport } from '../../common/position-report.ts';
-import type { RecordingCorruption } from '../../common/recording-damage.ts';
+import type { RecordingCorruption } from '../../common/recording-corruption.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
 import type { RetentionResult } from './retention.ts';

@@ -21,11 +21,11 @@ const LOOKUP_POLL_MS = 1;
  * @throws ConfigurationError if the archive's host name is unknown.
  */
 export async function findLocalAddress(
-  { dns: names, datagrams, scheduler }: Platform,
+  { dns: resolver, datagrams, scheduler }: Platform,
   endpoint: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  const lookup = names.lookup(endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[|\]$/g, ''));
+  const lookup = resolver.lookup(endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[|\]$/g, ''));
   while (lookup.state === 'pending') {
     await delay(scheduler, LOOKUP_POLL_MS, signal);
   }
@@ -34,8 +34,8 @@ export async function findLocalAddress(
     const text = withFields`cannot resolve the archive's host name: endpoint=${endpoint}: ${lookup.error?.message}`;
     throw new ConfigurationError(text, { cause: lookup.error });
   }
-  const own = chooseInterface(datagrams.interfaces(), target);
-  return own?.family === 'IPv6' ? `[${own.address}]` : own?.address;
+  const localInterface = chooseInterface(datagrams.interfaces(), target);
+  return localInterface?.family === 'IPv6' ? `[${localInterface.address}]` : localInterface?.address;
 }
 
 /** Returns the interface in the target's subnet, or else the only non-loopback interface. */

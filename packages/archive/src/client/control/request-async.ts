@@ -30,7 +30,7 @@ export function requestAsync<Name extends ArchiveRequestName>(
 ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
   return new Promise((resolve, reject) => {
     checkAwaitedRequest(name, fields, options);
-    const { signal, timeoutMs, ...follower } = options;
+    const { signal, timeoutMs, ...observer } = options;
     signal?.throwIfAborted();
     const timeoutNs = timeoutMs === undefined ? undefined : toMilliseconds('timeoutMs', timeoutMs) * NS_PER_MS;
     const onAbort = (): void => {
@@ -46,6 +46,6 @@ export function requestAsync<Name extends ArchiveRequestName>(
       }
     };
     signal?.addEventListener('abort', onAbort, { once: true });
-    const request = session.request(name, fields, { ...follower, timeoutNs, onDone });
+    const request = session.request(name, fields, { ...observer, timeoutNs, onDone });
   });
 }

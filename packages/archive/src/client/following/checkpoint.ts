@@ -62,7 +62,7 @@ export class CheckpointFile {
   readonly #directory: string;
   readonly #scheduler: Platform['scheduler'];
   /** The checkpoint that was saved last, as JSON. An unchanged checkpoint is not written again. */
-  #saved: string | undefined;
+  #savedJson: string | undefined;
 
   constructor({ files, scheduler }: Platform, directory: string, name: string) {
     this.#scheduler = scheduler;
@@ -111,15 +111,15 @@ export class CheckpointFile {
 
   async save(checkpoint: Checkpoint): Promise<void> {
     const text = JSON.stringify(checkpoint);
-    if (text === this.#saved) {
+    if (text === this.#savedJson) {
       return;
     }
     this.#createDirectory();
     const content = encodeVersionedJson(FORMATS.checkpoint, CHECKPOINT.encode(checkpoint));
     for (const sync of replaceFileInBackground(this.#files, this.path, content)) {
-      await this.#completed(sync);
+      await this.#awaitSync(sync);
     }
-    this.#saved = text;
+    this.#savedJson = text;
   }
 
   #createDirectory(): void {
@@ -129,7 +129,7 @@ export class CheckpointFile {
     }
   }
 
-  async #completed(sync: FileSync): Promise<void> {
+  async #awaitSync(sync: FileSync): Promise<void> {
     while (sync.state === 'pending') {
       await delay(this.#scheduler, SYNC_POLL_MS);
     }

@@ -225,7 +225,7 @@ export class Consumer implements AsyncIterable<Message> {
     const mode = { copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT };
     const processedFingerprint = new RunningFingerprint(start.fingerprint);
     let processedPosition = start.position;
-    const processed = (): Checkpoint => checkpointAt(start, processedPosition, processedFingerprint);
+    const getCheckpoint = (): Checkpoint => checkpointAt(start, processedPosition, processedFingerprint);
     let nextSaveNs = Number.NEGATIVE_INFINITY;
     const source = {
       read: (): Message | undefined => {
@@ -243,13 +243,13 @@ export class Consumer implements AsyncIterable<Message> {
         const nowNs = client.config.platform.clock.nanoTime();
         if (nowNs >= nextSaveNs) {
           nextSaveNs = nowNs + saveIntervalMs * NS_PER_MS;
-          void this.#save(processed);
+          void this.#save(getCheckpoint);
         }
         return !task.next().done;
       },
       close: (): Promise<void> => {
         task.return();
-        return this.#save(processed);
+        return this.#save(getCheckpoint);
       },
     };
     return pullMessages(client, source, signal);
@@ -259,13 +259,13 @@ export class Consumer implements AsyncIterable<Message> {
    * Saves the checkpoint. The position is read only when the save runs, so one queued save is enough. The first save
    * skips the queue, because without it a consumer that starts at `now` would miss messages after a crash.
    */
-  async #save(processed: () => Checkpoint): Promise<void> {
+  async #save(getCheckpoint: () => Checkpoint): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;
     if (loadCheckpoint === undefined && !this.#isSaveWaiting) {
       this.#isSaveWaiting = true;
       const save = (): Promise<void> => {
         this.#isSaveWaiting = false;
-        return this.#file.save(processed());
+        return this.#file.save(getCheckpoint());
       };
       const enqueue = (): Promise<void> => this.#saves.run(save);
       const saved = this.#saving === undefined ? save() : this.#saving.then(enqueue, enqueue);

@@ -79,7 +79,7 @@ export class RecordingFollower {
   /** The position that the last replay reached. It exceeds `#stream.position` if the last message is incomplete. */
   #replayedPosition = FROM_LIVE;
   /** The session and descriptor at the last successful fingerprint check. */
-  #checked: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
+  #lastCheck: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
 
   /** @param stream receives the images, and keeps the read position. */
   constructor(client: FollowClient, options: FollowOptions, stream: SplicedStream, listener: FollowListener = {}) {
@@ -160,15 +160,17 @@ export class RecordingFollower {
     if (end === 'stopped') {
       return stopPosition !== ACTIVE && !this.#needsReplay(stopPosition);
     }
-    return end !== undefined && this.#reached >= end;
+    return end !== undefined && this.#reachedPosition >= end;
   }
 
-  get #reached(): number {
+  get #reachedPosition(): number {
     return Math.max(this.#stream.position, this.#replayedPosition);
   }
 
   #needsReplay(stopPosition: number): boolean {
-    return this.#checked === undefined || (this.#reached !== FROM_LIVE && this.#reached !== stopPosition);
+    return (
+      this.#lastCheck === undefined || (this.#reachedPosition !== FROM_LIVE && this.#reachedPosition !== stopPosition)
+    );
   }
 
   *#continueReading(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
@@ -185,13 +187,13 @@ export class RecordingFollower {
 
   /** Decides whether the fingerprint must be compared again before the reader continues. */
   #detectChanges(session: ArchiveSession, descriptor: RecordingDescriptor): void {
-    const known = this.#checked?.descriptor;
+    const previous = this.#lastCheck?.descriptor;
     // The recorded data can have changed only if another publication was recorded, or if the archive has restarted.
     const isUnchanged =
-      this.#checked?.session === session &&
-      known?.sessionId === descriptor.sessionId &&
-      (known.stopPosition === ACTIVE || known.stopTimestamp === descriptor.stopTimestamp);
-    this.#checked = isUnchanged || this.#spansIn(descriptor).length === 0 ? { session, descriptor } : undefined;
+      this.#lastCheck?.session === session &&
+      previous?.sessionId === descriptor.sessionId &&
+      (previous.stopPosition === ACTIVE || previous.stopTimestamp === descriptor.stopTimestamp);
+    this.#lastCheck = isUnchanged || this.#spansIn(descriptor).length === 0 ? { session, descriptor } : undefined;
     if (!isUnchanged) {
       this.#replayedPosition = FROM_LIVE;
     }
@@ -247,19 +249,25 @@ export class RecordingFollower {
     if (isSame === undefined) {
       return undefined;
     }
-    this.#checked = { session, descriptor };
+    this.#lastCheck = { session, descriptor };
     this.#stream.position = replay.image.position;
     return replay;
   }
 
   /** Whether a replay was rejected only because the recording changed after it was described, e.g. by stopping. */
-  *#isRejectionStale(session: ArchiveSession, known: RecordingDescriptor, error: unknown): Task<boolean, FollowState> {
+  *#isRejectionStale(
+    session: ArchiveSession,
+    previous: RecordingDescriptor,
+    error: unknown,
+  ): Task<boolean, FollowState> {
     if (!(error instanceof ArchiveError) || fatalFailure(error) === undefined) {
       return false;
     }
     const { sessionId, startPosition, stopPosition } = yield* this.#recording.describe(session, 'REPLAY');
     return (
-      sessionId !== known.sessionId || startPosition !== known.startPosition || stopPosition !== known.stopPosition
+      sessionId !== previous.sessionId ||
+      startPosition !== previous.startPosition ||
+      stopPosition !== previous.stopPosition
     );
   }
 
@@ -273,7 +281,7 @@ export class RecordingFollower {
   /** Replays the recording until it ends or the live stream can be joined. After joining, it reads the live stream. */
   *#replay(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
     const { position } = this.#stream;
-    const recorded = new RecordedPosition(session, this.#options.recordingId);
+    const positionQuery = new RecordedPosition(session, this.#options.recordingId);
     let failure: ArchiveError | undefined;
     const onError = (error: ArchiveError): void => {
       failure = error;
@@ -289,14 +297,14 @@ export class RecordingFollower {
     try {
       while (!this.#stream.hasReachedLive && !this.#hasReplayEnded(replay, session)) {
         this.#tryJoinLive(live?.findImage());
-        if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(recorded, descriptor)) {
+        if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(positionQuery, descriptor)) {
           live = new LiveStream(session, this.#options.live, descriptor);
         }
         this.#reportIfMissing(live);
         yield this.#stream.live === undefined ? 'REPLAY' : 'ATTEMPT_SWITCH';
       }
       this.#replayedPosition = replay.image.position;
-      this.#recording.recordedPosition = Math.max(this.#recording.recordedPosition, this.#reached);
+      this.#recording.recordedPosition = Math.max(this.#recording.recordedPosition, this.#reachedPosition);
       if (
         failure === undefined &&
         session.state === 'CONNECTED' &&
@@ -339,9 +347,9 @@ export class RecordingFollower {
   }
 
   /** Whether at most a quarter of a term is unread, confirmed with a fresh position from the archive. */
-  #isNearEnd(recorded: RecordedPosition, { termBufferLength }: RecordingDescriptor): boolean {
-    const isNear = (): boolean => this.#stream.position >= recorded.position - termBufferLength / 4;
-    return isNear() && recorded.poll(this.#nowNs) && isNear();
+  #isNearEnd(positionQuery: RecordedPosition, { termBufferLength }: RecordingDescriptor): boolean {
+    const isNear = (): boolean => this.#stream.position >= positionQuery.position - termBufferLength / 4;
+    return isNear() && positionQuery.poll(this.#nowNs) && isNear();
   }
 
   #tryJoinLive(image: Image | undefined): void {

@@ -105,7 +105,7 @@ export class FollowedRecording {
   /** Waits until the recording contains the reader's position. @throws FollowError if it never does. */
   *awaitReadPosition(session: ArchiveSession): QueryTask<RecordingDescriptor> {
     const stream = this.#stream;
-    let extent = yield* this.#measure(session);
+    let extent = yield* this.#queryExtent(session);
     if (stream.position === FROM_START) {
       stream.position = extent.descriptor.startPosition;
     }
@@ -137,8 +137,8 @@ export class FollowedRecording {
   }
 
   /** Waits until the recording has stopped, or was extended or truncated. */
-  *awaitChange(session: ArchiveSession, known: RecordingDescriptor): QueryTask<void> {
-    for (let last = known; last.sessionId === known.sessionId && last.stopPosition === known.stopPosition; ) {
+  *awaitChange(session: ArchiveSession, initial: RecordingDescriptor): QueryTask<void> {
+    for (let last = initial; last.sessionId === initial.sessionId && last.stopPosition === initial.stopPosition; ) {
       yield* pause(session.config.platform.clock, QUERY_STATE, QUERY_INTERVAL_MS);
       last = yield* this.describe(session, QUERY_STATE);
     }
@@ -152,7 +152,7 @@ export class FollowedRecording {
     );
   }
 
-  *#measure(session: ArchiveSession): QueryTask<Extent> {
+  *#queryExtent(session: ArchiveSession): QueryTask<Extent> {
     const descriptor = yield* this.describe(session, QUERY_STATE);
     if (descriptor.stopPosition !== ACTIVE) {
       return { descriptor, endPosition: descriptor.stopPosition };
@@ -177,7 +177,7 @@ export class FollowedRecording {
       }
       yield* pause(clock, QUERY_STATE, QUERY_INTERVAL_MS);
       const requestedNs = clock.nanoTime();
-      const next = yield* this.#measure(session);
+      const next = yield* this.#queryExtent(session);
       if (next.endPosition !== extent.endPosition || next.descriptor.stopPosition !== extent.descriptor.stopPosition) {
         changedNs = requestedNs;
       }

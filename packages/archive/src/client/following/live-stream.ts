@@ -51,13 +51,13 @@ export class LiveStream {
   /** Finds the image of the recorded publication. @throws RegistrationError if the media driver rejects the channel. */
   findImage(): Image | undefined {
     const images = this.#imagesOf(this.#recordedSession);
-    const found = images.find((image) => this.#hasRecordedPositions(image));
+    const recordedImage = images.find((image) => this.#hasRecordedPositions(image));
     // A channel with an explicit session id can also match a publication of another recording.
-    skipAll(images.filter((image) => image !== found));
-    if (found !== undefined) {
+    skipAll(images.filter((image) => image !== recordedImage));
+    if (recordedImage !== undefined) {
       this.#missingSinceNs = this.#clock.nanoTime();
     }
-    return found;
+    return recordedImage;
   }
 
   /** Finds a publication that has taken over the live channel from the recorded one. Call `ignoreOthers` afterwards. */

@@ -110,7 +110,7 @@ export class PersistentSubscription {
       client,
       { ...recording, live: { channel: liveChannel, streamId: liveStreamId }, isJavaCompatible: true },
       this.#stream,
-      this.#counting(listener),
+      this.#wrapListener(listener),
     );
     this.#task = this.#follower.run();
   }
@@ -274,7 +274,7 @@ export class PersistentSubscription {
     }
   }
 
-  #counting(listener: FollowListener): FollowListener {
+  #wrapListener(listener: FollowListener): FollowListener {
     return {
       onLiveJoined: (joinDifference) => {
         this.#setState('LIVE');

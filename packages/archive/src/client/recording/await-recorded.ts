@@ -32,11 +32,11 @@ interface Waiter extends PendingCall {
 }
 
 /** Whether the archive of a session knows `AwaitPositionRequest`. */
-const support = new WeakMap<ArchiveSession, boolean>();
+const supportBySession = new WeakMap<ArchiveSession, boolean>();
 
 /** The highest durability level that an archive supports. Assumed to be `durable` until a probe shows otherwise. */
-export function strongestStage(session: ArchiveSession | undefined): DurabilityLevel {
-  return session !== undefined && support.get(session) === false ? 'recorded' : 'durable';
+export function strongestLevel(session: ArchiveSession | undefined): DurabilityLevel {
+  return session !== undefined && supportBySession.get(session) === false ? 'recorded' : 'durable';
 }
 
 export function positionTimeoutError(
@@ -57,7 +57,7 @@ export class QueriedRecording {
   readonly #onIdle: () => void;
   readonly #waiters: PendingCalls<Waiter>;
   /** The positions of the pending requests, oldest first and descending. */
-  readonly #queried: number[] = [];
+  readonly #pendingPositions: number[] = [];
   /** Cancels the requests when no caller waits any more, so that they don't keep the process alive. */
   readonly #idle = new AbortController();
   #session: ArchiveSession | undefined;
@@ -104,7 +104,7 @@ export class QueriedRecording {
   #cancelIfIdle(): void {
     if (this.#waiters.size === 0) {
       this.#onIdle();
-      if (this.#queried.length > 0) {
+      if (this.#pendingPositions.length > 0) {
         this.#idle.abort();
       }
     }
@@ -112,7 +112,7 @@ export class QueriedRecording {
 
   /** Requests a position, unless one at or below it is pending. That response triggers the next request. */
   #requestPosition(position: number): void {
-    if (position < (this.#queried.at(-1) ?? Number.POSITIVE_INFINITY)) {
+    if (position < (this.#pendingPositions.at(-1) ?? Number.POSITIVE_INFINITY)) {
       void this.#sendRequest(position);
     }
   }
@@ -139,9 +139,9 @@ export class QueriedRecording {
   }
 
   async #whileRequested<T>(position: number, step: Promise<T>): Promise<PromiseSettledResult<T>> {
-    this.#queried.push(position);
+    this.#pendingPositions.push(position);
     const [outcome] = await Promise.allSettled([step]);
-    this.#queried.splice(this.#queried.indexOf(position), 1);
+    this.#pendingPositions.splice(this.#pendingPositions.indexOf(position), 1);
     return outcome;
   }
 
@@ -190,7 +190,7 @@ export class QueriedRecording {
     if (this.#isSessionLost) {
       throw new AeronError('ARCHIVE_DISCONNECTED', 'lost the connection to the archive');
     }
-    if ((this.#session && support.get(this.#session)) ?? (await this.#probe())) {
+    if ((this.#session && supportBySession.get(this.#session)) ?? (await this.#probe())) {
       const timeoutMs = MAX_LONG_POLL_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
       const fields = { recordingId, position, isDurable: this.#stage === 'durable' };
       return (await client.request('AwaitPositionRequest', fields, { signal, timeoutMs }))
@@ -214,14 +214,14 @@ export class QueriedRecording {
     const signal = AbortSignal.any([completed.signal, this.#idle.signal]);
     const fields = { recordingId: this.#recordingId, position: 0, isDurable: false };
     try {
-      const isKnown = await Promise.race([
+      const isSupported = await Promise.race([
         client.request('AwaitPositionRequest', fields, { signal }).then(() => true),
         client.request('ArchiveIdRequest', {}, { signal }).then(() => false),
       ]);
       if (!this.#isSessionLost && this.#session !== undefined) {
-        support.set(this.#session, isKnown);
+        supportBySession.set(this.#session, isSupported);
       }
-      return isKnown;
+      return isSupported;
     } finally {
       completed.abort();
     }

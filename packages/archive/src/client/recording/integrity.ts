@@ -5,13 +5,13 @@
  * corruption.
  */
 import { type Task, until } from '@aeron/core/internal';
-import type { RecordingCorruption } from '../../common/recording-damage.ts';
+import type { RecordingCorruption } from '../../common/recording-corruption.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
 const MAX_LISTED_COUNT = 100;
 
-const support = new WeakMap<ArchiveSession, boolean>();
+const supportBySession = new WeakMap<ArchiveSession, boolean>();
 
 /**
  * Protects all later recordings and replications of the session: they get frame checksums, and are synced unless the
@@ -26,7 +26,7 @@ export function* protectRecordings(session: ArchiveSession): Task<number | undef
 /** Lists the corruption that the archive has found so far, newest recordings first. */
 export function* listCorruption(session: ArchiveSession): Task<readonly RecordingCorruption[]> {
   return (yield* canVerify(session))
-    ? (yield* completed(session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
+    ? (yield* awaitRequest(session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
     : [];
 }
 
@@ -42,7 +42,7 @@ export function* verifyRecording(
   fromPosition = 0,
 ): Task<RecordingCorruption | undefined> {
   for (let position = fromPosition; position >= 0 && (yield* canVerify(session)); ) {
-    const { descriptors, relevantId } = yield* completed(
+    const { descriptors, relevantId } = yield* awaitRequest(
       session.request('VerifyRecordingRequest', { recordingId, position }),
     );
     if (descriptors.length > 0) {
@@ -55,10 +55,10 @@ export function* verifyRecording(
 
 /** Whether the archive verifies recordings. A Java archive does not. */
 export function* canVerify(session: ArchiveSession): Task<boolean> {
-  if (!support.has(session)) {
+  if (!supportBySession.has(session)) {
     yield* probe(session, () => session.request('ListCorruptionRequest', { maxCount: 0 }));
   }
-  return support.get(session) === true;
+  return supportBySession.get(session) === true;
 }
 
 /**
@@ -70,16 +70,16 @@ function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<
     return undefined; // the archive is too old even for `ArchiveIdRequest`
   }
   const request = send();
-  yield* completed(session.request('ArchiveIdRequest', {}));
+  yield* awaitRequest(session.request('ArchiveIdRequest', {}));
   session.abandon(request);
   if (request.error !== undefined) {
     throw request.error;
   }
-  support.set(session, request.isDone);
+  supportBySession.set(session, request.isDone);
   return request.isDone ? request.relevantId : undefined;
 }
 
-function* completed<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {
+function* awaitRequest<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {
   yield* until('AWAIT_ARCHIVE', () => request.isDone || undefined);
   if (request.error !== undefined) {
     throw request.error;

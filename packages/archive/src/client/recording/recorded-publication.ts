@@ -133,11 +133,11 @@ export async function findRecordingOf(
   streamId: number,
   options: ArchiveWaitOptions,
 ): Promise<number | undefined> {
-  const wanted = ChannelUri.parse(channel);
+  const targetUri = ChannelUri.parse(channel);
   let newestId: number | undefined;
   for await (const { recordingId, originalChannel } of listRecordings(client, { ...options, streamId })) {
     const uri = ChannelUri.parse(originalChannel);
-    if (uri.isIpc === wanted.isIpc && STREAM_PARAMETERS.every((name) => uri.get(name) === wanted.get(name))) {
+    if (uri.isIpc === targetUri.isIpc && STREAM_PARAMETERS.every((name) => uri.get(name) === targetUri.get(name))) {
       newestId = recordingId;
     }
   }

@@ -108,17 +108,18 @@ export class RecordedPublications {
 
   /** @param open adds the publication, once the options have been checked. */
   async add(
-    { autoRecover, maxUnackedBytes: given }: Partial<AutoRecoverOptions>,
+    { autoRecover, maxUnackedBytes: maxUnacked }: Partial<AutoRecoverOptions>,
     open: () => Promise<AddedPublication>,
   ): Promise<RecordedPublication<ExclusivePublication | RecoveringPublication>> {
-    const maxUnackedBytes = toByteCount('maxUnackedBytes', given) ?? DEFAULT_MAX_UNACKED_BYTES;
+    const maxUnackedBytes = toByteCount('maxUnackedBytes', maxUnacked) ?? DEFAULT_MAX_UNACKED_BYTES;
     const added = await open();
     const { publication, recording } = added;
     const { recordingId } = recording;
     evictEntries(this.#last, recordingId, (entry) => entry.publication.isClosed);
     evictEntries(this.#recovering, recordingId, ({ hasEnded }) => hasEnded);
     if (autoRecover) {
-      const wait: PositionWait = (stage, position, options) => this.#checked(stage, recordingId, position, options);
+      const wait: PositionWait = (stage, position, options) =>
+        this.#waitAndVerify(stage, recordingId, position, options);
       const recovering = new RecoveringPublication(this.#client, added, maxUnackedBytes, wait);
       this.#recovering.set(recordingId, recovering);
       return { publication: recovering, recording };
@@ -162,7 +163,7 @@ export class RecordedPublications {
     const publication = options.publication ?? this.#recovering.get(recordingId);
     return publication instanceof RecoveringPublication && publication.recordingId === recordingId
       ? publication.awaitPosition(stage, position, options)
-      : this.#checked(stage, recordingId, position, options);
+      : this.#waitAndVerify(stage, recordingId, position, options);
   }
 
   #onEnded(recordingId: number, entry: Entry, end: RecordingEnd): void {
@@ -176,7 +177,7 @@ export class RecordedPublications {
     }
   }
 
-  async #checked(
+  async #waitAndVerify(
     stage: DurabilityLevel,
     recordingId: number,
     position: number,
@@ -188,10 +189,10 @@ export class RecordedPublications {
     if (durable?.recordingId === recordingId && position <= durable.position) {
       return await this.#recheckDurable(durable, position, options);
     }
-    const confirmed = await this.#waits.wait(stage, recordingId, position, pickWaitOptions(options));
-    const reported = typeof confirmed === 'number' ? undefined : confirmed.sessionId;
-    if (publication !== undefined && reported !== undefined) {
-      this.#checkIsLast(recordingId, publication, reported);
+    const ack = await this.#waits.wait(stage, recordingId, position, pickWaitOptions(options));
+    const ackSessionId = typeof ack === 'number' ? undefined : ack.sessionId;
+    if (publication !== undefined && ackSessionId !== undefined) {
+      this.#checkIsLast(recordingId, publication, ackSessionId);
     } else if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
       this.#checkIsLast(
         recordingId,
@@ -199,18 +200,18 @@ export class RecordedPublications {
         (await this.#client.listRecording(recordingId, pickWaitOptions(options)))?.sessionId,
       );
     }
-    const ackedPosition = typeof confirmed === 'number' ? confirmed : confirmed.position;
+    const ackedPosition = typeof ack === 'number' ? ack : ack.position;
     if (last !== undefined && last.publication === publication) {
       last.ackedPosition = Math.max(last.ackedPosition, ackedPosition);
     }
-    if (stage === 'durable' && typeof confirmed !== 'number' && last && last.publication === publication) {
+    if (stage === 'durable' && typeof ack !== 'number' && last && last.publication === publication) {
       const { sessionId } = last.publication;
       const highest = Math.max(ackedPosition, this.#durable.get(last.publication)?.position ?? 0);
       this.#durable.set(last.publication, {
         recordingId,
         sessionId,
         position: highest,
-        truncationCount: confirmed.truncationCount,
+        truncationCount: ack.truncationCount,
       });
     }
     return ackedPosition;

@@ -21,7 +21,7 @@ export class RecordedWaits {
   /** Keyed by recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CounterRecording>();
   /** The recordings of `#session` whose positions are queried, keyed by durability level and recording id. */
-  #queried = new Map<string, QueriedRecording>();
+  #queriedRecordings = new Map<string, QueriedRecording>();
   #session: ArchiveSession | undefined;
 
   constructor(client: ArchiveAccess, pollSoon: () => void) {
@@ -41,7 +41,7 @@ export class RecordedWaits {
   ): Promise<number | PositionAck> {
     if (this.#session !== this.#client.session) {
       this.close();
-      this.#queried = new Map();
+      this.#queriedRecordings = new Map();
       this.#session = this.#client.session;
     }
     const recording = stage === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
@@ -86,12 +86,12 @@ export class RecordedWaits {
     if (options.signal?.aborted) {
       return Promise.reject(options.signal.reason);
     }
-    const queried = this.#queried;
+    const queriedRecordings = this.#queriedRecordings;
     const key = `${stage} ${recordingId}`;
     const recording =
-      queried.get(key) ??
-      new QueriedRecording(this.#client, this.#session, recordingId, stage, () => queried.delete(key));
-    queried.set(key, recording);
+      queriedRecordings.get(key) ??
+      new QueriedRecording(this.#client, this.#session, recordingId, stage, () => queriedRecordings.delete(key));
+    queriedRecordings.set(key, recording);
     return recording.wait(position, options);
   }
 
@@ -219,9 +219,9 @@ class CounterRecording {
     this.#watch.close();
     for (const { key, position, options, deadlineNs, resolve } of this.#waiters.splice(0)) {
       const timeoutMs = Math.max(Math.ceil((deadlineNs - nowNs) / NS_PER_MS), 0);
-      const rest = Number.isFinite(timeoutMs) ? { ...options, timeoutMs } : options;
+      const retryOptions = Number.isFinite(timeoutMs) ? { ...options, timeoutMs } : options;
       this.#pending.take(key);
-      resolve(this.#sendRequest(position, rest));
+      resolve(this.#sendRequest(position, retryOptions));
     }
   }
 }

@@ -43,7 +43,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { type DurabilityLevel, positionTimeoutError, strongestStage } from './await-recorded.ts';
+import { type DurabilityLevel, positionTimeoutError, strongestLevel } from './await-recorded.ts';
 import { OpenClaims } from './open-claims.ts';
 import {
   type AddedPublication,
@@ -90,7 +90,7 @@ export class RecoveringPublication {
   readonly #claims: OpenClaims;
   readonly #offers: OfferQueue;
   readonly #text = new MessageEncoder();
-  readonly #confirmed: AckedPositions;
+  readonly #acked: AckedPositions;
   readonly #sessionIds: Set<number>;
   readonly #previous: InterruptedStream['previous'];
   /** Fires when the publication has failed, or is closed and has nothing unacknowledged. */
@@ -127,7 +127,7 @@ export class RecoveringPublication {
     this.#sessionIds = new Set([publication.sessionId]);
     this.#previous = { sessionId: first.previousSessionId, stopPosition: recording.position };
     this.#publication = publication;
-    this.#confirmed = new AckedPositions(recording.position);
+    this.#acked = new AckedPositions(recording.position);
     this.#position = this.#ackTriggerPosition = recording.position;
     this.#watch(first);
   }
@@ -144,7 +144,7 @@ export class RecoveringPublication {
 
   /** The messages up to this position are durable. With a Java archive, they are recorded. */
   get ackedPosition(): number {
-    return this.#confirmed.position;
+    return this.#acked.position;
   }
 
   /** Whether the stream is being recorded, as far as this client knows. */
@@ -204,7 +204,7 @@ export class RecoveringPublication {
     for (let i = 0; i < result; i++) {
       this.#retainNext(buffer, offset + i * messageLength, messageLength);
     }
-    return this.#catchUp(result);
+    return this.#syncPosition(result);
   }
 
   /** @internal Lets the pending calls of `offerAsync` be published in batches. */
@@ -250,14 +250,14 @@ export class RecoveringPublication {
   close(): void {
     this.#isClosed = true;
     this.#offers.close();
-    if (this.#offers.failure !== undefined || this.#confirmed.position === this.#position) {
+    if (this.#offers.failure !== undefined || this.#acked.position === this.#position) {
       this.#isRecorded = false;
       this.#cancelTimer();
       this.#publication.close();
       this.#messages.clear();
       this.#end.abort();
     } else if (this.#isRecorded && this.#ackTriggerPosition !== NEVER) {
-      void this.#confirm();
+      void this.#requestAck();
     }
   }
 
@@ -282,7 +282,7 @@ export class RecoveringPublication {
   async awaitPosition(stage: DurabilityLevel, position: number, options: ArchiveWaitOptions): Promise<number> {
     const deadlineNs = this.#nowNs + (toMilliseconds('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
     const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
-    const isConfirmed = (): boolean => position <= this.#confirmed.settled[stage];
+    const isConfirmed = (): boolean => position <= this.#acked.settled[stage];
     const canContinue = (): true | undefined => this.#isRecorded || this.hasEnded || isConfirmed() || undefined;
     options.signal?.throwIfAborted();
     for (;;) {
@@ -292,7 +292,7 @@ export class RecoveringPublication {
         );
       }
       if (isConfirmed()) {
-        return this.#confirmed.settled[stage];
+        return this.#acked.settled[stage];
       }
       if (this.#offers.failure !== undefined) {
         throw this.#offers.failure;
@@ -303,7 +303,7 @@ export class RecoveringPublication {
         return await this.#waitOn(publication, stage, position, limits());
       } catch (error) {
         if (isConfirmed()) {
-          return this.#confirmed.settled[stage];
+          return this.#acked.settled[stage];
         }
         const isOver = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
         const isArchiveGone = isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT');
@@ -324,7 +324,7 @@ export class RecoveringPublication {
     if (this.#isClosed || !this.#isRecorded) {
       return this.#isClosed ? CLOSED : NOT_CONNECTED;
     }
-    return this.#position - this.#confirmed.position < this.#maxUnackedBytes ? 0 : BACK_PRESSURED;
+    return this.#position - this.#acked.position < this.#maxUnackedBytes ? 0 : BACK_PRESSURED;
   }
 
   #offerAnyForm(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
@@ -369,7 +369,7 @@ export class RecoveringPublication {
         this.#retainNext(buffer, offset, length);
       }
     }
-    return this.#catchUp(count);
+    return this.#syncPosition(count);
   }
 
   /** Retains the next message of a batch. A batch has no padding, because it ends at the end of a term. */
@@ -381,7 +381,7 @@ export class RecoveringPublication {
   /** Updates the position after an offer or a claim. @returns the result for the application. */
   #advance(result: number): number {
     if (result < 0) {
-      return this.#catchUp(result);
+      return this.#syncPosition(result);
     }
     this.#position = result;
     if (result > this.#ackTriggerPosition) {
@@ -391,7 +391,7 @@ export class RecoveringPublication {
   }
 
   /** Updates the position from the publication, which may have added padding. @returns the application's result. */
-  #catchUp(result: number): number {
+  #syncPosition(result: number): number {
     if (result > 0 || result === ADMIN_ACTION) {
       this.#position = this.#publication.position;
     }
@@ -404,19 +404,19 @@ export class RecoveringPublication {
 
   /** The position beyond which an ack is requested immediately, without waiting for the interval. */
   get #duePosition(): number {
-    return this.#confirmed.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
+    return this.#acked.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
   }
 
   #scheduleAckRequest(): void {
     const duePosition = this.#duePosition;
-    if (this.#position === this.#confirmed.position) {
+    if (this.#position === this.#acked.position) {
       this.#ackTriggerPosition = this.#position;
     } else if (this.#position > duePosition || this.#ackTimer !== undefined) {
-      void this.#confirm();
+      void this.#requestAck();
     } else {
       const { scheduler } = this.#client.config.platform;
       this.#ackTriggerPosition = duePosition;
-      this.#ackTimer = scheduler.after(ACK_INTERVAL_MS, () => void this.#confirm(), true);
+      this.#ackTimer = scheduler.after(ACK_INTERVAL_MS, () => void this.#requestAck(), true);
     }
   }
 
@@ -427,10 +427,10 @@ export class RecoveringPublication {
     }
   }
 
-  async #confirm(): Promise<void> {
+  async #requestAck(): Promise<void> {
     const publication = this.#publication;
     const { session } = this.#client;
-    const stage = strongestStage(session);
+    const stage = strongestLevel(session);
     this.#cancelTimer();
     this.#ackTriggerPosition = NEVER;
     try {
@@ -441,10 +441,10 @@ export class RecoveringPublication {
         this.#onAcked();
       }
     } catch (error) {
-      if (stage === strongestStage(session) || publication.isClosed) {
+      if (stage === strongestLevel(session) || publication.isClosed) {
         this.#interrupt(publication, toError(error));
       } else {
-        await this.#confirm(); // The first wait showed that this archive reports no durable positions.
+        await this.#requestAck(); // The first wait showed that this archive reports no durable positions.
       }
     }
   }
@@ -455,18 +455,18 @@ export class RecoveringPublication {
     position: number,
     options: ArchiveWaitOptions,
   ): Promise<number> {
-    const reached = await this.#wait(stage, position, { ...options, publication });
-    if (reached > this.#claims.unsentPosition) {
+    const ackedPosition = await this.#wait(stage, position, { ...options, publication });
+    if (ackedPosition > this.#claims.unsentPosition) {
       const error = new AeronError('ARCHIVE', withFields`${PADDED_CLAIM}: position=${this.#claims.unsentPosition}`);
       this.#interrupt(publication, error);
       throw error;
     }
-    const response = { stage, position: reached, strongestStage: strongestStage(this.#client.session) };
-    if (this.#confirmed.onAck({ ...response, isInterrupted: publication.isClosed })) {
+    const response = { stage, position: ackedPosition, strongestLevel: strongestLevel(this.#client.session) };
+    if (this.#acked.onAck({ ...response, isInterrupted: publication.isClosed })) {
       this.#deadlineNs = NEVER;
-      this.#messages.release(reached);
+      this.#messages.release(ackedPosition);
     }
-    return reached;
+    return ackedPosition;
   }
 
   #onAcked(): void {
@@ -484,7 +484,7 @@ export class RecoveringPublication {
   }
 
   #interrupt(publication: ExclusivePublication, cause: Error): void {
-    this.#giveUp(publication, cause);
+    this.#abandon(publication, cause);
     if (publication === this.#publication && this.#isRecorded) {
       this.#isRecorded = false;
       this.#cancelTimer();
@@ -494,7 +494,7 @@ export class RecoveringPublication {
     }
   }
 
-  #giveUp(publication: ExclusivePublication, cause: Error): void {
+  #abandon(publication: ExclusivePublication, cause: Error): void {
     // Revokes the stream, because after a normal close the driver would pad an open claim and keep sending.
     if (this.#claims.hasOpen) {
       publication.revokeOnClose();
@@ -541,7 +541,7 @@ export class RecoveringPublication {
     const conflict = findConflict(this.#interruptedStream, descriptor);
     if (conflict !== undefined) {
       const isSameRecording = descriptor.initialTermId === this.#publication.initialTermId;
-      this.#confirmed.onLostAfter(isSameRecording ? descriptor.stopPosition : -1);
+      this.#acked.onLostAfter(isSameRecording ? descriptor.stopPosition : -1);
       return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
     }
     this.#claims.discardLate();
@@ -560,7 +560,7 @@ export class RecoveringPublication {
       throw closed();
     }
     this.#isRecorded = true;
-    void this.#confirm();
+    void this.#requestAck();
     this.#offers.moveTo(client.aeron.waitSchedule.anyEventSource);
   }
 
@@ -592,9 +592,9 @@ export class RecoveringPublication {
 
   #fail(cause: Error): void {
     if (!this.hasEnded) {
-      const failure = notRecordedError(this.recordingId, this.#confirmed.position, this.#position, cause);
+      const failure = notRecordedError(this.recordingId, this.#acked.position, this.#position, cause);
       this.#offers.failure = failure;
-      this.#giveUp(this.#publication, failure);
+      this.#abandon(this.#publication, failure);
       this.close();
       this.#client.config.errorHandler(failure);
     }

@@ -10,7 +10,7 @@ interface AckResult {
   readonly stage: DurabilityLevel;
   readonly position: number;
   /** The strongest durability level that this archive acknowledges. */
-  readonly strongestStage: DurabilityLevel;
+  readonly strongestLevel: DurabilityLevel;
   /** Whether the publication that sent the request was abandoned in the meantime. */
   readonly isInterrupted: boolean;
 }
@@ -29,8 +29,8 @@ export class AckedPositions {
    * Records an ack, and returns whether its messages can be released. An ack of `recorded` counts only from an
    * uninterrupted archive without `durable` support, because a power failure can undo it.
    */
-  onAck({ stage, position, strongestStage, isInterrupted }: AckResult): boolean {
-    const isCurrent = !isInterrupted && stage === strongestStage;
+  onAck({ stage, position, strongestLevel, isInterrupted }: AckResult): boolean {
+    const isCurrent = !isInterrupted && stage === strongestLevel;
     if (isCurrent || stage === 'durable') {
       this.position = Math.max(this.position, position);
       this.settled[stage] = Math.max(this.settled[stage], position);
@@ -63,19 +63,19 @@ export interface InterruptedStream {
 
 /** @returns why the retained messages don't continue the stopped recording, or undefined if they do. */
 export function findConflict(
-  own: InterruptedStream,
+  stream: InterruptedStream,
   { initialTermId, sessionId, stopPosition }: Pick<RecordingDescriptor, 'initialTermId' | 'sessionId' | 'stopPosition'>,
 ): string | undefined {
-  if (initialTermId !== own.initialTermId) {
+  if (initialTermId !== stream.initialTermId) {
     return 'the archive reassigned the id to another recording';
   }
-  if (stopPosition < own.retainedPosition) {
+  if (stopPosition < stream.retainedPosition) {
     return 'the archive lost messages that the publication no longer buffers';
   }
-  if (stopPosition > own.latePosition && own.sessionIds.has(sessionId)) {
+  if (stopPosition > stream.latePosition && stream.sessionIds.has(sessionId)) {
     return PADDED_CLAIM;
   }
-  const isOwn = own.sessionIds.has(sessionId) && stopPosition <= own.position;
-  const isUnchanged = sessionId === own.previous.sessionId && stopPosition === own.previous.stopPosition;
+  const isOwn = stream.sessionIds.has(sessionId) && stopPosition <= stream.position;
+  const isUnchanged = sessionId === stream.previous.sessionId && stopPosition === stream.previous.stopPosition;
   return isOwn || isUnchanged ? undefined : 'another publication extended the recording';
 }

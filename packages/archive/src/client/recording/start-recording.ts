@@ -94,14 +94,14 @@ export async function startRecording(
     },
   );
   const subscriptionId = request.relevantId;
-  const asked = client.session ?? session;
+  const requestSession = client.session ?? session;
   try {
     const { recordingId, position } = await client.until(
       () => {
         if (failure !== undefined) {
           throw failure;
         }
-        if (client.session !== asked) {
+        if (client.session !== requestSession) {
           throw notStartedError(client, false, target, timeoutMs);
         }
         return start;
@@ -116,7 +116,7 @@ export async function startRecording(
     throw error;
   } finally {
     if (!hasStarted || onEnd === undefined) {
-      asked.abandon(request);
+      requestSession.abandon(request);
     }
   }
 }

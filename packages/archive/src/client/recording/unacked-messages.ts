@@ -49,7 +49,7 @@ export class UnackedMessages {
   /** The offset of the last entry in `newestBuffer`. */
   #lastOffset = 0;
   /** Oldest first. */
-  readonly #full: FullChunk[] = [];
+  readonly #fullChunks: FullChunk[] = [];
   readonly #spare: AtomicBuffer[] = [];
   #releasedPosition = 0;
 
@@ -81,13 +81,13 @@ export class UnackedMessages {
 
   /** Frees the chunks whose messages all end at or before a position. */
   release(position: number): void {
-    const count = this.#full.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
+    const count = this.#fullChunks.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
     // Frees the spare chunks if the stream is slow, i.e. the ack advanced without completing a chunk.
     if (count === 0 && position > this.#releasedPosition) {
       this.#spare.splice(1);
     }
     this.#releasedPosition = position;
-    for (const chunk of this.#full.splice(0, count)) {
+    for (const chunk of this.#fullChunks.splice(0, count)) {
       this.startPosition = Math.max(this.startPosition, chunk.endPosition);
       if (chunk.buffer.capacity === CHUNK_LENGTH) {
         this.#spare.push(chunk.buffer);
@@ -97,7 +97,7 @@ export class UnackedMessages {
 
   /** Frees all memory. */
   clear(): void {
-    this.#full.length = 0;
+    this.#fullChunks.length = 0;
     this.#spare.length = 0;
     this.newestBuffer = AtomicBuffer.allocate(0);
     this.#length = 0;
@@ -111,7 +111,7 @@ export class UnackedMessages {
    */
   *resend(publication: ExclusivePublication, endPosition: number): Task<void> {
     for (const { buffer, length: chunkLength } of [
-      ...this.#full,
+      ...this.#fullChunks,
       { buffer: this.newestBuffer, length: this.#length },
     ]) {
       for (let at = 0, length = 0; at < chunkLength; at += entryLengthOf(length)) {
@@ -147,7 +147,7 @@ export class UnackedMessages {
   #beginChunk(entryLength: number): void {
     const buffer = this.newestBuffer;
     if (this.#length > 0) {
-      this.#full.push({ buffer, length: this.#length, endPosition: buffer.getFloat64(this.#lastOffset) });
+      this.#fullChunks.push({ buffer, length: this.#length, endPosition: buffer.getFloat64(this.#lastOffset) });
     }
     const spare = entryLength > CHUNK_LENGTH ? undefined : this.#spare.pop();
     this.newestBuffer = spare ?? AtomicBuffer.allocate(Math.max(entryLength, CHUNK_LENGTH));

@@ -82,7 +82,7 @@ export class ReplayMerge {
 
   readonly #options: ReplayMergeOptions;
   readonly #state: StateMachine<MergeState>;
-  readonly #recorded: RecordedPosition;
+  readonly #positionQuery: RecordedPosition;
   readonly #progressTimeoutNs: number;
   #progressDeadlineNs: number;
   #hasProgressed = false;
@@ -103,7 +103,7 @@ export class ReplayMerge {
     const { recordingId, session, mergeProgressTimeoutMs = DEFAULT_PROGRESS_TIMEOUT_MS } = options;
     this.#options = options;
     this.#state = new StateMachine<MergeState>(`merge-${recordingId}`, MERGE_STATES, 'RESOLVE_REPLAY_PORT');
-    this.#recorded = new RecordedPosition(session, recordingId);
+    this.#positionQuery = new RecordedPosition(session, recordingId);
     this.#progressTimeoutNs = mergeProgressTimeoutMs * NS_PER_MS;
     this.#progressDeadlineNs = session.config.platform.clock.nanoTime() + this.#progressTimeoutNs;
     options.subscription.asyncAddDestination(options.replayDestination);
@@ -184,7 +184,7 @@ export class ReplayMerge {
     if (!this.isMerged) {
       this.#endReplay();
     }
-    this.#recorded.close();
+    this.#positionQuery.close();
     this.#state.transition('CLOSED');
   }
 
@@ -212,7 +212,7 @@ export class ReplayMerge {
         }
         break;
       case 'GET_RECORDING_POSITION':
-        if (this.#recorded.poll(nowNs)) {
+        if (this.#positionQuery.poll(nowNs)) {
           this.#hasProgressed = true;
           this.#startReplay();
           this.#state.transition('REPLAY');
@@ -231,7 +231,7 @@ export class ReplayMerge {
         this.#catchUp();
         break;
       default:
-        if (this.#recorded.poll(nowNs)) {
+        if (this.#positionQuery.poll(nowNs)) {
           this.#attemptLiveJoin(nowNs);
         }
     }
@@ -270,7 +270,7 @@ export class ReplayMerge {
     if (this.#image?.isClosed) {
       throw new AeronError('AERON', withFields`ReplayMerge Image closed unexpectedly: ${this.#details}`);
     }
-    if (this.#image === undefined || this.#image.position < this.#recorded.position) {
+    if (this.#image === undefined || this.#image.position < this.#positionQuery.position) {
       return;
     }
     if (this.#isLiveActive && this.#hasLiveTransport) {
@@ -302,7 +302,8 @@ export class ReplayMerge {
    */
   #attemptLiveJoin(nowNs: number): void {
     const image = this.#image;
-    const missingLength = image === undefined ? Number.POSITIVE_INFINITY : this.#recorded.position - image.position;
+    const missingLength =
+      image === undefined ? Number.POSITIVE_INFINITY : this.#positionQuery.position - image.position;
     const addWindow = Math.min((image?.termBufferLength ?? 0) >> 2, LIVE_ADD_MAX_WINDOW);
     if (!this.#isLiveAdded && missingLength <= addWindow) {
       this.subscription.asyncAddDestination(this.#options.liveDestination);
@@ -330,9 +331,9 @@ export class ReplayMerge {
     if (!this.#isLiveAdded || this.#hasLiveTransport) {
       return '';
     }
-    const missing = withFields`. No data with session-id=${this.#image?.sessionId} arrived at liveDestination=${liveDestination}`;
+    const noDataText = withFields`. No data with session-id=${this.#image?.sessionId} arrived at liveDestination=${liveDestination}`;
     return joinMessages(
-      [missing, otherIds.length > 0 ? `. Data arrived for sessions ${otherIds}` : connectionAdvice(liveDestination)],
+      [noDataText, otherIds.length > 0 ? `. Data arrived for sessions ${otherIds}` : connectionAdvice(liveDestination)],
       '',
     );
   }
@@ -369,7 +370,7 @@ export class ReplayMerge {
     const { recordingId, startPosition } = this.#options;
     return joinMessages([
       withFields`state=${this.state} recordingId=${recordingId} startPosition=${startPosition} position=${this.#image?.position ?? -1}`,
-      withFields`recordedPosition=${this.#recorded.position} isLiveAdded=${this.#isLiveAdded}`,
+      withFields`recordedPosition=${this.#positionQuery.position} isLiveAdded=${this.#isLiveAdded}`,
       withFields`activeTransportCount=${this.#image?.activeTransportCount ?? 0}`,
     ]);
   }

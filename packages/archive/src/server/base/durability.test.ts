@@ -155,12 +155,12 @@ it('forgets a purged recording', () => {
 describe('an extension', () => {
   /** A truncation that has changed only the catalog so far. */
   function truncated() {
-    const scene = start();
-    scene.reply(END);
-    scene.stopAt(2048);
-    scene.catalog.setDurablePosition(0, 2048);
-    const firstDroppedWord = () => scene.store.files.read(scene.store.pathOf(0, 0)).slice(2048, 2052);
-    return { ...scene, hasOldFrames: () => firstDroppedWord().some((byte) => byte !== 0) };
+    const fixture = start();
+    fixture.reply(END);
+    fixture.stopAt(2048);
+    fixture.catalog.setDurablePosition(0, 2048);
+    const firstDroppedWord = () => fixture.store.files.read(fixture.store.pathOf(0, 0)).slice(2048, 2052);
+    return { ...fixture, hasOldFrames: () => firstDroppedWord().some((byte) => byte !== 0) };
   }
 
   it('of an untouched recording needs no sync', () => {
@@ -215,13 +215,13 @@ describe('an extension', () => {
 
 describe.each([true, false])('the unsynced end of a stopped recording, with a failed sync: %s', (hasFailed) => {
   function stopped() {
-    const scene = start();
-    scene.reply(2048);
-    scene.stopAt(END);
+    const fixture = start();
+    fixture.reply(2048);
+    fixture.stopAt(END);
     if (hasFailed) {
-      scene.durability.onSyncFailed(0);
+      fixture.durability.onSyncFailed(0);
     }
-    return { ...scene, rewrite: () => scene.durability.pollRewritten(scene.recording()) };
+    return { ...fixture, rewrite: () => fixture.durability.pollRewritten(fixture.recording()) };
   }
 
   it('is written again, one segment per iteration, and then survives a power failure', () => {

@@ -25,17 +25,17 @@ export class Durability {
   /** The revision of each recording, which counts its truncations. See `SyncedRecording`. */
   readonly #revisions = new Map<number, number>();
   /** Recordings with a failed sync. A plain retry could succeed although the OS has dropped the data. */
-  readonly #failed = new Set<number>();
+  readonly #failedIds = new Set<number>();
   /** The last result of `poll` for each recording, which is reused until the catalog entry is durable. */
-  readonly #confirmed = new Map<number, number>();
+  readonly #ackedPositions = new Map<number, number>();
   /**
    * Recordings whose truncated frames may still be on disk. Initially all, in case a crash interrupted a truncation.
    */
-  readonly #truncated: Set<number>;
+  readonly #truncatedIds: Set<number>;
 
   constructor(dependencies: DurabilityDependencies) {
     this.#dependencies = dependencies;
-    this.#truncated = new Set(dependencies.catalog.entries.map(({ recordingId }) => recordingId));
+    this.#truncatedIds = new Set(dependencies.catalog.entries.map(({ recordingId }) => recordingId));
   }
 
   /** Returns the state that the recorder needs. */
@@ -58,7 +58,7 @@ export class Durability {
   /** Starts a sync of the data up to this position, unless it is durable. */
   request(recording: RecordingDescriptor, position: number): void {
     const synced = this.describe(recording);
-    if (synced.durablePosition < position && !this.#failed.has(recording.recordingId)) {
+    if (synced.durablePosition < position && !this.#failedIds.has(recording.recordingId)) {
       this.#dependencies.recorder.send({ type: 'syncRecording', ...synced, position });
     }
   }
@@ -69,11 +69,11 @@ export class Durability {
    *
    * @throws ArchiveError if the requested position can't become durable.
    */
-  poll(recording: RecordingDescriptor, wantedPosition: number): number {
+  poll(recording: RecordingDescriptor, targetPosition: number): number {
     const { catalog } = this.#dependencies;
     const { recordingId } = recording;
     const position = catalog.durablePosition(recordingId);
-    if (position < wantedPosition && this.#failed.has(recordingId)) {
+    if (position < targetPosition && this.#failedIds.has(recordingId)) {
       const details = withFields`recordingId=${recordingId} durablePosition=${position}`;
       throw new ArchiveError(
         'GENERIC',
@@ -82,19 +82,19 @@ export class Durability {
     }
     if (catalog.pollDurable(recordingId)) {
       assert(position >= this.lastResult(recording), 'only a truncation may lower an acknowledged position');
-      this.#confirmed.set(recordingId, position);
+      this.#ackedPositions.set(recordingId, position);
     }
     return this.lastResult(recording);
   }
 
   /** The position that `poll` last returned. */
   lastResult({ recordingId, startPosition }: RecordingDescriptor): number {
-    return Math.max(startPosition, this.#confirmed.get(recordingId) ?? 0);
+    return Math.max(startPosition, this.#ackedPositions.get(recordingId) ?? 0);
   }
 
   onDurable({ recordingId, position, revision }: RecordingDurableReply): void {
     const { catalog } = this.#dependencies;
-    if (revision === this.revisionOf(recordingId) && !this.#failed.has(recordingId)) {
+    if (revision === this.revisionOf(recordingId) && !this.#failedIds.has(recordingId)) {
       catalog.setDurablePosition(recordingId, Math.max(position, catalog.durablePosition(recordingId)));
       catalog.pollDurable(recordingId);
     }
@@ -103,23 +103,23 @@ export class Durability {
   /** Records a failed sync, in memory and in the catalog, so that it is still known after a restart. */
   onSyncFailed(recordingId: number): void {
     const { catalog } = this.#dependencies;
-    this.#failed.add(recordingId);
-    this.#truncated.add(recordingId); // The recorder discards the unsynced frames, and that may fail too.
+    this.#failedIds.add(recordingId);
+    this.#truncatedIds.add(recordingId); // The recorder discards the unsynced frames, and that may fail too.
     catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
   }
 
   /** The recording was truncated. Other data may be written at the removed positions. */
   onTruncated(recordingId: number): void {
     this.#revisions.set(recordingId, this.revisionOf(recordingId) + 1);
-    this.#truncated.add(recordingId);
-    this.#confirmed.delete(recordingId);
+    this.#truncatedIds.add(recordingId);
+    this.#ackedPositions.delete(recordingId);
   }
 
   onPurged(recordingId: number): void {
     this.#revisions.delete(recordingId);
-    this.#truncated.delete(recordingId);
-    this.#confirmed.delete(recordingId);
-    this.#failed.delete(recordingId);
+    this.#truncatedIds.delete(recordingId);
+    this.#ackedPositions.delete(recordingId);
+    this.#failedIds.delete(recordingId);
   }
 
   /**
@@ -133,11 +133,11 @@ export class Durability {
   pollExtendable(recording: RecordingDescriptor): boolean {
     const { catalog, sessions, store } = this.#dependencies;
     const { recordingId, stopPosition } = recording;
-    if (this.#failed.has(recordingId)) {
+    if (this.#failedIds.has(recordingId)) {
       this.pollRewritten(recording);
       return false;
     }
-    if (!this.#truncated.has(recordingId)) {
+    if (!this.#truncatedIds.has(recordingId)) {
       return true;
     }
     // Recovery handled truncations from before startup. For later ones, syncs the catalog first, then deletes files.
@@ -154,7 +154,7 @@ export class Durability {
       this.onSyncFailed(recordingId); // The failed sync may have covered data before the stop position.
       throw error;
     }
-    this.#truncated.delete(recordingId);
+    this.#truncatedIds.delete(recordingId);
     return true;
   }
 
@@ -167,7 +167,7 @@ export class Durability {
   pollRewritten(recording: RecordingDescriptor): boolean {
     const { catalog, sessions, store } = this.#dependencies;
     const { recordingId, stopPosition } = recording;
-    const hasFailed = this.#failed.has(recordingId);
+    const hasFailed = this.#failedIds.has(recordingId);
     const isDurable = catalog.durablePosition(recordingId) >= stopPosition;
     if ((isDurable && !hasFailed) || !sessions.tryAcquireSyncPermit()) {
       return isDurable && !hasFailed;
@@ -175,7 +175,7 @@ export class Durability {
     if (isDurable) {
       store.removeFollowing(recording, stopPosition);
       catalog.setDurablePosition(recordingId, stopPosition);
-      this.#failed.delete(recordingId);
+      this.#failedIds.delete(recordingId);
     } else {
       this.#rewriteSegment(recording, hasFailed);
     }
@@ -194,11 +194,11 @@ export class Durability {
       );
     }
     const to = Math.min(segmentBasePosition(recording, from) + segmentFileLength, stopPosition);
-    this.#failed.add(recordingId); // so that the recording counts as failed if the rewrite throws
+    this.#failedIds.add(recordingId); // so that the recording counts as failed if the rewrite throws
     store.rewrite(recording, from, to);
     catalog.setDurablePosition(recordingId, to, hasFailed ? FAILED_SYNC_BOOT : undefined);
     if (!hasFailed) {
-      this.#failed.delete(recordingId);
+      this.#failedIds.delete(recordingId);
     }
   }
 

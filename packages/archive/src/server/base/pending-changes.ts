@@ -200,8 +200,8 @@ function finishDeletion(
   { files, directory }: SegmentStore,
   catalog: Catalog,
 ): MessageText | undefined {
-  const left = fileNames.filter((name) => !isInUse(name, catalog));
-  const paths = left.map((name) => `${directory}/${name}`).filter((path) => files.kind(path) === 'file');
+  const unusedNames = fileNames.filter((name) => !isInUse(name, catalog));
+  const paths = unusedNames.map((name) => `${directory}/${name}`).filter((path) => files.kind(path) === 'file');
   for (const path of paths) {
     files.deleteFile(path);
   }
@@ -218,8 +218,8 @@ function isInUse(name: string, catalog: Catalog): boolean {
     return false;
   }
   const { startPosition, stopPosition } = recording;
-  const isBehindStart = segment.basePosition >= segmentBasePosition(recording, startPosition);
-  return isBehindStart && (stopPosition === NULL_POSITION || segment.basePosition < stopPosition);
+  const isAfterStart = segment.basePosition >= segmentBasePosition(recording, startPosition);
+  return isAfterStart && (stopPosition === NULL_POSITION || segment.basePosition < stopPosition);
 }
 
 function isPendingChange(value: Partial<PendingDeletion> | Partial<PendingMigration> | null): value is PendingChange {

@@ -52,7 +52,7 @@ describe('recording events', () => {
     // The events of a few recordings fill the log.
     const channel = `${RECORDED_CHANNEL}|alias=${'x'.repeat(2000)}`;
     const RECORDINGS = 40;
-    await client.ask('StartRecordingRequest2', {
+    await client.requestOk('StartRecordingRequest2', {
       streamId: STREAM_ID,
       sourceLocation: SourceLocation.LOCAL,
       channel,

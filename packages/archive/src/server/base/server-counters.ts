@@ -41,7 +41,7 @@ export async function addServerCounters(
   config: ArchiveConfig,
 ): Promise<ServerCounters> {
   const add = (details: ArchiveCounterDetails): Promise<Counter> => addDescribedCounter(aeron, details);
-  const plain = (name: ArchiveCounterName): Promise<Counter> => add(archiveCounter(name, archiveId));
+  const addNamed = (name: ArchiveCounterName): Promise<Counter> => add(archiveCounter(name, archiveId));
   const addId = async (details: ArchiveCounterDetails): Promise<number> => (await add(details)).id;
   const cycles = (agent: ArchiveThread) => addCycleCounters(addId, agent, archiveId, config);
   const fileIo = (kind: 'WRITE' | 'READ'): Promise<FileIoCounterIds> =>
@@ -54,18 +54,18 @@ export async function addServerCounters(
   const errorDetails = archiveCounter('ERRORS', archiveId);
   const { conductor, recorder, replayer, writes, reads, syncLatency, ...counters } = await allKeyed({
     errors: add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
-    controlSessions: plain('CONTROL_SESSIONS'),
-    recordingSessions: plain('RECORDING_SESSIONS'),
-    replaySessions: plain('REPLAY_SESSIONS'),
-    repairedRecordings: plain('REPAIRED_RECORDINGS'),
+    controlSessions: addNamed('CONTROL_SESSIONS'),
+    recordingSessions: addNamed('RECORDING_SESSIONS'),
+    replaySessions: addNamed('REPLAY_SESSIONS'),
+    repairedRecordings: addNamed('REPAIRED_RECORDINGS'),
     conductor: cycles('conductor'),
     recorder: isDedicated ? cycles('recorder') : undefined,
     replayer: isDedicated ? cycles('replayer') : undefined,
     writes: fileIo('WRITE'),
     reads: fileIo('READ'),
     limits: addLimitCounters(aeron, 'archive', `archiveId=${archiveId}`),
-    requests: plain('REQUESTS'),
-    storageLow: plain('STORAGE_LOW'),
+    requests: addNamed('REQUESTS'),
+    storageLow: addNamed('STORAGE_LOW'),
     syncLatency: Promise.all(
       histogramLabels(ARCHIVE_COUNTERS.SYNC_LATENCY.label).map((label) =>
         addId(archiveCounter('SYNC_LATENCY', archiveId, label)),
@@ -88,12 +88,12 @@ function addCycleCounters(
   const { threadingMode } = config;
   const { MAX_CYCLE_TIME, CYCLE_TIME_THRESHOLD_EXCEEDED, HEARTBEAT } = ARCHIVE_COUNTERS;
   const threshold = formatDurationNs(config[`${agent}CycleThresholdNs`]);
-  const exceeded = `archive-${agent} ${CYCLE_TIME_THRESHOLD_EXCEEDED.label}: threshold=${threshold} ${threadingMode}`;
+  const exceededLabel = `archive-${agent} ${CYCLE_TIME_THRESHOLD_EXCEEDED.label}: threshold=${threshold} ${threadingMode}`;
   return allKeyed({
     maxCycleTime: add(
       archiveCounter('MAX_CYCLE_TIME', archiveId, `archive-${agent} ${MAX_CYCLE_TIME.label}: ${threadingMode}`),
     ),
-    cycleTimeThresholdExceeded: add(archiveCounter('CYCLE_TIME_THRESHOLD_EXCEEDED', archiveId, exceeded)),
+    cycleTimeThresholdExceeded: add(archiveCounter('CYCLE_TIME_THRESHOLD_EXCEEDED', archiveId, exceededLabel)),
     heartbeat: add(archiveCounter('HEARTBEAT', archiveId, `archive-${agent} ${HEARTBEAT.label}`)),
   });
 }

@@ -77,11 +77,11 @@ export class Sessions {
       } catch (thrown) {
         hasFailed = true;
         this.#report(thrown);
-        this.#guarded(() => session.fail?.(toError(thrown)));
+        this.#runSafely(() => session.fail?.(toError(thrown)));
       }
       if (hasFailed || session.isDone) {
         this.#sessions.splice(i, 1);
-        this.#guarded(() => session.close());
+        this.#runSafely(() => session.close());
       }
     }
     return workCount;
@@ -90,11 +90,11 @@ export class Sessions {
   /** Closes the newest first, because a session may report its end to an older one. */
   closeAll(): void {
     for (const session of this.#sessions.splice(0).reverse()) {
-      this.#guarded(() => session.close());
+      this.#runSafely(() => session.close());
     }
   }
 
-  #guarded(step: () => void): void {
+  #runSafely(step: () => void): void {
     try {
       step();
     } catch (thrown) {

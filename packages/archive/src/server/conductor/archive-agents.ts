@@ -61,14 +61,20 @@ export interface AgentDependencies {
 /** @param hasDedicatedThread returns whether the recorder's thread has no other urgent work. */
 export function createRecorder(dependencies: AgentDependencies, hasDedicatedThread: () => boolean): Recorder {
   const { queues, onError } = dependencies;
-  const ends = { commands: queues.inbox('to-recorder'), replies: new AgentOutbox(queues.proxy('from-recorder')) };
-  return new Recorder({ ...storageDependencies(dependencies, 'recorder'), hasDedicatedThread }, ends, onError);
+  const agentQueues = {
+    commands: queues.inbox('to-recorder'),
+    replies: new AgentOutbox(queues.proxy('from-recorder')),
+  };
+  return new Recorder({ ...storageDependencies(dependencies, 'recorder'), hasDedicatedThread }, agentQueues, onError);
 }
 
 export function createReplayer(dependencies: AgentDependencies): Replayer {
   const { queues, onError } = dependencies;
-  const ends = { commands: queues.inbox('to-replayer'), replies: new AgentOutbox(queues.proxy('from-replayer')) };
-  return new Replayer(storageDependencies(dependencies, 'replayer'), ends, onError);
+  const agentQueues = {
+    commands: queues.inbox('to-replayer'),
+    replies: new AgentOutbox(queues.proxy('from-replayer')),
+  };
+  return new Replayer(storageDependencies(dependencies, 'replayer'), agentQueues, onError);
 }
 
 /** What the recorder and the replayer both need. */

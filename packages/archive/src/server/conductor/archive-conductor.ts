@@ -60,11 +60,11 @@ export class ArchiveConductor implements Agent {
     this.#heartbeat = new Heartbeat(platform, aeron.countersReader, counters.cycles.conductor.heartbeat);
     const tracker = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
     this.schedule = new Schedule(platform, { tracker });
-    const job = this.schedule.add({ doWork: ({ ns }) => this.#visit(ns) }, { stage: 1, needsWakeUps: true });
+    const job = this.schedule.add({ doWork: ({ ns }) => this.#runCycle(ns) }, { stage: 1, needsWakeUps: true });
     this.#job = job;
     sessions.job = job;
     aeron.waitSchedule.anyEventSource.registerJob(job);
-    controlSessions.wakes(job);
+    controlSessions.registerJob(job);
     this.#recorderReplies.registerJob(job);
     this.#replayerReplies.registerJob(job);
     recorder.registerRetryJob(job);
@@ -85,7 +85,7 @@ export class ArchiveConductor implements Agent {
     this.#archive.dependencies.sessions.closeAll();
   }
 
-  #visit(nowNs: number): number {
+  #runCycle(nowNs: number): number {
     const { aeron, sessions, recorder, replayer } = this.#archive.dependencies;
     let workCount = nowNs >= this.#tickDeadlineNs || aeron.hasDriverEvents ? this.#onTick(nowNs) : 0;
     workCount += recorder.flush() + replayer.flush();

@@ -54,9 +54,9 @@ describe('authentication', () => {
   it('accepts known credentials and rejects others', async () => {
     const stage = await ArchiveFixture.open({ authenticator });
     const admin = await RawArchiveClient.connect(stage, { encodedCredentials: bytes('admin:secret') });
-    expect(BigInt(await admin.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
-    const stranger = await RawArchiveClient.open(stage);
-    const { code, relevantId } = await stranger.sendConnect({ encodedCredentials: bytes('admin:guess') });
+    expect(BigInt(await admin.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    const unknownPeer = await RawArchiveClient.open(stage);
+    const { code, relevantId } = await unknownPeer.sendConnect({ encodedCredentials: bytes('admin:guess') });
     expect(code).toBe(ControlResponseCode.ERROR);
     expect(archiveErrorCode(Number(relevantId))).toBe('AUTHENTICATION_REJECTED');
   });
@@ -64,11 +64,11 @@ describe('authentication', () => {
   it('closes the session of a rejected client, and notifies no other client', async () => {
     const stage = await ArchiveFixture.open({ authenticator });
     const admin = await RawArchiveClient.connect(stage, { encodedCredentials: bytes('admin:secret') });
-    const stranger = await RawArchiveClient.open(stage);
-    await stranger.sendConnect();
+    const unknownPeer = await RawArchiveClient.open(stage);
+    await unknownPeer.sendConnect();
     await stage.until(() => stage.errors.length > 0, CONNECT_TIMEOUT_MS);
     expect(stage.errors[0]?.message).toContain('authentication rejected');
-    expect(BigInt(await admin.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await admin.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
   it.each([
@@ -174,7 +174,7 @@ describe('authorisation', () => {
     const client = await RawArchiveClient.connect(stage);
     const rejected = await client.request('ListRecordingsRequest', { fromRecordingId: 0, recordCount: 10 });
     expect(archiveErrorCode(Number(rejected.relevantId))).toBe('UNAUTHORISED_ACTION');
-    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await client.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
   it.each([fail, async () => fail(), async () => false, () => 'no'])(
@@ -224,7 +224,7 @@ describe('a client that misbehaves', () => {
     thief.send('ArchiveIdRequest', {});
     thief.send('CloseSessionRequest', {});
     await stage.until(() => stage.errors.length > 0);
-    expect(BigInt(await honest.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
   it.each([
@@ -236,7 +236,7 @@ describe('a client that misbehaves', () => {
     const stage = await ArchiveFixture.open();
     const client = await RawArchiveClient.connect(stage);
     client.sendBytes(message());
-    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await client.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
   it('sends a request of a newer release: it is rejected by name, and the session continues', async () => {
@@ -248,7 +248,7 @@ describe('a client that misbehaves', () => {
     message.putInt64(16, 4711);
     client.sendBytes(message);
     expect((await client.responseTo(4711)).errorMessage).toMatch(/newer release.*templateId=1999/);
-    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await client.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
   it('reads no responses: its requests wait, then its session closes, and others are served', async () => {
@@ -263,7 +263,7 @@ describe('a client that misbehaves', () => {
       }
       return sentCount < ROUNDS || stage.errors.length > 0;
     });
-    expect(BigInt(await honest.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
     await stage.until(() => stage.errors.length > 0, 2 * CONNECT_TIMEOUT_MS);
     expect(stage.errors[0]?.message).toContain('failed to send response for more than');
     const { recordingId } = await recordStream(stage, honest);
@@ -279,7 +279,7 @@ describe('a client that misbehaves', () => {
     }
     await stage.until(() => stage.errors.length > 0);
     expect(stage.errors[0]?.message).toContain('too many sessions');
-    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await client.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 });
 

@@ -82,7 +82,7 @@ export class ControlSessions {
   readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
   readonly #quotas: PeerQuotas;
   /** A separate quota for sessions that only deliver a rejection, so that a retrying client can't lock itself out. */
-  readonly #rejected: PeerQuotas;
+  readonly #rejectionQuotas: PeerQuotas;
 
   /** @param subscriptions the subscriptions to which clients send their requests. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
@@ -93,7 +93,7 @@ export class ControlSessions {
     const bounds = { perPeer: config.peerMaxSessions, allPeers: config.allPeersMaxSessions };
     this.#quotas = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
     const rejectedBounds = { perPeer: REJECTED_SESSIONS_MAX, allPeers: config.allPeersMaxSessions };
-    this.#rejected = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, rejectedBounds);
+    this.#rejectionQuotas = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, rejectedBounds);
     const assembly = new PeerQuotas('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
     this.#inputs = subscriptions.map((subscription) => ({
       subscription,
@@ -110,7 +110,7 @@ export class ControlSessions {
   }
 
   /** Registers the polling job, so that incoming requests wake it. */
-  wakes(job: Job): void {
+  registerJob(job: Job): void {
     for (const { subscription, reader } of this.#inputs) {
       reader.registerJob(job, subscription);
     }
@@ -289,7 +289,7 @@ export class ControlSessions {
     const { identity } = image;
     const rejectionBy = (each: PeerQuotas) => each.rejection(identity, each.usedBy(identity) + 1, each.total + 1);
     const rejection = rejectionBy(this.#quotas);
-    const quotas = rejection === undefined ? this.#quotas : this.#rejected;
+    const quotas = rejection === undefined ? this.#quotas : this.#rejectionQuotas;
     if (rejection !== undefined && rejectionBy(quotas) !== undefined) {
       return ControlledAction.CONTINUE;
     }

@@ -168,8 +168,8 @@ export function checkPermissions(
     permissions.reject('a replica key is read-only');
   } else if (requirement === 'read' || requirement === 'change') {
     for (const recordingId of referencedIds(message)) {
-      const owned = toOwnedResource(requireRecording(catalog, recordingId));
-      if (!(requirement === 'read' ? permissions.mayRead(owned) : permissions.mayChange(owned))) {
+      const resource = toOwnedResource(requireRecording(catalog, recordingId));
+      if (!(requirement === 'read' ? permissions.mayRead(resource) : permissions.mayChange(resource))) {
         const advice = `The client needs a grant in aeron.archive.grants, such as ${permissions.name}:${requirement}:stream=ID`;
         permissions.reject(
           withFields`this client may not ${requirement} a recording that it does not own: recordingId=${recordingId}. ${advice}`,

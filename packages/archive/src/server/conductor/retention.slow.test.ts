@@ -35,7 +35,7 @@ describe('an archive with limits', () => {
     const { recordingId } = await recordStream(stage, client, { messageCount: MESSAGES });
     await stage.until(() => segmentNames().length === 2);
     expect(segmentNames()).toEqual(ALL.slice(2));
-    const start = await client.ask('StartPositionRequest', { recordingId });
+    const start = await client.requestOk('StartPositionRequest', { recordingId });
     expect(start).toBe(2 * SEGMENT_LENGTH);
     const messages = await replayMessages(stage, client, recordingId, start);
     expect(messages.slice(1)).toEqual(messagesFrom(MESSAGES - messages.length + 1, messages.length - 1));
@@ -59,7 +59,7 @@ describe('an archive with limits', () => {
     const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms' });
     const { recordingId } = await recordStream(stage, client, { messageCount: MESSAGES });
     const subscription = await stage.settle(client.aeron.addSubscription('aeron:ipc', 2000));
-    const replaySessionId = await client.ask('ReplayRequest', {
+    const replaySessionId = await client.requestOk('ReplayRequest', {
       recordingId,
       position: -1,
       length: -1,
@@ -70,7 +70,7 @@ describe('an archive with limits', () => {
     await stage.until(() => notices.length > 0);
     expect(notices[0]).toMatch(/^retention failed to delete, will retry: recordingId=0 part=all .*active replay/);
     expect(segmentNames()).toEqual(ALL);
-    await client.ask('StopReplayRequest', { replaySessionId });
+    await client.requestOk('StopReplayRequest', { replaySessionId });
     subscription.close();
     await stage.until(() => segmentNames().length === 0);
   });

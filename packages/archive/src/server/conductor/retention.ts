@@ -62,9 +62,9 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   // Segments and descriptors are read in the same step. Otherwise a recording could grow in between, and its new
   // segments would be deleted with the old ones.
   const segments = segmentTimes.list();
-  const all = [...catalog.matching()];
-  const notBeforeMs = segmentTimes.notBeforeMs(all);
-  const descriptors = all
+  const allRecordings = [...catalog.matching()];
+  const notBeforeMs = segmentTimes.notBeforeMs(allRecordings);
+  const descriptors = allRecordings
     .filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false)
     .filter((recording) => rules.mayDelete?.(recording) !== false);
   const recordings = new Map<number, RetainedRecording>();
@@ -214,8 +214,8 @@ export class Retention implements Session {
     if (maxAgeMs === undefined) {
       return;
     }
-    const actives = this.#archive.recordings.subscriptions.flatMap(({ recordings }) => [...recordings]);
-    for (const { recordingId, position } of actives) {
+    const activeRecordings = this.#archive.recordings.subscriptions.flatMap(({ recordings }) => [...recordings]);
+    for (const { recordingId, position } of activeRecordings) {
       const recording = catalog.find(recordingId);
       if (recording === undefined || streamIds?.includes(recording.streamId) === false) {
         continue;
@@ -255,11 +255,11 @@ function formatNotice({
   problem,
 }: RetentionOutcome): MessageText {
   const part = newStartPosition === undefined ? 'all' : `before position ${newStartPosition}`;
-  const what = withFields`recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
+  const fields = withFields`recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
   if (problem !== undefined) {
-    return withFields`retention failed to delete, will retry: ${what}: ${problem}`;
+    return withFields`retention failed to delete, will retry: ${fields}: ${problem}`;
   }
-  return withFields`retention ${isDeleted ? 'deleted' : 'would delete'}: ${what}`;
+  return withFields`retention ${isDeleted ? 'deleted' : 'would delete'}: ${fields}`;
 }
 
 /**

@@ -36,7 +36,7 @@ describe('truncating a recording', () => {
 
     const request = client.send('TruncateRecordingRequest', { recordingId, position });
     expect((await client.responseTo(request)).relevantId).toBe(2);
-    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(position);
+    expect(await client.requestOk('StopPositionRequest', { recordingId })).toBe(position);
     expect(await client.messageFor('RecordingSignalEvent', request)).toMatchObject({ signal: RecordingSignal.DELETE });
     expect(segmentNames()).toEqual(LONG_SEGMENTS.slice(0, 2));
     expect(await replayMessages(stage, client, recordingId)).toEqual(messagesFrom(0, 700));
@@ -46,9 +46,9 @@ describe('truncating a recording', () => {
   it('to its start leaves an empty recording', async () => {
     const { stage, client, segmentNames } = await open();
     const { recordingId } = await recordStream(stage, client, LONG);
-    expect(await client.ask('TruncateRecordingRequest', { recordingId, position: 0 })).toBe(LONG_SEGMENTS.length);
+    expect(await client.requestOk('TruncateRecordingRequest', { recordingId, position: 0 })).toBe(LONG_SEGMENTS.length);
     await stage.until(() => segmentNames().length === 0);
-    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(0);
+    expect(await client.requestOk('StopPositionRequest', { recordingId })).toBe(0);
   });
 
   it('is rejected where no frame starts, outside of the recording, and while it is active', async () => {
@@ -62,7 +62,7 @@ describe('truncating a recording', () => {
     for (const position of [stopPosition + 32, -32, 33]) {
       expect(await truncate(position)).toMatchObject({ relevantId: ARCHIVE_ERROR_CODES.INVALID_POSITION.value });
     }
-    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(stopPosition);
+    expect(await client.requestOk('StopPositionRequest', { recordingId })).toBe(stopPosition);
     expect(segmentNames()).toEqual(LONG_SEGMENTS);
   });
 });
@@ -72,19 +72,19 @@ describe('the beginning of a recording', () => {
     const { stage, client, segmentNames } = await open();
     const { recordingId, stopPosition } = await recordStream(stage, client, LONG);
     const newStartPosition = 2 * SEGMENT_LENGTH;
-    await client.ask('DetachSegmentsRequest', { recordingId, newStartPosition });
-    expect(await client.ask('StartPositionRequest', { recordingId })).toBe(newStartPosition);
+    await client.requestOk('DetachSegmentsRequest', { recordingId, newStartPosition });
+    expect(await client.requestOk('StartPositionRequest', { recordingId })).toBe(newStartPosition);
     expect(segmentNames()).toEqual(LONG_SEGMENTS);
 
-    expect(await client.ask('AttachSegmentsRequest', { recordingId })).toBe(2);
-    expect(await client.ask('StartPositionRequest', { recordingId })).toBe(0);
+    expect(await client.requestOk('AttachSegmentsRequest', { recordingId })).toBe(2);
+    expect(await client.requestOk('StartPositionRequest', { recordingId })).toBe(0);
     expect(await replayMessages(stage, client, recordingId)).toEqual(messagesFrom(0, LONG.messageCount));
 
-    await client.ask('DetachSegmentsRequest', { recordingId, newStartPosition });
-    expect(await client.ask('DeleteDetachedSegmentsRequest', { recordingId })).toBe(2);
+    await client.requestOk('DetachSegmentsRequest', { recordingId, newStartPosition });
+    expect(await client.requestOk('DeleteDetachedSegmentsRequest', { recordingId })).toBe(2);
     await stage.until(() => segmentNames().length === 2);
-    expect(await client.ask('AttachSegmentsRequest', { recordingId })).toBe(0);
-    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(stopPosition);
+    expect(await client.requestOk('AttachSegmentsRequest', { recordingId })).toBe(0);
+    expect(await client.requestOk('StopPositionRequest', { recordingId })).toBe(stopPosition);
   });
 
   it('can be purged, but not beyond what is being replayed', async () => {
@@ -94,7 +94,7 @@ describe('the beginning of a recording', () => {
       client.request('PurgeSegmentsRequest', { recordingId, newStartPosition: segments * SEGMENT_LENGTH });
     const replay = await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000));
     const position = SEGMENT_LENGTH;
-    const replaySessionId = await client.ask('ReplayRequest', {
+    const replaySessionId = await client.requestOk('ReplayRequest', {
       recordingId,
       position,
       length: -1,
@@ -107,7 +107,7 @@ describe('the beginning of a recording', () => {
     expect((await purge(1)).relevantId).toBe(1);
     await stage.until(() => segmentNames().length === 3);
     replay.close();
-    await client.ask('StopAllReplaysRequest', { recordingId });
+    await client.requestOk('StopAllReplaysRequest', { recordingId });
     expect((await purge(3)).relevantId).toBe(2);
   });
 
@@ -118,7 +118,7 @@ describe('the beginning of a recording', () => {
     await client.messageFor('RecordingSignalEvent', startId);
     const replay = await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000));
     const replayed = { replayStreamId: 3000, replayToken: -1n, replayChannel: 'aeron:ipc' };
-    await client.ask('ReplayRequest', { recordingId: 0, position: 0, length: -1, ...replayed });
+    await client.requestOk('ReplayRequest', { recordingId: 0, position: 0, length: -1, ...replayed });
     const replayFrames = async (count: number): Promise<void> => {
       await publish(stage, publication, new Array(count).fill('x'.repeat(1024 - 32)));
       await stage.until(
@@ -127,7 +127,9 @@ describe('the beginning of a recording', () => {
     };
     await replayFrames(SEGMENT_LENGTH / 1024);
     await stage.advance(50); // longer than any lag: no counter shows when the conductor learns how far the replay is
-    expect(await client.ask('PurgeSegmentsRequest', { recordingId: 0, newStartPosition: SEGMENT_LENGTH })).toBe(1);
+    expect(await client.requestOk('PurgeSegmentsRequest', { recordingId: 0, newStartPosition: SEGMENT_LENGTH })).toBe(
+      1,
+    );
     await stage.advance(100);
     await replayFrames(1);
     expect(stage.errors).toEqual([]);
@@ -139,12 +141,12 @@ describe('the beginning of a recording', () => {
     const { recordingId } = await recordStream(stage, client, LONG);
     await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000)); // never polled
     const replay = { recordingId, position: 0, length: -1, replayStreamId: 3000, replayToken: -1n };
-    await client.ask('ReplayRequest', { ...replay, replayChannel: 'aeron:ipc' });
+    await client.requestOk('ReplayRequest', { ...replay, replayChannel: 'aeron:ipc' });
     const purge = { recordingId, newStartPosition: SEGMENT_LENGTH };
     await stage.advance(5000, 10); // less than the connect timeout of the replay
     expect((await client.request('PurgeSegmentsRequest', purge)).errorMessage).toContain('replay in progress');
     await stage.advance(6000, 10); // the rest of that timeout
-    expect(await client.ask('PurgeSegmentsRequest', purge)).toBe(1);
+    expect(await client.requestOk('PurgeSegmentsRequest', purge)).toBe(1);
   });
 
   it.each([
@@ -176,7 +178,7 @@ describe('purging a recording', () => {
   it('continues after the archive was killed', async () => {
     const { stage, client, segmentNames } = await open();
     const { recordingId } = await recordStream(stage, client, LONG);
-    await client.ask('PurgeRecordingRequest', { recordingId });
+    await client.requestOk('PurgeRecordingRequest', { recordingId });
     stage.killArchive();
     expect(segmentNames().length).toBeGreaterThan(0);
     await stage.startArchive();
@@ -191,7 +193,7 @@ it('a purge waits for the disk in the background, and changes nothing before the
   faults.syncMs = Number.POSITIVE_INFINITY;
   const request = client.send('PurgeRecordingRequest', { recordingId });
   const other = await RawArchiveClient.connect(stage);
-  expect(await other.ask('StartPositionRequest', { recordingId })).toBe(0);
+  expect(await other.requestOk('StartPositionRequest', { recordingId })).toBe(0);
   expect(segmentNames()).toEqual(LONG_SEGMENTS);
   faults.syncMs = 1;
   expect((await client.responseTo(request)).relevantId).toBe(LONG_SEGMENTS.length);
@@ -225,7 +227,7 @@ it('deleting many files of several recordings blocks no client', async () => {
     recordingIds.push(recordingId);
   }
   for (const recordingId of recordingIds) {
-    expect(await client.ask('PurgeRecordingRequest', { recordingId })).toBe(FILES);
+    expect(await client.requestOk('PurgeRecordingRequest', { recordingId })).toBe(FILES);
   }
   const before = countFiles();
   await stage.advance(50); // the test is about the rate
@@ -246,7 +248,7 @@ describe('migrating segments', () => {
     const { recordingId: firstId } = await recordStream(stage, client, { messageCount: 400 });
     const listing = client.send('ListRecordingRequest', { recordingId: firstId });
     const { initialTermId, termBufferLength, mtuLength } = await client.messageFor('RecordingDescriptor', listing);
-    await client.ask('TruncateRecordingRequest', { recordingId: firstId, position: JOIN_POSITION });
+    await client.requestOk('TruncateRecordingRequest', { recordingId: firstId, position: JOIN_POSITION });
     const uri = ChannelUri.parse('aeron:ipc');
     uri.initialPosition(JOIN_POSITION, initialTermId, termBufferLength);
     uri.put('mtu', String(mtuLength));
@@ -264,8 +266,8 @@ describe('migrating segments', () => {
     const request = client.send('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId });
     expect((await client.responseTo(request)).relevantId).toBe(2);
     expect(await client.messageFor('RecordingSignalEvent', request)).toMatchObject({ recordingId: srcRecordingId });
-    expect(await client.ask('StartPositionRequest', { recordingId: dstRecordingId })).toBe(0);
-    expect(await client.ask('StopPositionRequest', { recordingId: dstRecordingId })).toBe(stopPosition);
+    expect(await client.requestOk('StartPositionRequest', { recordingId: dstRecordingId })).toBe(0);
+    expect(await client.requestOk('StopPositionRequest', { recordingId: dstRecordingId })).toBe(stopPosition);
     expect(await replayMessages(stage, client, dstRecordingId)).toEqual(messages);
   });
 });

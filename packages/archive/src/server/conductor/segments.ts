@@ -77,7 +77,7 @@ export class Segments {
       (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsSegment),
     );
     const clearTail = (): void => this.#clearTail(recording, position);
-    let stopped: readonly ActiveReplay[] = [];
+    let stoppedReplays: readonly ActiveReplay[] = [];
     deletions.start(request, {
       recordingId,
       isAtEnd: true,
@@ -85,15 +85,15 @@ export class Segments {
       count: fileNames.length,
       check: () => checkTruncate(requireRecording(catalog, recordingId), position),
       apply: () => {
-        stopped = replays.of(recordingId);
-        for (const replay of stopped) {
+        stoppedReplays = replays.of(recordingId);
+        for (const replay of stoppedReplays) {
           replay.stop('stop all replays');
         }
         catalog.updateWithoutSync(recordingId, { stopPosition: position });
         durability.onTruncated(recordingId);
       },
       *finish() {
-        yield* until('AWAIT_REPLAYS', () => stopped.every((replay) => replay.isDone) || undefined);
+        yield* until('AWAIT_REPLAYS', () => stoppedReplays.every((replay) => replay.isDone) || undefined);
         if (truncatesSegment) {
           yield* sessions.acquireSyncPermit();
           clearTail();

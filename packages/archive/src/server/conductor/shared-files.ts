@@ -61,13 +61,13 @@ export class SharedFiles {
    * @throws ArchiveError.
    */
   read({ session, correlationId }: ControlRequest, fields: ReadFileRequestFields): void {
-    const bytes = this.#bytesOf(fields);
+    const bytes = this.#readRange(fields);
     for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
       session.responses.fileChunk(correlationId, bytes.subarray(start, start + CHUNK_LENGTH));
     }
   }
 
-  #bytesOf({ clusterId, serviceId, fileName, position, length }: ReadFileRequestFields): Uint8Array {
+  #readRange({ clusterId, serviceId, fileName, position, length }: ReadFileRequestFields): Uint8Array {
     const { clock, files } = this.#platform;
     const details = withFields`serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
     const isRange = Number.isSafeInteger(position) && position >= 0 && length >= 0 && length <= MAX_READ_LENGTH;

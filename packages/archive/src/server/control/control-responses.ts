@@ -37,21 +37,21 @@ const DISCONNECT_REASONS: ReadonlyMap<number, DisconnectReason> = new Map([
 
 class ResponseChannel {
   readonly #publication: ExclusivePublication;
-  readonly #waiting: Uint8Array[] = [];
-  #loss: DisconnectReason | undefined;
+  readonly #queue: Uint8Array[] = [];
+  #disconnectReason: DisconnectReason | undefined;
 
   constructor(publication: ExclusivePublication) {
     this.#publication = publication;
   }
 
   /** Why the client was disconnected, or undefined while it is connected. */
-  get loss(): DisconnectReason | undefined {
-    return this.#loss;
+  get disconnectReason(): DisconnectReason | undefined {
+    return this.#disconnectReason;
   }
 
   /** Whether messages wait because of back pressure from the client. */
   get isBlocked(): boolean {
-    return this.#waiting.length > 0;
+    return this.#queue.length > 0;
   }
 
   /** Whether a quarter of the minimum term length could be sent immediately. */
@@ -62,7 +62,7 @@ class ResponseChannel {
   /** Sends the message now or, if back pressured, later. */
   send(message: AtomicBuffer, length: number): void {
     if (!this.offer(message, length)) {
-      this.#waiting.push(message.subarray(0, length).slice());
+      this.#queue.push(message.subarray(0, length).slice());
     }
   }
 
@@ -87,26 +87,22 @@ class ResponseChannel {
   /** Sends queued messages until back pressured. @returns the number of messages sent. */
   flush(): number {
     let count = 0;
-    for (
-      let next = this.#waiting[0];
-      next !== undefined && this.#tryOffer(next, next.length);
-      next = this.#waiting[0]
-    ) {
-      this.#waiting.shift();
+    for (let next = this.#queue[0]; next !== undefined && this.#tryOffer(next, next.length); next = this.#queue[0]) {
+      this.#queue.shift();
       count++;
     }
     return count;
   }
 
   #tryOffer(message: AtomicBuffer | Uint8Array, length: number): boolean {
-    for (let attempt = 0; attempt < SEND_ATTEMPTS && this.#loss === undefined; attempt++) {
+    for (let attempt = 0; attempt < SEND_ATTEMPTS && this.#disconnectReason === undefined; attempt++) {
       const result = this.#publication.offer(message, 0, length);
       if (result > 0) {
         return true;
       }
-      this.#loss = DISCONNECT_REASONS.get(result);
+      this.#disconnectReason = DISCONNECT_REASONS.get(result);
     }
-    return this.#loss !== undefined;
+    return this.#disconnectReason !== undefined;
   }
 }
 

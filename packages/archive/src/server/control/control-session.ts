@@ -188,9 +188,9 @@ export class ControlSession implements Session, SessionProxy {
     if (this.#state.current === 'INIT') {
       return this.#open(nowNs);
     }
-    const { loss } = this.responses;
-    if (loss !== undefined) {
-      this.end(`response channel is ${loss}`, loss !== 'not connected');
+    const { disconnectReason } = this.responses;
+    if (disconnectReason !== undefined) {
+      this.end(`response channel is ${disconnectReason}`, disconnectReason !== 'not connected');
       return 1;
     }
     const sent = this.order.poll(nowNs) + this.responses.flush();
@@ -237,7 +237,7 @@ export class ControlSession implements Session, SessionProxy {
     this.#link.close();
     this.#onClosed(this);
     if (this.#isClientError) {
-      this.#reportFault();
+      this.#reportClientError();
     }
   }
 
@@ -312,7 +312,7 @@ export class ControlSession implements Session, SessionProxy {
     }
   }
 
-  #reportFault(): void {
+  #reportClientError(): void {
     const { image, responseChannel, responseStreamId } = this.info;
     const { onError, warn } = this.#dependencies;
     if (!image.isClosed) {
@@ -405,7 +405,7 @@ export type Completion = () => boolean;
 
 class RequestOrder {
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  readonly #waitingSends: (() => void)[] = [];
+  readonly #deferredSends: (() => void)[] = [];
   #isComplete: Completion | undefined;
   #deadlineNs = 0;
 
@@ -425,7 +425,7 @@ class RequestOrder {
   /** Calls `send` now, or when the wait has ended. */
   afterWait(send: () => void): void {
     if (this.isWaiting) {
-      this.#waitingSends.push(send);
+      this.#deferredSends.push(send);
     } else {
       send();
     }
@@ -442,7 +442,7 @@ class RequestOrder {
 
   end(): void {
     this.#isComplete = undefined;
-    for (const send of this.#waitingSends.splice(0)) {
+    for (const send of this.#deferredSends.splice(0)) {
       send();
     }
   }

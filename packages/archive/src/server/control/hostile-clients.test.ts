@@ -23,7 +23,7 @@ describe('an archive', () => {
       await stage.tick();
       hostile.poll();
       if (count % 100 === 0) {
-        expect(BigInt(await honest.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+        expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
         hostile = await RawArchiveClient.connect(stage); // the old session may have been closed
       }
     }
@@ -49,6 +49,6 @@ describe('an archive', () => {
       return count;
     };
     await stage.until(() => countSessions() === 1);
-    expect(BigInt(await honest.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 });

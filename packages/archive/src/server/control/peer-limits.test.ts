@@ -60,10 +60,10 @@ describe('a peer at its limit is rejected, and another one is served', () => {
   });
 
   it('for recordings and replays, until it stops one', async () => {
-    const scene = await openFixture({ peerMaxRecordings: 1, peerMaxReplays: 1 });
-    const { stage, greedy, rejectionCount } = scene;
-    const other = await RawArchiveClient.connect(stage, { route: scene.otherRoute });
-    const { recordingId } = await recordStream(stage, scene.local, { messageCount: 1 });
+    const fixture = await openFixture({ peerMaxRecordings: 1, peerMaxReplays: 1 });
+    const { stage, greedy, rejectionCount } = fixture;
+    const other = await RawArchiveClient.connect(stage, { route: fixture.otherRoute });
+    const { recordingId } = await recordStream(stage, fixture.local, { messageCount: 1 });
     const record = (client: RawArchiveClient, streamId: number) =>
       client.request('StartRecordingRequest2', {
         streamId,
@@ -73,7 +73,7 @@ describe('a peer at its limit is rejected, and another one is served', () => {
     const { relevantId: subscriptionId } = await record(greedy, 1);
     expect(await record(greedy, 2)).toMatchObject(rejection('aeron.archive.peer.max.recordings'));
     expect(await record(other, 3)).toMatchObject(OK);
-    await greedy.ask('StopRecordingSubscriptionRequest', { subscriptionId: Number(subscriptionId) });
+    await greedy.requestOk('StopRecordingSubscriptionRequest', { subscriptionId: Number(subscriptionId) });
     expect(await record(greedy, 2)).toMatchObject(OK);
 
     const replayChannel = 'aeron:udp?endpoint=greedy:8030';
@@ -82,7 +82,7 @@ describe('a peer at its limit is rejected, and another one is served', () => {
     expect(await replay(greedy)).toMatchObject(OK);
     expect(await replay(greedy)).toMatchObject(rejection('aeron.archive.peer.max.replays'));
     expect(await replay(other)).toMatchObject(OK);
-    await greedy.ask('StopAllReplaysRequest', { recordingId });
+    await greedy.requestOk('StopAllReplaysRequest', { recordingId });
     expect(await replay(greedy)).toMatchObject(OK);
     expect([rejectionCount('RECORDINGS'), rejectionCount('REPLAYS')]).toEqual([1, 1]);
   });

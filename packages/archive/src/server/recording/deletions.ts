@@ -31,14 +31,14 @@ export interface DeletionPlan {
 }
 
 /** The only step of a deletion that adds to the work count. All other steps just wait. */
-const WORKED = 'DELETE_FILE';
+const DELETED_FILE = 'DELETE_FILE';
 
 export class Deletions {
   readonly #dependencies: ConductorDependencies;
   /** The deletions in progress, by recording id. */
   readonly #active = new Map<number, DeletionPlan>();
   /** The recordings whose end is being changed by a pending request. */
-  readonly #changing = new Set<number>();
+  readonly #lockedIds = new Set<number>();
   #nowNs = 0;
   /** The time of the duty cycle that last started a file deletion. */
   #lastPermitNs = Number.NEGATIVE_INFINITY;
@@ -51,7 +51,7 @@ export class Deletions {
 
   /** @throws ArchiveError while the end of the recording is being deleted or moved, which rules out extending it. */
   checkEndIdle(recordingId: number): void {
-    if (this.#active.get(recordingId)?.isAtEnd || this.#changing.has(recordingId)) {
+    if (this.#active.get(recordingId)?.isAtEnd || this.#lockedIds.has(recordingId)) {
       const text = `cannot extend recording ${recordingId} due to an outstanding delete operation`;
       throw new ArchiveError('GENERIC', text);
     }
@@ -59,14 +59,14 @@ export class Deletions {
 
   /** @throws ArchiveError while segment files of the recording are being deleted or moved. */
   checkIdle(recordingId: number): void {
-    if (this.#active.has(recordingId) || this.#changing.has(recordingId)) {
+    if (this.#active.has(recordingId) || this.#lockedIds.has(recordingId)) {
       throw busyError(recordingId);
     }
   }
 
   /** @throws ArchiveError while a truncation or migration of the recording is pending. */
   checkNoPendingChange(recordingId: number): void {
-    if (this.#changing.has(recordingId)) {
+    if (this.#lockedIds.has(recordingId)) {
       throw busyError(recordingId);
     }
   }
@@ -74,11 +74,11 @@ export class Deletions {
   /** Locks the recording against other changes. @returns the unlock function. */
   reserve(recordingId: number): () => void {
     let isHeld = true;
-    this.#changing.add(recordingId);
+    this.#lockedIds.add(recordingId);
     return () => {
       if (isHeld) {
         isHeld = false;
-        this.#changing.delete(recordingId);
+        this.#lockedIds.delete(recordingId);
       }
     };
   }
@@ -96,7 +96,7 @@ export class Deletions {
         this.#nowNs = nowNs;
         const { done = false, value } = task.next();
         session.isDone = done;
-        return done || value === WORKED ? 1 : 0;
+        return done || value === DELETED_FILE ? 1 : 0;
       },
       fail: (error: Error) => request.fail(error),
       close: (): void => {
@@ -151,7 +151,7 @@ export class Deletions {
       this.#lastPermitNs = this.#nowNs;
       yield* this.#delete(request, fileName);
       if (fileName !== plan.fileNames.at(-1)) {
-        yield WORKED;
+        yield DELETED_FILE;
       }
     }
     this.#release(plan);

@@ -256,22 +256,22 @@ describe('awaitDurable of a recording without protection', () => {
     await open({}, false);
     await record();
     await member.connect();
-    const stranger = member.client;
+    const unknownPeer = member.client;
     await member.connect();
     // The client pauses between two of its requests.
-    const request = stranger.request.bind(stranger);
+    const request = unknownPeer.request.bind(unknownPeer);
     let resume = (): void => undefined;
     const refilled = new Promise<void>((resolve) => {
       resume = resolve;
     });
-    let askedCount = 0;
-    jest.spyOn(stranger, 'request').mockImplementation(async (name, ...rest) => {
-      await ('isDurable' in rest[0] && rest[0].isDurable && ++askedCount === 2 && refilled);
+    let requestCount = 0;
+    jest.spyOn(unknownPeer, 'request').mockImplementation(async (name, ...rest) => {
+      await ('isDurable' in rest[0] && rest[0].isDurable && ++requestCount === 2 && refilled);
       return request(name, ...rest);
     });
     stage.host.disk.faults.syncMs = 1500; // longer than the archive holds a response
-    const outcome = stranger.awaitDurable(0, END).catch((error) => error.message);
-    await stage.until(() => askedCount === 2);
+    const outcome = unknownPeer.awaitDurable(0, END).catch((error) => error.message);
+    await stage.until(() => requestCount === 2);
     stage.host.disk.faults.syncMs = 0;
     await stage.settle(member.client.tryStopRecordingByIdentity(0));
     await stage.advance(1000);

@@ -68,16 +68,17 @@ export class IntegrityChecker {
         withFields`position is not the start of a frame: recordingId=${recordingId} position=${position}`,
       );
     }
-    const known = catalog.commitRecords.get(recordingId)?.corruption;
+    const knownCorruption = catalog.commitRecords.get(recordingId)?.corruption;
     if (typeof outcome !== 'number') {
       // Prefer a previously recorded corruption at or after the requested position, even if its frame is readable
       // again. A client can truncate only at the position of the recorded corruption.
-      const first = known !== undefined && known.position >= position ? known : outcome;
-      this.#send(request, recording, { ...first, end: known?.end ?? outcome.end });
+      const reported =
+        knownCorruption !== undefined && knownCorruption.position >= position ? knownCorruption : outcome;
+      this.#send(request, recording, { ...reported, end: knownCorruption?.end ?? outcome.end });
       return NULL_POSITION;
     }
-    if (outcome === NULL_POSITION && known !== undefined && known.end !== 'intact') {
-      this.#send(request, recording, known);
+    if (outcome === NULL_POSITION && knownCorruption !== undefined && knownCorruption.end !== 'intact') {
+      this.#send(request, recording, knownCorruption);
     }
     return outcome;
   }
@@ -101,7 +102,7 @@ export class IntegrityChecker {
     }
     return range.problem === undefined
       ? undefined
-      : this.#note(recording, { position: range.position, end: 'intact', reason: range.problem });
+      : this.#recordCorruption(recording, { position: range.position, end: 'intact', reason: range.problem });
   }
 
   /** Checks for corruption at the position where a replay failed. */
@@ -128,10 +129,10 @@ export class IntegrityChecker {
     }
   }
 
-  #note(recording: RecordingDescriptor, corruption: Corruption): Corruption {
+  #recordCorruption(recording: RecordingDescriptor, corruption: Corruption): Corruption {
     const { catalog, onError } = this.#dependencies;
-    const known = catalog.commitRecords.get(recording.recordingId)?.corruption;
-    if (known === undefined || corruption.position < known.position) {
+    const knownCorruption = catalog.commitRecords.get(recording.recordingId)?.corruption;
+    if (knownCorruption === undefined || corruption.position < knownCorruption.position) {
       onError(new ArchiveError('GENERIC', corruptionText(recording.recordingId, corruption)));
       try {
         markCorrupt(catalog, recording, corruption);

@@ -87,12 +87,12 @@ export class Listings {
       onEnd();
       return;
     }
-    const wanted = visible
+    const matches = visible
       .slice(pseudoIndex)
       .filter(({ info }) => streamId === undefined || info.streamId === streamId)
       .filter(({ info }) => info.channel.includes(channelFragment));
     const nextItem = (): EncodeItem | undefined => {
-      const subscription = wanted.shift();
+      const subscription = matches.shift();
       return subscription === undefined ? undefined : subscriptionItem(request, subscription);
     };
     this.#dependencies.sessions.add(new ListingSession(request, count, nextItem, onEnd));
@@ -133,7 +133,7 @@ class ListingSession implements Session {
   readonly #onEnd: () => void;
   #remaining: number;
   /** The item that could not be sent yet because of back pressure. */
-  #waiting: EncodeItem | undefined;
+  #unsentItem: EncodeItem | undefined;
   #isDone = false;
 
   /**
@@ -173,17 +173,17 @@ class ListingSession implements Session {
   /** Sends the next item, or ends the list. @returns false if back pressured. */
   #sendNext(): boolean {
     if (this.#remaining > 0) {
-      this.#waiting ??= this.#nextItem();
+      this.#unsentItem ??= this.#nextItem();
     }
-    if (this.#waiting === undefined) {
+    if (this.#unsentItem === undefined) {
       this.#isDone = true;
       this.#onEnd();
       return true;
     }
-    if (!this.#request.session.responses.tryDescriptor(this.#waiting)) {
+    if (!this.#request.session.responses.tryDescriptor(this.#unsentItem)) {
       return false;
     }
-    this.#waiting = undefined;
+    this.#unsentItem = undefined;
     this.#remaining--;
     this.#isDone = this.#remaining === 0;
     return true;

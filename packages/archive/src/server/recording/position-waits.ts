@@ -50,26 +50,26 @@ export class PositionWaits {
 
   /** Reports the position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
   add(request: ControlRequest, recordingId: number, position: number, isDurable: boolean): void {
-    const awaited = { recordingId, isDurable };
-    const report = positionReport(this.#dependencies, this.#recordings, awaited);
+    const target = { recordingId, isDurable };
+    const report = positionReport(this.#dependencies, this.#recordings, target);
     if (report.position < position) {
-      const waits = this.#waitsFor(awaited);
+      const waits = this.#waitsFor(target);
       if (!waits.isFull && this.#quota.tryTake(request)) {
         waits.add({ request, position, truncationCount: report.truncationCount });
         return;
       }
     }
     const needsSync = isDurable && report.position < position;
-    const response = needsSync ? positionReport(this.#dependencies, this.#recordings, awaited, true) : report;
+    const response = needsSync ? positionReport(this.#dependencies, this.#recordings, target, true) : report;
     request.session.responses.positionReport(request.correlationId, response);
   }
 
-  #waitsFor(awaited: WaitTarget): RecordingWaits {
-    const key = `${awaited.recordingId} ${awaited.isDurable}`;
+  #waitsFor(target: WaitTarget): RecordingWaits {
+    const key = `${target.recordingId} ${target.isDurable}`;
     let waits = this.#byTarget.get(key);
     if (waits === undefined) {
       const onClosed = (): void => void this.#byTarget.delete(key);
-      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#quota, awaited, onClosed);
+      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#quota, target, onClosed);
       this.#byTarget.set(key, waits);
       this.#dependencies.sessions.add(waits);
     }
@@ -132,7 +132,7 @@ class RecordingWaits implements Session {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #quota: WaitQuota;
-  readonly #awaited: WaitTarget;
+  readonly #target: WaitTarget;
   readonly #onClosed: () => void;
   readonly #deadlineNs: number;
   readonly #stopListening: () => void;
@@ -146,13 +146,13 @@ class RecordingWaits implements Session {
     dependencies: ConductorDependencies,
     recordings: Recordings,
     quota: WaitQuota,
-    awaited: WaitTarget,
+    target: WaitTarget,
     onClosed: () => void,
   ) {
     this.#quota = quota;
     this.#dependencies = dependencies;
     this.#recordings = recordings;
-    this.#awaited = awaited;
+    this.#target = target;
     this.#onClosed = onClosed;
     this.#deadlineNs = dependencies.platform.clock.nanoTime() + LONG_POLL_NS;
     this.#counterWatch = new CounterWatch(dependencies.aeron, dependencies.sessions.job);
@@ -185,21 +185,22 @@ class RecordingWaits implements Session {
   }
 
   #poll(nowNs: number): number {
-    const { recordingId, isDurable } = this.#awaited;
+    const { recordingId, isDurable } = this.#target;
     const active = this.#recordings.find(recordingId);
     this.#counterWatch.follow(active?.positionCounter?.id);
-    const recorded = active?.position ?? requireRecording(this.#dependencies.catalog, recordingId).stopPosition;
-    const needsSync = isDurable && recorded >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
+    const recordedPosition = active?.position ?? requireRecording(this.#dependencies.catalog, recordingId).stopPosition;
+    const needsSync =
+      isDurable && recordedPosition >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
     if (needsSync) {
-      this.#requestedPosition = recorded;
+      this.#requestedPosition = recordedPosition;
     }
-    const report = positionReport(this.#dependencies, this.#recordings, this.#awaited, needsSync);
-    const isOver = nowNs >= this.#deadlineNs;
-    if (!isOver && active !== undefined && report.position < this.#lowestPosition) {
+    const report = positionReport(this.#dependencies, this.#recordings, this.#target, needsSync);
+    const isTimedOut = nowNs >= this.#deadlineNs;
+    if (!isTimedOut && active !== undefined && report.position < this.#lowestPosition) {
       return needsSync ? 1 : 0;
     }
-    const endPosition = active === undefined ? recorded : Number.POSITIVE_INFINITY;
-    return this.#respond(report, isOver ? report.position : endPosition) + (needsSync ? 1 : 0);
+    const endPosition = active === undefined ? recordedPosition : Number.POSITIVE_INFINITY;
+    return this.#respond(report, isTimedOut ? report.position : endPosition) + (needsSync ? 1 : 0);
   }
 
   fail(error: Error): void {
@@ -240,7 +241,7 @@ class RecordingWaits implements Session {
     if (truncationCount === report.truncationCount) {
       request.session.responses.positionReport(request.correlationId, report);
     } else {
-      request.fail(new ArchiveError('GENERIC', withFields`${TRUNCATED}: recordingId=${this.#awaited.recordingId}`));
+      request.fail(new ArchiveError('GENERIC', withFields`${TRUNCATED}: recordingId=${this.#target.recordingId}`));
     }
   }
 }

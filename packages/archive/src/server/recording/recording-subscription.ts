@@ -153,7 +153,7 @@ export class RecordingSubscription implements Session {
    */
   #tryToRecord(image: Image): boolean {
     try {
-      const recording = this.#recordingOf(image);
+      const recording = this.#activateEntry(image);
       if (recording === undefined) {
         return false;
       }
@@ -182,7 +182,7 @@ export class RecordingSubscription implements Session {
   }
 
   /** Creates or reactivates the catalog entry for an image. @returns undefined if it can't be extended yet. */
-  #recordingOf(image: Image): RecordingDescriptor | undefined {
+  #activateEntry(image: Image): RecordingDescriptor | undefined {
     const { catalog, config, platform } = this.#dependencies;
     const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.info;
     const { sessionId, initialTermId, termBufferLength, mtuLength, sourceIdentity } = image;

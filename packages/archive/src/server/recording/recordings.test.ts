@@ -13,8 +13,8 @@ describe('the limit of recordings', () => {
     const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
     const client = await RawArchiveClient.connect(stage);
     for (let count = 0; count < 50; count++) {
-      await client.ask('StartRecordingRequest2', START);
-      await client.ask('StopRecordingRequest', STREAM);
+      await client.requestOk('StartRecordingRequest2', START);
+      await client.requestOk('StopRecordingRequest', STREAM);
     }
   });
 
@@ -28,17 +28,17 @@ describe('the limit of recordings', () => {
     const publishers = await Promise.all(
       [1, 2, 3].map(() => stage.settle(client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000))),
     );
-    await client.ask('StartRecordingRequest2', START);
+    await client.requestOk('StartRecordingRequest2', START);
     await signals(3);
     const rejected = await client.request('StartRecordingRequest2', { ...START, streamId: 1001 });
     expect(archiveErrorCode(Number(rejected.relevantId))).toBe('MAX_RECORDINGS');
     for (const publisher of publishers) {
       publisher.close();
     }
-    await client.ask('StopRecordingRequest', STREAM);
+    await client.requestOk('StopRecordingRequest', STREAM);
     await signals(6);
     for (const streamId of [1001, 1002, 1003]) {
-      await client.ask('StartRecordingRequest2', { ...START, streamId });
+      await client.requestOk('StartRecordingRequest2', { ...START, streamId });
     }
     const { relevantId } = await client.request('StartRecordingRequest2', { ...START, streamId: 1004 });
     expect(archiveErrorCode(Number(relevantId))).toBe('MAX_RECORDINGS');
@@ -52,13 +52,13 @@ it.each([0, 1, 2, 3, 4, 6, 8])('a recording can be stopped %i ms after its publi
   const publishing = client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000);
   await stage.advance(delayMs);
   await client.responseTo(request);
-  const isStopped = client.ask('StopRecordingRequest', STREAM);
+  const isStopped = client.requestOk('StopRecordingRequest', STREAM);
   await isStopped;
   (await stage.settle(publishing)).close();
   const signals = () => client.received.flatMap(({ fields }) => ('signal' in fields ? [fields.signal] : []));
   await stage.advance(20); // a recording that starts late would show now
   await stage.until(() => client.poll() === 0 && signals().length !== 1);
   expect([[], [RecordingSignal.START, RecordingSignal.STOP]]).toContainEqual(signals());
-  await client.ask('StartRecordingRequest2', START);
+  await client.requestOk('StartRecordingRequest2', START);
   expect(stage.errors).toEqual([]);
 });

@@ -104,14 +104,14 @@ export class Recordings {
     }
     const stripped = strippedChannel(uri);
     checkDescriptorFits(stripped, channel);
-    const subscribed = permissions.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
-    const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : subscribed;
+    const ownerChannel = permissions.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
+    const source = isLocal && uri.isUdp ? `aeron-spy:${stripped}` : ownerChannel;
     // Replications and the recordings of a cluster must not skip lost data. Only a replication sets `requested.key`.
-    const isExact = requested.key !== undefined || request.session.protectsRecordings;
+    const isLossless = requested.key !== undefined || request.session.protectsRecordings;
     const info = {
       key,
       owner,
-      channel: isExact ? losslessChannel(source) : source,
+      channel: isLossless ? losslessChannel(source) : source,
       streamId,
       strippedChannel: stripped,
       originalChannel: channel,
@@ -243,18 +243,18 @@ export class Recordings {
   }
 
   /** Checks the limits on concurrent recordings. A subscription without its first image counts as one recording. */
-  #checkLimit(identity: Identity, reached: string): void {
+  #checkLimit(identity: Identity, wording: string): void {
     const { maxConcurrentRecordings } = this.#dependencies.config;
     const countOf = (subscriptions: readonly RecordingSubscription[]): number =>
       subscriptions.reduce((sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size), 0);
-    const all = [...this.#subscriptions];
-    if (countOf(all) >= maxConcurrentRecordings) {
+    const allSubscriptions = [...this.#subscriptions];
+    if (countOf(allSubscriptions) >= maxConcurrentRecordings) {
       this.#quotas.countRejection();
-      throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${reached} ${maxConcurrentRecordings}`);
+      throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${wording} ${maxConcurrentRecordings}`);
     }
     const rejection = this.#quotas.rejection(
       identity,
-      countOf(all.filter((each) => this.#owners.get(each) === identity)) + 1,
+      countOf(allSubscriptions.filter((each) => this.#owners.get(each) === identity)) + 1,
     );
     if (rejection !== undefined) {
       throw new ArchiveError('MAX_RECORDINGS', rejection);

@@ -143,8 +143,8 @@ export class ActiveReplay implements Session {
   /** Releases the publication. An incomplete replay normally revokes it, so that subscribers drop unread data. */
   close(): void {
     // Send no response if the archive is shutting down: the client retries after a disconnect, but not after an error.
-    const hasOwnEnd = this.#reason !== '' || this.#isComplete;
-    if (hasOwnEnd && !this.#request.hasResponded) {
+    const hasEnded = this.#reason !== '' || this.#isComplete;
+    if (hasEnded && !this.#request.hasResponded) {
       const { recordingId } = this.info.recording;
       this.#request.fail(
         new ArchiveError('GENERIC', withFields`replay was stopped before it started: recordingId=${recordingId}`),

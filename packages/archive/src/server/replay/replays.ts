@@ -83,7 +83,7 @@ export class Replays {
    * @throws ArchiveError MAX_REPLAYS, UNKNOWN_RECORDING, INVALID_POSITION, EMPTY_RECORDING, GENERIC.
    */
   start(request: ControlRequest, requested: RequestedReplay): void {
-    const bound = requested.limitCounterId === undefined ? undefined : this.#boundOf(requested.limitCounterId);
+    const bound = requested.limitCounterId === undefined ? undefined : this.#readLimitCounter(requested.limitCounterId);
     this.#checkLimit(request.identity);
     const recording = requireRecording(this.#dependencies.catalog, requested.recordingId);
     const limitPosition = (bound ?? this.#recordings.find(recording.recordingId))?.position;
@@ -119,8 +119,8 @@ export class Replays {
 
   /** Stops the replays of a recording, or of all recordings if `recordingId` is -1. */
   stopAll(request: ControlRequest, recordingId: number): Completion {
-    const named = recordingId === ALL_RECORDINGS ? [...this.#sessions] : this.of(recordingId);
-    const sessions = named.filter((session) => this.#mayStop(request, 'StopAllReplaysRequest', session));
+    const candidates = recordingId === ALL_RECORDINGS ? [...this.#sessions] : this.of(recordingId);
+    const sessions = candidates.filter((session) => this.#mayStop(request, 'StopAllReplaysRequest', session));
     for (const session of sessions) {
       session.stop('stop all replays');
     }
@@ -154,8 +154,10 @@ export class Replays {
       this.#quotas.countRejection();
       throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
     }
-    const own = [...this.#sessions].filter((session) => !session.isDone && this.#owners.get(session) === identity);
-    const rejection = this.#quotas.rejection(identity, own.length + 1);
+    const clientReplays = [...this.#sessions].filter(
+      (session) => !session.isDone && this.#owners.get(session) === identity,
+    );
+    const rejection = this.#quotas.rejection(identity, clientReplays.length + 1);
     if (rejection !== undefined) {
       throw new ArchiveError('MAX_REPLAYS', rejection);
     }
@@ -165,7 +167,7 @@ export class Replays {
     return [...this.#sessions].find((session) => session.replaySessionId === replaySessionId);
   }
 
-  #boundOf(counterId: number): { readonly counter: CounterReference; readonly position: number } {
+  #readLimitCounter(counterId: number): { readonly counter: CounterReference; readonly position: number } {
     const counters = this.#dependencies.aeron.countersReader;
     const read = (id: number) => ({ counter: counterReference(counters, id), position: counters.getCounterValue(id) });
     const bound =
@@ -186,9 +188,9 @@ export class Replays {
       : counterReference(this.#dependencies.aeron.countersReader, counter.id);
   }
 
-  #fileIoMaxLength(wanted: number): number {
+  #fileIoMaxLength(requestedLength: number): number {
     const { fileIoMaxLength } = this.#dependencies.config;
-    return wanted > 0 ? Math.min(wanted, fileIoMaxLength) : fileIoMaxLength;
+    return requestedLength > 0 ? Math.min(requestedLength, fileIoMaxLength) : fileIoMaxLength;
   }
 
   /** Builds the replay channel. @throws ArchiveError GENERIC for an invalid channel, UNAUTHORISED_ACTION. */

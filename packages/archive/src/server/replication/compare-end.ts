@@ -54,7 +54,7 @@ export function* compareEnd(
   const { platform, config } = dependencies;
   const details = withFields`comparedFrom=${span[0]} stopPosition=${span[1]}`;
   const deadlineNs = platform.clock.nanoTime() + config.replicationTimeoutNs;
-  const task = isInSource(source, recording.recordingId, plan, span);
+  const task = matchesSource(source, recording.recordingId, plan, span);
   try {
     let step = task.next();
     for (; !step.done && platform.clock.nanoTime() < deadlineNs; step = task.next()) {
@@ -76,7 +76,7 @@ export function* compareEnd(
   }
 }
 
-function* isInSource(
+function* matchesSource(
   source: ArchiveSession,
   recordingId: number,
   { replicationChannel: replayChannel, isMultiDestination }: ReplicationPlan,

@@ -11,7 +11,7 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 
 /** Fields that must match before a replication can extend the destination recording. */
-const SHARED_INFO = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
+const MATCHING_FIELDS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
 
 /**
  * Creates or finds the recording that a replication writes to. A new recording starts empty, with the properties of its
@@ -27,7 +27,7 @@ export function prepareDestination(
   dependencies: ConductorDependencies,
   dstRecordingId: number,
   source: SourceDescriptor,
-  isOfMember: boolean,
+  isForMember: boolean,
 ): RecordingDescriptor {
   const { catalog } = dependencies;
   const { recordingId, ...info } = source;
@@ -41,7 +41,7 @@ export function prepareDestination(
     throw new ArchiveError('ACTIVE_RECORDING', `cannot replicate to active recording ${dstRecordingId}`);
   }
   if (destination.startPosition === destination.stopPosition) {
-    const changes = isOfMember ? { ...empty, ...recordingStart(destination) } : empty;
+    const changes = isForMember ? { ...empty, ...recordingStart(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(dependencies, destination);
     // No sync is needed yet: the entry describes no data, and is synced before any copied data counts as durable.
@@ -63,7 +63,7 @@ function deleteEmptySegment({ store }: ConductorDependencies, recording: Recordi
 }
 
 function checkContinuation(destination: RecordingDescriptor, source: SourceDescriptor): void {
-  const differences = SHARED_INFO.filter((name) => destination[name] !== source[name]).map(
+  const differences = MATCHING_FIELDS.filter((name) => destination[name] !== source[name]).map(
     (name) => withFields`${name}=${source[name]} expected=${destination[name]}`,
   );
   const { stopPosition, recordingId } = destination;

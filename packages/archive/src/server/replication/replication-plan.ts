@@ -61,8 +61,8 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   const isTagged = channelTagId !== BigInt(NULL_VALUE) || subscriptionTagId !== BigInt(NULL_VALUE);
   const isLive = liveDestination !== '';
   if (uri.hasControlModeResponse && (isLive || isTagged)) {
-    const other = isLive ? 'live destinations' : 'tagged replication';
-    throw new ArchiveError('GENERIC', `response channels can't be used with ${other}`);
+    const feature = isLive ? 'live destinations' : 'tagged replication';
+    throw new ArchiveError('GENERIC', `response channels can't be used with ${feature}`);
   }
   const isMultiDestination = isTagged || isLive;
   if (isMultiDestination && uri.get('endpoint') === undefined) {
@@ -82,8 +82,8 @@ export function planReplication(requested: RequestedReplication, replicationId: 
 
 /** The replay's session id. A live merge uses the source's, since replay and live stream must form one image. */
 export function replaySessionIdOf(plan: ReplicationPlan, source: Pick<RecordingDescriptor, 'sessionId'>): number {
-  const isChosen = plan.liveDestination === '' && plan.replicationSessionId !== NULL_VALUE;
-  return isChosen ? plan.replicationSessionId : source.sessionId;
+  const hasCustomId = plan.liveDestination === '' && plan.replicationSessionId !== NULL_VALUE;
+  return hasCustomId ? plan.replicationSessionId : source.sessionId;
 }
 
 /** The channel that this archive subscribes to in order to record the replay. */

@@ -234,16 +234,16 @@ export class ReplicationSession implements Session {
     subscription: Subscription,
     replayPosition: number,
   ): ReplicationTask<string> {
-    const { stopPosition: wantedPosition } = this.#plan;
-    const isAt = (position: number): boolean => position !== NULL_VALUE && this.#position >= position;
+    const { stopPosition: requestedStop } = this.#plan;
+    const hasReached = (position: number): boolean => position !== NULL_VALUE && this.#position >= position;
     yield* until('REPLICATE', () => {
       this.#times?.poll();
-      const isOver = isAt(stopPosition) || isAt(wantedPosition) || this.#recording?.isDone === true;
+      const isOver = hasReached(stopPosition) || hasReached(requestedStop) || this.#recording?.isDone === true;
       return isOver || undefined;
     });
     const [image] = subscription.images;
     yield* this.#times?.finish('REPLICATE') ?? [];
-    const isSynced = isAt(stopPosition);
+    const isSynced = hasReached(stopPosition);
     if (isSynced) {
       this.#replay = undefined; // the replay ends by itself, so it need not be stopped
       this.#signal('SYNC', this.#position);
@@ -332,7 +332,7 @@ export class ReplicationSession implements Session {
 type Signal = Parameters<ControlRequest['signal']>;
 
 class ReplicationRequest extends ControlRequest {
-  #heldStop: Signal | undefined;
+  #deferredStop: Signal | undefined;
   #hasEnded = false;
 
   /** Always true, because the client's request got an immediate response with the replication id. */
@@ -342,7 +342,7 @@ class ReplicationRequest extends ControlRequest {
 
   override signal(...signal: Signal): void {
     if (signal[0] === 'STOP' && !this.#hasEnded) {
-      this.#heldStop = signal;
+      this.#deferredStop = signal;
     } else {
       super.signal(...signal);
     }
@@ -351,8 +351,8 @@ class ReplicationRequest extends ControlRequest {
   end(recordingId: number): void {
     this.#hasEnded = true;
     super.signal('REPLICATE_END', recordingId);
-    if (this.#heldStop !== undefined) {
-      super.signal(...this.#heldStop);
+    if (this.#deferredStop !== undefined) {
+      super.signal(...this.#deferredStop);
     }
   }
 }

@@ -26,7 +26,7 @@ const FAILED = 'REPLICATION_CONNECTION_FAILURE';
 const sourceLocation = SourceLocation.LOCAL;
 
 /** Two archives: the one of the stage is the destination. */
-async function openStage(options = {}, destinationOptions = {}) {
+async function openFixture(options = {}, destinationOptions = {}) {
   const stage = await ArchiveFixture.open(destinationOptions);
   await stage.startOtherArchive({ controlChannel: SOURCE_CHANNEL, localControlStreamId: SOURCE_STREAM_ID, ...options });
   const destination = await RawArchiveClient.connect(stage);
@@ -64,9 +64,9 @@ describe('a replication', () => {
     ['over a response channel', { replicationChannel: 'aeron:udp?control=localhost:8111|control-mode=response' }],
     ['under a session id of its own', { replicationSessionId: 1234 }],
   ])('copies a recording that has stopped: %s', async (_name, options) => {
-    const { stage, source, destination } = await openStage();
+    const { stage, source, destination } = await openFixture();
     const { recordingId: srcRecordingId, stopPosition } = await recordStream(stage, source, { messageCount: MESSAGES });
-    const replicationId = await destination.ask('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...options });
+    const replicationId = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...options });
     const signals = await signalsOf(destination, replicationId);
     expect(stage.errors).toEqual([]);
     expect(signals).toEqual([
@@ -80,13 +80,13 @@ describe('a replication', () => {
   });
 
   it('continues a copy that is shorter than its source, and does nothing when it is not', async () => {
-    const { stage, source, destination } = await openStage();
+    const { stage, source, destination } = await openFixture();
     const streamId = 1000;
     const publication = await stage.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));
     const start = source.send('StartRecordingRequest2', { streamId, sourceLocation, channel: RECORDED_CHANNEL });
     await source.messageFor('RecordingSignalEvent', start);
     const [stopPosition = NULL_VALUE] = (await publish(stage, publication, messagesFrom(0, MESSAGES))).slice(-1);
-    const first = await destination.ask('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0, stopPosition });
+    const first = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0, stopPosition });
     expect(await signalsOf(destination, first)).toContainEqual({
       name: 'STOP',
       recordingId: 0,
@@ -97,11 +97,11 @@ describe('a replication', () => {
     publication.close();
     const { position: end } = await source.messageFor('RecordingSignalEvent', start);
     const again = { ...REQUEST, srcRecordingId: 0, dstRecordingId: 0 };
-    const second = await signalsOf(destination, await destination.ask('ReplicateRequest2', again));
+    const second = await signalsOf(destination, await destination.requestOk('ReplicateRequest2', again));
     expect(second[0]).toEqual({ name: 'EXTEND', recordingId: 0, position: stopPosition });
     expect(second).toContainEqual({ name: 'SYNC', recordingId: 0, position: end });
     expect(await replayMessages(stage, destination, 0)).toEqual(messagesFrom(0, 2 * MESSAGES));
-    expect(await signalsOf(destination, await destination.ask('ReplicateRequest2', again))).toEqual([
+    expect(await signalsOf(destination, await destination.requestOk('ReplicateRequest2', again))).toEqual([
       { name: 'SYNC', recordingId: 0, position: end },
       { name: 'REPLICATE_END', recordingId: 0, position: NULL_VALUE },
     ]);
@@ -109,16 +109,16 @@ describe('a replication', () => {
   });
 
   it('does not take over a recording whose truncation has not ended', async () => {
-    const { stage, source, destination } = await openStage();
+    const { stage, source, destination } = await openFixture();
     await recordStream(stage, source);
     await recordStream(stage, destination, { streamId: 2000 });
     stage.host.disk.faults.syncMs = 4000;
     const truncation = destination.send('TruncateRecordingRequest', { recordingId: 0, position: 0 });
-    while ((await destination.ask('StopPositionRequest', { recordingId: 0 })) > 0) {
+    while ((await destination.requestOk('StopPositionRequest', { recordingId: 0 })) > 0) {
       await stage.advance(100, 10);
     }
     const copy = { ...REQUEST, srcRecordingId: 0, dstRecordingId: 0 };
-    const replicationId = await destination.ask('ReplicateRequest2', copy);
+    const replicationId = await destination.requestOk('ReplicateRequest2', copy);
     expect((await destination.responseTo(replicationId)).errorMessage).toContain('outstanding delete operation');
     expect((await destination.responseTo(truncation)).code).toBe(ControlResponseCode.OK);
     const listing = destination.send('ListRecordingRequest', { recordingId: 0 });
@@ -126,7 +126,7 @@ describe('a replication', () => {
   });
 
   it('joins the live stream, and the recording continues without the source archive', async () => {
-    const { stage, source, destination } = await openStage();
+    const { stage, source, destination } = await openFixture();
     const streamId = 1000;
     const control = 'control=localhost:8120';
     const channel = `aeron:udp?${control}|control-mode=dynamic|term-length=64k|fc=max|ssc=true`;
@@ -134,14 +134,14 @@ describe('a replication', () => {
     const start = source.send('StartRecordingRequest2', { streamId, sourceLocation, channel });
     await source.messageFor('RecordingSignalEvent', start);
     await publish(stage, publication, messagesFrom(0, MESSAGES));
-    const replicationId = await destination.ask('ReplicateRequest2', {
+    const replicationId = await destination.requestOk('ReplicateRequest2', {
       ...REQUEST,
       srcRecordingId: 0,
       liveDestination: `aeron:udp?endpoint=localhost:0|${control}`,
     });
     const signals = await signalsOf(destination, replicationId);
     expect(signals.map(({ name }) => name)).toEqual(['REPLICATE', 'EXTEND', 'MERGE', 'REPLICATE_END']);
-    await source.ask('StopRecordingRequest', { streamId, channel });
+    await source.requestOk('StopRecordingRequest', { streamId, channel });
     const positions = await publish(stage, publication, messagesFrom(MESSAGES, MESSAGES));
     publication.close();
     const stop = await destination.messageFor('RecordingSignalEvent', replicationId);
@@ -151,19 +151,19 @@ describe('a replication', () => {
   });
 
   it('stops when the client requests it, and what was copied stays', async () => {
-    const { stage, source, destination } = await openStage();
+    const { stage, source, destination } = await openFixture();
     const streamId = 1000;
     const publication = await stage.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));
     const start = source.send('StartRecordingRequest2', { streamId, sourceLocation, channel: RECORDED_CHANNEL });
     await source.messageFor('RecordingSignalEvent', start);
     const positions = await publish(stage, publication, messagesFrom(0, MESSAGES));
-    const replicationId = await destination.ask('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0 });
+    const replicationId = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0 });
     while (
       (await destination.request('RecordingPositionRequest', { recordingId: 0 })).relevantId !== positions.at(-1)
     ) {
       await stage.tick();
     }
-    await destination.ask('StopReplicationRequest', { replicationId });
+    await destination.requestOk('StopReplicationRequest', { replicationId });
     const signals = await signalsOf(destination, replicationId);
     expect(signals).toContainEqual({ name: 'STOP', recordingId: 0, position: positions.at(-1) });
     expect(await errorOf(destination.request('StopReplicationRequest', { replicationId }))).toBe('UNKNOWN_REPLICATION');
@@ -179,32 +179,34 @@ describe('a replication', () => {
     const authenticator = new SimpleAuthenticator([
       { encodedPrincipal: new Uint8Array(0), encodedCredentials: new Uint8Array(0) },
     ]);
-    const { stage, source, destination } = await openStage({ authenticator });
+    const { stage, source, destination } = await openFixture({ authenticator });
     const { recordingId: srcRecordingId } = await recordStream(stage, source, { messageCount: 1 });
-    const replicationId = await destination.ask('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...wrong });
+    const replicationId = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...wrong });
     expect(await errorOf(destination.responseTo(replicationId))).toBe(expected);
     const names = (await signalsOf(destination, replicationId)).map(({ name }) => name);
     // As in Java Aeron, the empty copy exists before the live destination is checked.
     expect(names).toEqual('liveDestination' in wrong ? ['REPLICATE', 'REPLICATE_END'] : ['REPLICATE_END']);
-    expect(await destination.ask('FindLastMatchingRecordingRequest', { streamId: 1000, channel: '' })).toBe(NULL_VALUE);
+    expect(await destination.requestOk('FindLastMatchingRecordingRequest', { streamId: 1000, channel: '' })).toBe(
+      NULL_VALUE,
+    );
   });
 
   it.each([
     ['by default', {}],
     ['with tags', { channelTagId: 4711n, subscriptionTagId: 4712n }],
   ])('ends with an error if its channel cannot be opened: %s', async (_name, options) => {
-    const { stage, source, destination } = await openStage({}, { replicationTimeoutNs: '500ms' });
+    const { stage, source, destination } = await openFixture({}, { replicationTimeoutNs: '500ms' });
     const { recordingId: srcRecordingId } = await recordStream(stage, source, { messageCount: 1 });
     const replicationChannel = 'aeron:udp?endpoint=unknown-host:0';
     const request = { ...REQUEST, srcRecordingId, replicationChannel, ...options };
-    await signalsOf(destination, await destination.ask('ReplicateRequest2', request));
+    await signalsOf(destination, await destination.requestOk('ReplicateRequest2', request));
     expect(stage.errors.join()).toContain('unknown-host');
   });
 
   it('keeps its session with the source during a long catch-up, and then joins the live stream', async () => {
     // Java Aeron closes a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
     // default.
-    const { stage, source, destination } = await openStage(
+    const { stage, source, destination } = await openFixture(
       { sessionLivenessCheckIntervalNs: '1ms' },
       { replicationResponseStreamId: 4321 },
     );
@@ -217,7 +219,7 @@ describe('a replication', () => {
       source.send('StartRecordingRequest2', { streamId, sourceLocation, channel }),
     );
     await publish(stage, publication, new Array(3000).fill('x'.repeat(700)));
-    const replicationId = await destination.ask('ReplicateRequest2', {
+    const replicationId = await destination.requestOk('ReplicateRequest2', {
       ...REQUEST,
       srcRecordingId: 0,
       fileIoMaxLength: 1408, // one message in each cycle
@@ -245,7 +247,7 @@ describe('a replication', () => {
       'GENERIC',
     ],
   ] as const)('is rejected: %s', async (_name, wrong, expected) => {
-    const { destination } = await openStage();
+    const { destination } = await openFixture();
     const request = destination.request('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0, ...wrong });
     expect(await errorOf(request)).toBe(expected);
   });

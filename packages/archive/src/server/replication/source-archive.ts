@@ -111,9 +111,9 @@ export function* replayFromSource(
       replayToken = token.relevantIdExact;
       requestStream = yield* openRequestStream(source, subscription, 'GET_ARCHIVE_PROXY');
     }
-    const notOpened = withFields`cannot open the replication channel: is it an address of this machine? channel=${replicationChannel}`;
+    const openError = withFields`cannot open the replication channel: is it an address of this machine? channel=${replicationChannel}`;
     const endpoint = uri.isUdp
-      ? yield* untilTimeout(source, 'REPLAY', () => subscription.resolvedEndpoint, notOpened)
+      ? yield* untilTimeout(source, 'REPLAY', () => subscription.resolvedEndpoint, openError)
       : undefined;
     const length = stopPosition === NULL_VALUE ? undefined : stopPosition - position;
     const channel = replayChannel(plan, sessionId, endpoint);
@@ -126,8 +126,8 @@ export function* replayFromSource(
     const request = source.request('ReplayRequest', fields, { proxy: requestStream, onAsyncError });
     onRequest(request);
     yield* settled('REPLAY', request);
-    const notArrived = withFields`no replay data received: can the source archive reach this channel? channel=${channel}`;
-    yield* untilTimeout(source, 'AWAIT_IMAGE', () => hasArrived() || undefined, notArrived);
+    const noDataError = withFields`no replay data received: can the source archive reach this channel? channel=${channel}`;
+    yield* untilTimeout(source, 'AWAIT_IMAGE', () => hasArrived() || undefined, noDataError);
   } finally {
     requestStream?.publication.close();
   }

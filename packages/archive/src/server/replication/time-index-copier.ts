@@ -8,7 +8,7 @@ import { type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { appendTimes, lastTimedPosition } from '../../storage/time-index.ts';
+import { appendTimes, lastIndexedPosition } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 
 /** The interval at which the source is asked for new entries. The source adds an entry once a second. */
@@ -26,7 +26,7 @@ export class TimeIndexCopier {
   readonly #source: ArchiveSession;
   readonly #copy: ReplicaState;
   /** The position of the last entry in the local time index. */
-  #timedPosition: number;
+  #indexedPosition: number;
   #request: ArchiveRequest<Uint8Array> | undefined;
   #nextNs = 0;
   #hasFailed = false;
@@ -35,7 +35,7 @@ export class TimeIndexCopier {
     this.#dependencies = dependencies;
     this.#source = source;
     this.#copy = copy;
-    this.#timedPosition = lastTimedPosition(dependencies.store, copy.dstRecordingId, copy.position());
+    this.#indexedPosition = lastIndexedPosition(dependencies.store, copy.dstRecordingId, copy.position());
   }
 
   /**
@@ -54,8 +54,8 @@ export class TimeIndexCopier {
       recordingId: copy.srcRecordingId,
       position: Number.MAX_SAFE_INTEGER,
     });
-    const next = source.request('ArchiveIdRequest', {});
-    yield* until(state, () => next.isDone || undefined);
+    const idRequest = source.request('ArchiveIdRequest', {});
+    yield* until(state, () => idRequest.isDone || undefined);
     source.abandon(request);
     return request.isDone && request.error === undefined ? new TimeIndexCopier(dependencies, source, copy) : undefined;
   }
@@ -73,7 +73,7 @@ export class TimeIndexCopier {
     }
     this.#request ??= this.#source.request('ReadTimesRequest', {
       recordingId: this.#copy.srcRecordingId,
-      position: this.#timedPosition,
+      position: this.#indexedPosition,
     });
     const request = this.#request;
     if (request.isDone) {
@@ -94,18 +94,18 @@ export class TimeIndexCopier {
   #append({ error, descriptors: [bytes = new Uint8Array(0)] }: ArchiveRequest<Uint8Array>): boolean {
     const { store, onError } = this.#dependencies;
     const { dstRecordingId, position: copiedPosition } = this.#copy;
-    const position = this.#timedPosition;
+    const position = this.#indexedPosition;
     try {
       if (error !== undefined) {
         throw error;
       }
-      this.#timedPosition = appendTimes(store, dstRecordingId, bytes, { position, endPosition: copiedPosition() });
+      this.#indexedPosition = appendTimes(store, dstRecordingId, bytes, { position, endPosition: copiedPosition() });
     } catch (thrown) {
       this.#hasFailed = true;
       const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
       const text = withFields`the replicated recording has no time index from this position until the next replication: ${details}`;
       onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
     }
-    return this.#timedPosition > position;
+    return this.#indexedPosition > position;
   }
 }

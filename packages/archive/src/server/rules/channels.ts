@@ -57,9 +57,9 @@ type Parameters = Omit<ChannelUriOptions, 'media' | 'prefix'>;
  * @param overrides further parameters to set. They replace parameters of the same name in the channel.
  * @throws AeronError INVALID_URI for a parameter that can't be parsed.
  */
-export function strippedChannel(uri: ChannelUri, own: Parameters = {}): string {
+export function strippedChannel(uri: ChannelUri, overrides: Parameters = {}): string {
   const kept = KEPT_PARAMETERS.map((key) => [key, uriParameter(uri, key)]);
-  const added = Object.entries(own).filter(([, value]) => value !== undefined);
+  const added = Object.entries(overrides).filter(([, value]) => value !== undefined);
   return channelUri({ media: uri.isIpc ? 'ipc' : 'udp', ...Object.fromEntries([...kept, ...added]) });
 }
 

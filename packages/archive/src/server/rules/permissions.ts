@@ -67,13 +67,13 @@ export class Permissions {
     return !this.#isReplica;
   }
 
-  readonly mayRead = (owned: OwnedResource): boolean =>
-    this.readsAll || owned.owner === this.name || this.#grants.some((grant) => covers(grant, owned));
+  readonly mayRead = (resource: OwnedResource): boolean =>
+    this.readsAll || resource.owner === this.name || this.#grants.some((grant) => covers(grant, resource));
 
-  readonly mayChange = (owned: OwnedResource): boolean =>
+  readonly mayChange = (resource: OwnedResource): boolean =>
     this.isUnlimited ||
-    (this.mayRecord && owned.owner === this.name) ||
-    this.#grants.some((grant) => grant.mayChange && covers(grant, owned));
+    (this.mayRecord && resource.owner === this.name) ||
+    this.#grants.some((grant) => grant.mayChange && covers(grant, resource));
 
   /** Whether the client may stop a replay that `starter` started. Anonymous clients are identified by address. */
   mayStopFor(starter: Identity | undefined): boolean {
@@ -94,9 +94,11 @@ export class Permissions {
     if (!uri.isUdp || uri.prefix) {
       reject("this client cannot use shared memory on the archive's host. Specify a UDP channel");
     }
-    const sharing = SHARING_PARAMETERS.find((name) => uri.containsKey(name));
-    if (sharing !== undefined || typeof uriParameter(uri, 'sessionId') === 'string') {
-      reject(`this client cannot refer to other channels of the archive's driver by ${sharing ?? 'a session tag'}`);
+    const sharingParameter = SHARING_PARAMETERS.find((name) => uri.containsKey(name));
+    if (sharingParameter !== undefined || typeof uriParameter(uri, 'sessionId') === 'string') {
+      reject(
+        `this client cannot refer to other channels of the archive's driver by ${sharingParameter ?? 'a session tag'}`,
+      );
     }
     const isKeyless = this.name === KEYLESS;
     const security = uriParameter(uri, 'security');
@@ -117,6 +119,8 @@ export class Permissions {
   }
 }
 
-function covers({ owner, streamId }: Grant, owned: OwnedResource): boolean {
-  return (owner === undefined || owner === owned.owner) && (streamId === undefined || streamId === owned.streamId);
+function covers({ owner, streamId }: Grant, resource: OwnedResource): boolean {
+  return (
+    (owner === undefined || owner === resource.owner) && (streamId === undefined || streamId === resource.streamId)
+  );
 }

@@ -41,8 +41,11 @@ export function checkExtension(recording: RecordingDescriptor, image: StreamInfo
   }
   const differences = (Object.keys(RECORDED_NAMES) as (keyof StreamInfo)[])
     .map((name) => ({ name, recorded: RECORDED_NAMES[name] }))
-    .filter(({ name, recorded }) => image[name] !== recording[recorded])
-    .map(({ name, recorded }) => `image.${name}=${image[name]} != rec.${recorded}=${recording[recorded]}`);
+    .filter(({ name, recorded: recordingField }) => image[name] !== recording[recordingField])
+    .map(
+      ({ name, recorded: recordingField }) =>
+        `image.${name}=${image[name]} != rec.${recordingField}=${recording[recordingField]}`,
+    );
   if (differences.length > 0) {
     const advice = 'Add the publication with the initial position, term length and MTU of the recording.';
     const text = `cannot extend recording ${recordingId} ${differences.join(', ')}. ${advice}`;

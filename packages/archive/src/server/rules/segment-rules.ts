@@ -8,7 +8,7 @@ import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
 /** The fields that must match for a segment migration, mapped to their names in error messages. */
-const SHARED_INFO = {
+const MATCHING_FIELDS = {
   segmentFileLength: 'SegmentFileLength',
   termBufferLength: 'TermBufferLength',
   initialTermId: 'InitialTermId',
@@ -71,11 +71,11 @@ export function checkMigration(source: RecordingDescriptor, destination: Recordi
   if (source.stopPosition === NULL_POSITION) {
     throw new ArchiveError('GENERIC', `recording ${source.recordingId} is still active`);
   }
-  const difference = (Object.keys(SHARED_INFO) as (keyof typeof SHARED_INFO)[]).find(
+  const difference = (Object.keys(MATCHING_FIELDS) as (keyof typeof MATCHING_FIELDS)[]).find(
     (name) => source[name] !== destination[name],
   );
   if (difference !== undefined) {
-    const name = SHARED_INFO[difference];
+    const name = MATCHING_FIELDS[difference];
     const values = `src${name}=${source[difference]} dst${name}=${destination[difference]}`;
     throw new ArchiveError('GENERIC', `invalid migrate: ${values}`);
   }

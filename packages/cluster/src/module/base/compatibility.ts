@@ -19,19 +19,19 @@ interface FoundFormat {
 const timeUnitName = enumNames(ClusterTimeUnit);
 
 /** Describes how the time unit or application version is incompatible, or returns undefined. */
-export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): MessageText | undefined {
-  if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
-    return withFields`an incompatible time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
+export function formatDifference(local: EntryFormat, { appVersion, timeUnit }: FoundFormat): MessageText | undefined {
+  if (timeUnit !== ClusterTimeUnit[local.timeUnit]) {
+    return withFields`an incompatible time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${local.timeUnit}`;
   }
-  if (!acceptsAppVersion(own, appVersion)) {
-    return incompatibleVersionText(own, appVersion);
+  if (!acceptsAppVersion(local, appVersion)) {
+    return incompatibleVersionText(local, appVersion);
   }
   return undefined;
 }
 
 /** @throws AgentTerminationError if this member would misinterpret the log or a snapshot. */
-export function checkCompatible(own: EntryFormat, found: FoundFormat): void {
-  const difference = formatDifference(own, found);
+export function checkCompatible(local: EntryFormat, found: FoundFormat): void {
+  const difference = formatDifference(local, found);
   if (difference !== undefined) {
     throw new AgentTerminationError(withFields`the cluster has ${difference}`);
   }

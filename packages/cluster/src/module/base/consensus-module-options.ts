@@ -144,15 +144,15 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
 
 async function resolveAccess(
   config: ConsensusModuleConfig,
-  given: { authenticator: Authenticator | undefined; authorisationService: AuthorisationService | undefined },
+  supplied: { authenticator: Authenticator | undefined; authorisationService: AuthorisationService | undefined },
 ): Promise<Pick<ConsensusModulePlan, 'authenticator' | 'authorisationService' | 'policy'>> {
   const { authenticatorSupplier, authorisationServiceSupplier } = config;
   const authenticator: Authenticator =
-    given.authenticator ??
+    supplied.authenticator ??
     AUTHENTICATORS.get(authenticatorSupplier) ??
     (await createConfigured('aeron.cluster.authenticator.supplier', authenticatorSupplier, 'createAuthenticator'));
   const authorisationService: AuthorisationService =
-    given.authorisationService ??
+    supplied.authorisationService ??
     AUTHORISATION_SERVICES.get(authorisationServiceSupplier) ??
     (await createConfigured(
       'aeron.cluster.authorisation.service.supplier',
@@ -167,13 +167,13 @@ async function resolveAccess(
 
 async function resolveClock(
   { clusterClockSupplier }: ConsensusModuleConfig,
-  given: ClusterClock | undefined,
+  supplied: ClusterClock | undefined,
 ): Promise<ClusterClock | undefined> {
-  if (given === undefined && clusterClockSupplier === undefined) {
+  if (supplied === undefined && clusterClockSupplier === undefined) {
     return undefined;
   }
   const clock: ClusterClock =
-    given ??
+    supplied ??
     (await createConfigured('aeron.cluster.clock.supplier', String(clusterClockSupplier), 'createClusterClock'));
   checkClusterClock(clock);
   return clock;
@@ -181,15 +181,15 @@ async function resolveClock(
 
 async function resolveExtension(
   { extensionModule, serviceCount }: ConsensusModuleConfig,
-  given: ConsensusModuleExtension | undefined,
+  supplied: ConsensusModuleExtension | undefined,
 ): Promise<ConsensusModuleExtension | undefined> {
-  const hasExtension = given !== undefined || extensionModule !== undefined;
+  const hasExtension = supplied !== undefined || extensionModule !== undefined;
   if (hasExtension !== (serviceCount === 0)) {
     throw new ConfigurationError(
       withFields`a member must have either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
     );
   }
-  return given !== undefined || extensionModule === undefined
-    ? given
+  return supplied !== undefined || extensionModule === undefined
+    ? supplied
     : createConfigured('aeron.cluster.consensus.module.extension', extensionModule, 'createExtension');
 }

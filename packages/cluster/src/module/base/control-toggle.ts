@@ -31,7 +31,7 @@ export class ControlToggle {
 
   #isHeld = false;
   /** The current request, if the member made it itself or `takeOperatorRequest` has already returned it. */
-  #known: ControlAction | undefined;
+  #seenAction: ControlAction | undefined;
 
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
     this.#counter = counter;
@@ -44,15 +44,15 @@ export class ControlToggle {
 
   /** Returns a request made by a tool, at most once. */
   takeOperatorRequest(): ControlAction | undefined {
-    const action = this.requested === this.#known ? undefined : this.requested;
-    this.#known = action ?? this.#known;
+    const action = this.requested === this.#seenAction ? undefined : this.requested;
+    this.#seenAction = action ?? this.#seenAction;
     return action;
   }
 
   /** Readies the counter for the next request. Call it on becoming the leader, and when a request is done. */
   reset(): void {
     if (!this.#isHeld) {
-      this.#known = undefined;
+      this.#seenAction = undefined;
       this.#counter.set(NEUTRAL);
     }
   }
@@ -80,7 +80,7 @@ export class ControlToggle {
   /** Requests an action as a tool would. @returns false if the member is not the leader, or is busy. */
   tryRequest(action: ControlAction): boolean {
     const isAccepted = this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);
-    this.#known = isAccepted ? action : this.#known;
+    this.#seenAction = isAccepted ? action : this.#seenAction;
     return isAccepted;
   }
 }

@@ -94,15 +94,15 @@ export class ExtensionHost {
           router.route(buffer, offset, length, header.position);
         }
       } catch (error) {
-        throw failure(error);
+        throw extensionError(error);
       }
     }).onFragment;
   }
 
   /** Opens the extension's archive session, on the response stream that a service would otherwise use. */
-  *connectArchive(own: ArchiveSession): Task<void> {
+  *connectArchive(moduleArchive: ArchiveSession): Task<void> {
     const { aeron, config, onError, platform } = this.#dependencies;
-    const { clientName, controlResponseStreamId } = own.config.settings;
+    const { clientName, controlResponseStreamId } = moduleArchive.config.settings;
     const connecting = AeronArchive.connect({
       aeron,
       platform,
@@ -193,7 +193,7 @@ export class ExtensionHost {
         view.electionState === 'CLOSED' ? workCountOf('consensusWork', this.#extension.consensusWork?.(nowNs)) : 0;
       return fragments + consensusCount + workCountOf('doWork', this.#extension.doWork?.(nowNs));
     } catch (error) {
-      throw failure(error);
+      throw extensionError(error);
     }
   }
 
@@ -201,7 +201,7 @@ export class ExtensionHost {
     try {
       requireSyncResult('slowTickWork', this.#extension.slowTickWork?.(nowNs));
     } catch (error) {
-      throw failure(error);
+      throw extensionError(error);
     }
   }
 
@@ -230,6 +230,6 @@ export class ExtensionHost {
 }
 
 /** Builds the error that terminates the member after its extension fails, because its state may have diverged. */
-function failure(cause: unknown): AgentTerminationError {
+function extensionError(cause: unknown): AgentTerminationError {
   return new AgentTerminationError(`the extension failed: ${toError(cause).message}`, { cause });
 }

@@ -71,11 +71,14 @@ export class ServiceAcks {
   add(ack: ServiceAck): void {
     const queue = this.#queues[ack.serviceId];
     if (queue === undefined) {
-      throw invalid(ack, `serviceCount is ${this.#queues.length}`);
+      throw invalidAckError(ack, `serviceCount is ${this.#queues.length}`);
     }
     const expectedId = this.#nextAckId + queue.length;
     if (ack.ackId !== expectedId) {
-      throw invalid(ack, ack.ackId === 0 ? 'two services have this id' : withFields`expected ackId=${expectedId}`);
+      throw invalidAckError(
+        ack,
+        ack.ackId === 0 ? 'two services have this id' : withFields`expected ackId=${expectedId}`,
+      );
     }
     queue.push(ack);
   }
@@ -109,7 +112,7 @@ export class ServiceAcks {
     }
     const other = acks.find(({ logPosition }) => logPosition !== first.logPosition);
     if (other !== undefined) {
-      throw invalid(other, withFields`service ${first.serviceId} is at logPosition=${first.logPosition}`);
+      throw invalidAckError(other, withFields`service ${first.serviceId} is at logPosition=${first.logPosition}`);
     }
     for (const queue of this.#queues) {
       queue.shift();
@@ -120,7 +123,7 @@ export class ServiceAcks {
 }
 
 /** Builds the error for an unexpected acknowledgement. It is fatal, because the services' state is unknown. */
-function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: MessageText): AgentTerminationError {
+function invalidAckError({ serviceId, ackId, logPosition }: ServiceAck, problem: MessageText): AgentTerminationError {
   const details = withFields`serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
   return new AgentTerminationError(withFields`unexpected acknowledgement from a service: ${details}: ${problem}`);
 }

@@ -132,13 +132,15 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
  * because a member creates its log from its own settings if no other member reports one.
  */
 function checkFormat(image: Image, { format, position }: LogDependencies['recording']): void {
-  const [leaders, own] = [image, format].map((each) => `term-length=${each.termBufferLength}|mtu=${each.mtuLength}`);
-  if (leaders !== own) {
+  const [leaderFormat, localFormat] = [image, format].map(
+    (each) => `term-length=${each.termBufferLength}|mtu=${each.mtuLength}`,
+  );
+  if (leaderFormat !== localFormat) {
     const fix =
       position === 0 ? ". This member's log is empty, so correct its setting, and start it with empty directories" : '';
     throw new AeronError(
       'CONFIGURATION',
-      `the leader's log has ${leaders}, but this member's log has ${own}. All members need the same values in aeron.cluster.log.channel${fix}`,
+      `the leader's log has ${leaderFormat}, but this member's log has ${localFormat}. All members need the same values in aeron.cluster.log.channel${fix}`,
     );
   }
 }

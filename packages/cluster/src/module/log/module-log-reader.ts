@@ -52,12 +52,12 @@ export class ModuleLogReader {
     toExtension?: FragmentHandler,
   ) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
-    const run = newSessionBatchReader();
-    let isWhole = false;
+    const batch = newSessionBatchReader();
+    let wasAssembled = false;
     let skipsPayload = false;
     // Use one assembler for all images, because the next image starts at the commit position, possibly mid-message.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
-      isWhole = true;
+      wasAssembled = true;
       const cause = skipsPayload ? undefined : newerMessageError(CLUSTER_SCHEMA, buffer, offset, length);
       if (cause !== undefined) {
         throw new AgentTerminationError(
@@ -75,18 +75,18 @@ export class ModuleLogReader {
     this.#onFragment = (buffer, offset, length, header) => {
       const { flags } = header;
       const isFirst = (flags & DATA_HEADER_BEGIN_FLAG) !== 0;
-      isWhole = false;
+      wasAssembled = false;
       // The payload of a client's message is only for the services, so the module assembles just its header.
       skipsPayload = isFirst ? isSessionMessage(buffer, offset, length) : skipsPayload;
       const action = onFragment(buffer, offset, skipsPayload ? (isFirst ? SESSION_HEADER_LENGTH : 0) : length, header);
-      if (!isWhole && (flags & DATA_HEADER_END_FLAG) !== 0) {
+      if (!wasAssembled && (flags & DATA_HEADER_END_FLAG) !== 0) {
         onRemaining(header.position);
       }
       if (toExtension !== undefined) {
         toExtension(buffer, offset, length, header);
       } else if (skipsPayload) {
         // Skip the following messages with the same session header, because they would change nothing in the module.
-        run.consume(header, run.scan(header, length));
+        batch.consume(header, batch.scan(header, length));
       }
       return action;
     };

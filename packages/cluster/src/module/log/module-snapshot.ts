@@ -70,7 +70,7 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
  */
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
-  place: ReplaySource & EntryFormat,
+  location: ReplaySource & EntryFormat,
   target: { readonly state: ReplicatedState; readonly nowMs: number; readonly logPosition: number },
 ): Task<{ readonly body: readonly Buffer[]; readonly versions: SnapshotVersions }> {
   const { state, nowMs, logPosition } = target;
@@ -97,9 +97,9 @@ export function* loadModuleSnapshot(
   });
   const { label, range, replay } = yield* openSnapshot(
     archive,
-    { ...place, owner: 'module' },
+    { ...location, owner: 'module' },
     {
-      onBegin: (label) => checkCompatible(place, label),
+      onBegin: (label) => checkCompatible(location, label),
       onEntry: (buffer, offset, length) => router.route(buffer, offset, length, offset + length),
     },
   );

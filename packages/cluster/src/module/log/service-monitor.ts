@@ -28,10 +28,10 @@ export class ServiceMonitor {
 
   /** @param clientIds the Aeron client id of each service, indexed by service id; -1 if it failed to start. */
   constructor(counters: CountersReader, clientIds: readonly number[]) {
-    const failed = clientIds.indexOf(-1);
-    if (failed !== -1) {
+    const failedId = clientIds.indexOf(-1);
+    if (failedId !== -1) {
       throw new AgentTerminationError(
-        withFields`failed to start clustered service, see its error log: serviceId=${failed}`,
+        withFields`failed to start clustered service, see its error log: serviceId=${failedId}`,
       );
     }
     this.#counters = counters;
@@ -87,13 +87,13 @@ interface HangTargets {
 /** Reports the log entry on which a service hangs. It works on every member, also while the member replays its log. */
 export class HangDetector {
   readonly #counters: CountersReader;
-  readonly #services: { readonly clientId: number; place: string; checkCount: number }[];
+  readonly #services: { readonly clientId: number; progressKey: string; checkCount: number }[];
   readonly #targets: HangTargets;
   #checkAtNs = 0;
 
   constructor(counters: CountersReader, clientIds: readonly number[], targets: HangTargets) {
     this.#counters = counters;
-    this.#services = clientIds.map((clientId) => ({ clientId, place: '', checkCount: 0 }));
+    this.#services = clientIds.map((clientId) => ({ clientId, progressKey: '', checkCount: 0 }));
     this.#targets = targets;
   }
 
@@ -105,9 +105,9 @@ export class HangDetector {
     const { platform, readiness, onError } = this.#targets;
     this.#services.forEach((service, serviceId) => {
       const { position, stepCount } = readEntry(this.#counters, service.clientId);
-      const place = `${position} ${stepCount}`;
-      service.checkCount = position > 0 && place === service.place ? service.checkCount + 1 : 0;
-      service.place = place;
+      const progressKey = `${position} ${stepCount}`;
+      service.checkCount = position > 0 && progressKey === service.progressKey ? service.checkCount + 1 : 0;
+      service.progressKey = progressKey;
       if (service.checkCount === 0) {
         readiness.clear(`hang ${serviceId}`);
       } else if (service.checkCount === HANG_SECONDS) {

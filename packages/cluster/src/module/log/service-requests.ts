@@ -72,13 +72,13 @@ function respondToMembersQuery(
     return;
   }
   const currentTimeNs = platform.clock.nanoTime();
-  const own = {
+  const ownProgress = {
     leadershipTermId: view?.leadershipTermId ?? -1,
     logPosition: view?.commitPosition ?? -1,
     timeNs: currentTimeNs,
   };
   const statusOf = ({ id, archiveResponseEndpoint: _, egressResponseEndpoint: __, ...endpoints }: ClusterMember) => {
-    const { timeNs: timeOfLastAppendNs, ...progress } = id === memberId ? own : memberPositions.get(id);
+    const { timeNs: timeOfLastAppendNs, ...progress } = id === memberId ? ownProgress : memberPositions.get(id);
     return { memberId: id, timeOfLastAppendNs, ...progress, ...endpoints };
   };
   serviceLink.post('ClusterMembersExtendedResponse', {

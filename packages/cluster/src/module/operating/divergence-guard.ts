@@ -92,19 +92,19 @@ export class DivergenceGuard {
     }
     const { own, others } = comparison;
     const all = [own, ...others];
-    const vote = findOpposingMajority(own, all, digests.quorum);
-    if (vote !== undefined) {
-      this.#termination ??= this.#rebuild(own, vote.difference, vote.majority);
+    const opposingVote = findOpposingMajority(own, all, digests.quorum);
+    if (opposingVote !== undefined) {
+      this.#termination ??= this.#rebuild(own, opposingVote.difference, opposingVote.majority);
       throw this.#termination;
     }
     this.#releaseResponses(comparison);
     for (const other of others) {
-      const against = findOpposingMajority(other, all, digests.quorum);
+      const opposition = findOpposingMajority(other, all, digests.quorum);
       // Request a snapshot only if the diverged member will copy it. Extra snapshots would let retention delete the log
       // that a rollback needs.
       this.#wantsSnapshot ||=
-        against !== undefined && other.isRebuilding && otherVersionIn(against.majority, other) === undefined;
-      this.#report(own, other, against?.difference ?? findMismatch(own, other));
+        opposition !== undefined && other.isRebuilding && otherVersionIn(opposition.majority, other) === undefined;
+      this.#report(own, other, opposition?.difference ?? findMismatch(own, other));
     }
   }
 
@@ -174,14 +174,16 @@ export class DivergenceGuard {
     // that is always ahead would discard all its snapshots, and its disk would fill up.
     const awaitsSlowMember = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
       !isMismatched && !hasInconclusive && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
-    let open = digests.at(logPosition);
+    let undecided = digests.at(logPosition);
     while (this.#termination === undefined) {
       const nowNs = clock.nanoTime();
-      digests.requestMissing(open, nowNs, links);
-      open = open.filter((each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)));
-      const isLate = nowNs - startNs >= (isLast() ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
-      if (open.length === 0 || (isLate && !open.every(awaitsSlowMember))) {
-        return open.length === 0;
+      digests.requestMissing(undecided, nowNs, links);
+      undecided = undecided.filter(
+        (each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)),
+      );
+      const isTimedOut = nowNs - startNs >= (isLast() ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
+      if (undecided.length === 0 || (isTimedOut && !undecided.every(awaitsSlowMember))) {
+        return undecided.length === 0;
       }
       yield 'AWAIT_VOTE';
     }
@@ -204,9 +206,9 @@ export class DivergenceGuard {
     const key = `${own.serviceId} ${other.memberId}`;
     if (difference !== undefined && this.#reported.get(key) !== own.startPosition) {
       this.#reported.set(key, own.startPosition);
-      const who = `service ${own.serviceId} diverged between members ${own.memberId} and ${other.memberId}`;
+      const summary = `service ${own.serviceId} diverged between members ${own.memberId} and ${other.memberId}`;
       const details = withFields`fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
-      const finding = withFields`${who}: ${DIFFERENCES[difference]}: ${details}`;
+      const finding = withFields`${summary}: ${DIFFERENCES[difference]}: ${details}`;
       this.#dependencies.onError(divergenceError(finding, own.appVersion, other.appVersion));
     }
   }
@@ -214,9 +216,9 @@ export class DivergenceGuard {
   #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
     const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
-    const who = `service ${own.serviceId} diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
+    const summary = `service ${own.serviceId} diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const details = withFields`fromPosition=${digests.lastAgreedPosition(own)} toPosition=${own.logPosition}`;
-    const finding = withFields`${who}: ${DIFFERENCES[difference]}: ${details}`;
+    const finding = withFields`${summary}: ${DIFFERENCES[difference]}: ${details}`;
     const otherVersion = otherVersionIn(majority, own);
     const { code, message: reason, fields } = divergenceError(finding, own.appVersion, otherVersion ?? own.appVersion);
     readiness.report(SUBJECT, code, { text: reason, fields });
@@ -242,6 +244,6 @@ export class DivergenceGuard {
 }
 
 /** Returns an application version in the majority that differs from the diverged member's, if any. */
-function otherVersionIn(majority: readonly MemberDigest[], outvoted: MemberDigest): number | undefined {
-  return majority.find(({ appVersion }) => appVersion !== outvoted.appVersion)?.appVersion;
+function otherVersionIn(majority: readonly MemberDigest[], diverged: MemberDigest): number | undefined {
+  return majority.find(({ appVersion }) => appVersion !== diverged.appVersion)?.appVersion;
 }

@@ -53,7 +53,7 @@ export class ElectionMonitor {
     }
     this.#polledNs = nowNs;
     this.#waitedMs += Math.min(stepMs, MAX_STEP_MS);
-    this.#listen();
+    this.#recordContacts();
     if (this.#waitedMs >= REPORT_DELAY_MS + MAX_STEP_MS) {
       const { addresses, config, memberFiles, membership } = this.#dependencies;
       const isRejoining = (id: number): boolean | undefined =>
@@ -61,7 +61,7 @@ export class ElectionMonitor {
           ? config.rejoinEnabled && memberFiles.record.isRejoining
           : this.#inbox.lastContact(id)?.isRejoining;
       this.unreachableIds = voters.otherIds.filter((id) => !this.#isRecent(this.#peers.get(id)));
-      this.#settle(
+      this.#debounce(
         explainElection({
           electionState,
           voters,
@@ -92,7 +92,7 @@ export class ElectionMonitor {
     }
   }
 
-  #listen(): void {
+  #recordContacts(): void {
     const lastContactMs = this.#waitedMs;
     for (const id of this.#view.voters.otherIds) {
       const contact = this.#inbox.lastContact(id);
@@ -109,11 +109,11 @@ export class ElectionMonitor {
     }
   }
 
-  #isRecent(sign: { readonly lastContactMs: number } | undefined): boolean {
-    return sign !== undefined && this.#waitedMs - sign.lastContactMs < REPORT_DELAY_MS;
+  #isRecent(contact: { readonly lastContactMs: number } | undefined): boolean {
+    return contact !== undefined && this.#waitedMs - contact.lastContactMs < REPORT_DELAY_MS;
   }
 
-  #settle(wait: ElectionWait): void {
+  #debounce(wait: ElectionWait): void {
     const text = `${wait.text}`;
     if (this.#next?.text !== text) {
       this.#next = { text, sinceMs: this.#waitedMs };

@@ -32,8 +32,8 @@ export class LeaderMetrics {
   #publishAtNs = 0;
   #endPosition = 0;
   /** The end position of the entry whose commit latency is being measured, or 0. */
-  #timedPosition = 0;
-  #timedSinceNs = 0;
+  #samplePosition = 0;
+  #sampleStartNs = 0;
 
   constructor(dependencies: LogDependencies, sources: MetricSources) {
     this.#dependencies = dependencies;
@@ -43,20 +43,20 @@ export class LeaderMetrics {
   /** Samples the commit latency of one entry at a time. Call it whenever the member advances. */
   timeCommit(nowNs: number, commitPosition: number): void {
     const { counters, publisher } = this.#dependencies;
-    if (this.#timedPosition > 0 && commitPosition >= this.#timedPosition) {
-      counters.commitLatency.record(nowNs - this.#timedSinceNs);
-      this.#timedPosition = 0;
+    if (this.#samplePosition > 0 && commitPosition >= this.#samplePosition) {
+      counters.commitLatency.record(nowNs - this.#sampleStartNs);
+      this.#samplePosition = 0;
     }
-    if (this.#timedPosition === 0 && publisher.endPosition !== this.#endPosition) {
-      this.#timedPosition = publisher.endPosition;
-      this.#timedSinceNs = nowNs;
+    if (this.#samplePosition === 0 && publisher.endPosition !== this.#endPosition) {
+      this.#samplePosition = publisher.endPosition;
+      this.#sampleStartNs = nowNs;
     }
     this.#endPosition = publisher.endPosition;
   }
 
   /** Cancels the latency measurement, because the next leader may truncate the entry. */
   onElection(): void {
-    this.#timedPosition = 0;
+    this.#samplePosition = 0;
     this.#endPosition = this.#dependencies.publisher.endPosition;
   }
 
@@ -68,8 +68,8 @@ export class LeaderMetrics {
     const { counters, membership, publisher } = this.#dependencies;
     const { queries, view } = this.#sources;
     counters.requests.set(publisher.entryCount - publisher.eventCount + queries.count);
-    const leads = view.role === 'LEADER' && view.electionState === 'CLOSED';
-    const followerIds = leads ? membership.others.map(({ id }) => id) : [];
+    const isLeader = view.role === 'LEADER' && view.electionState === 'CLOSED';
+    const followerIds = isLeader ? membership.others.map(({ id }) => id) : [];
     for (const [id, { lag, contactAge }] of this.#followers) {
       if (!followerIds.includes(id)) {
         this.#followers.delete(id);

@@ -47,9 +47,9 @@ export class Maintenance {
   readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
   #transferFailure: MessageText | undefined;
-  #retainedNs = Number.NEGATIVE_INFINITY;
+  #lastRetentionNs = Number.NEGATIVE_INFINITY;
   /** When retention started to wait for another member's copy of the service files. */
-  #heldSinceNs: number | undefined;
+  #deferredSinceNs: number | undefined;
   /** The snapshot count at the last retention run that kept no extra log for another member. */
   #purgedSnapshotCount = -1;
 
@@ -117,7 +117,7 @@ export class Maintenance {
     if (!this.#diskTasks.isEmpty) {
       this.#diskTasks.poll();
     } else if (this.#view.electionState === 'CLOSED') {
-      this.#retain(nowNs);
+      this.#runRetention(nowNs);
     }
   }
 
@@ -179,7 +179,7 @@ export class Maintenance {
     yield* until('END_TERM', () => hasEnded() || this.#transferFailure);
   }
 
-  #retain(nowNs: number): void {
+  #runRetention(nowNs: number): void {
     const { config, counters, logger, platform, syncLevel } = this.#dependencies;
     const snapshotCount = counters.snapshotCount.get();
     const intervalNs = this.isDiskLow
@@ -188,11 +188,11 @@ export class Maintenance {
     if (
       config.retentionSnapshotCount === 0 ||
       snapshotCount === this.#purgedSnapshotCount ||
-      nowNs < this.#retainedNs + intervalNs
+      nowNs < this.#lastRetentionNs + intervalNs
     ) {
       return;
     }
-    this.#retainedNs = nowNs;
+    this.#lastRetentionNs = nowNs;
     const resolve = (result: PurgeResult): void => {
       if (result.awaitedMemberIds.length === 0) {
         this.#purgedSnapshotCount = snapshotCount;
@@ -225,9 +225,9 @@ export class Maintenance {
   *#unlessBeingCopied(nowNs: number, run: () => void): Task<void> {
     const { archive, config } = this.#dependencies;
     const { relevantId: pauseMs } = yield* settled('ASK_FOR_COPIES', shareFiles(archive, config));
-    this.#heldSinceNs ??= nowNs;
-    if (pauseMs < 0 || pauseMs >= COPY_PAUSE_MS || nowNs - this.#heldSinceNs >= MAX_COPY_HOLD_NS) {
-      this.#heldSinceNs = undefined;
+    this.#deferredSinceNs ??= nowNs;
+    if (pauseMs < 0 || pauseMs >= COPY_PAUSE_MS || nowNs - this.#deferredSinceNs >= MAX_COPY_HOLD_NS) {
+      this.#deferredSinceNs = undefined;
       run();
     }
   }

@@ -58,7 +58,7 @@ const UNSAFE_LIMIT_NS = 3e9;
 const BUILD_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
 const UNKNOWN_BUILD = { build: '', newestLevel: 0, appVersion: 0 };
-const ELECTING = 'an election is in progress';
+const ELECTION_TEXT = 'an election is in progress';
 const NEEDS_LEADER =
   'A membership change requires a leader. Start the members that are down. The troubleshooting guide has further steps';
 const NO_LEADER = { leaderId: NULL_VALUE, inSyncIds: [] };
@@ -135,7 +135,7 @@ export class MemberChanges {
       if (outcome !== undefined) {
         this.#end(correlationId, outcome);
       } else if (pending.stop === undefined) {
-        this.#onResponse(correlationId, this.#ask(pending, correlationId));
+        this.#onResponse(correlationId, this.#sendToLeader(pending, correlationId));
       }
     }
     const { membership, view } = this.#dependencies;
@@ -172,7 +172,7 @@ export class MemberChanges {
     const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
       const problem = this.#dependencies.readiness.textOf(CONSENSUS_SUBJECT);
-      return { code: 'RETRY', text: problem === undefined ? ELECTING : `${problem}. ${NEEDS_LEADER}` };
+      return { code: 'RETRY', text: problem === undefined ? ELECTION_TEXT : `${problem}. ${NEEDS_LEADER}` };
     }
     const info = { leaderId: membership.memberId, inSyncIds: view.inSyncFollowerIds };
     const plan = planChange(membership.configuration, request, info);
@@ -227,19 +227,20 @@ export class MemberChanges {
     }
     checkLength(endpoints);
     const joining = memberFromEndpoints({ id: 0, endpoints });
-    const known = findByEndpoint(this.#dependencies.membership.configuration.members, joining);
+    const listedMember = findByEndpoint(this.#dependencies.membership.configuration.members, joining);
     const onEnd = (response: MemberResult): void => {
       if (response.code === 'REJECTED') {
         links.sendToUnknownPeer(joining.consensusEndpoint, this.#response(NULL_VALUE, response), identity);
       }
     };
     const text =
-      this.#difference(message) ?? (known === undefined ? this.#denialReason(identity, joining, isStandby) : undefined);
+      this.#difference(message) ??
+      (listedMember === undefined ? this.#denialReason(identity, joining, isStandby) : undefined);
     const targets = Array.from(this.#pending.values(), ({ request }) => request.target);
     if (text !== undefined) {
       onEnd({ code: 'REJECTED', text });
-    } else if (known !== undefined) {
-      configurations.sendTo(known.id, message.joinId);
+    } else if (listedMember !== undefined) {
+      configurations.sendTo(listedMember.id, message.joinId);
     } else if (!targets.includes(endpoints) && targets.length < MAX_MEMBER_COUNT) {
       this.#run({ action: isStandby ? 'addStandby' : 'add', target: endpoints, address: '' }, onEnd, JOIN_TIMEOUT_NS);
     }
@@ -266,14 +267,14 @@ export class MemberChanges {
       const removal = this.#run(
         { ...request, target: String(found.memberId) },
         (response) => onEnd(response.code === 'DONE' ? { ...response, text } : response),
-        search.deadlineNs - this.#dependencies.platform.clock.nanoTime(),
+        lookup.deadlineNs - this.#dependencies.platform.clock.nanoTime(),
         toolId,
       );
-      if (search.stop !== undefined) {
-        this.#stop(removal, search.stop.cause);
+      if (lookup.stop !== undefined) {
+        this.#stop(removal, lookup.stop.cause);
       }
     };
-    const search = this.#run({ ...request, action: 'find' }, onFound, TOOL_TIMEOUT_NS, toolId);
+    const lookup = this.#run({ ...request, action: 'find' }, onFound, TOOL_TIMEOUT_NS, toolId);
   }
 
   #stop(pending: PendingChange, cause: string): void {
@@ -290,9 +291,9 @@ export class MemberChanges {
       const text = `${stop.cause}. The change was withdrawn, and the membership is unchanged. It was delayed because: ${lastText}`;
       return { code: 'RETRY', text };
     }
-    const { pendingStop: ending } = this.#peers.configurations;
-    const plan = planChange(ending?.configuration ?? membership.configuration, request, NO_LEADER);
-    if (plan.type === 'done' && (ending !== undefined || view.isConfigurationCommitted)) {
+    const { pendingStop } = this.#peers.configurations;
+    const plan = planChange(pendingStop?.configuration ?? membership.configuration, request, NO_LEADER);
+    if (plan.type === 'done' && (pendingStop !== undefined || view.isConfigurationCommitted)) {
       return { ...plan, code: 'DONE' };
     }
     const reason = isStarted ? 'the leader started it' : 'the leader received the request, but has not responded';
@@ -346,8 +347,8 @@ export class MemberChanges {
         lagBytes: role === 'LEADER' && isCurrent && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
       };
     });
-    const follows = role !== 'LEADER' && leaderMemberId !== NULL_VALUE;
-    return follows ? states.filter(({ isLeader, isReachable }) => isLeader || isReachable) : states;
+    const hasLeader = role !== 'LEADER' && leaderMemberId !== NULL_VALUE;
+    return hasLeader ? states.filter(({ isLeader, isReachable }) => isLeader || isReachable) : states;
   }
 
   #membersWith(states: readonly MemberState[]): Partial<ClusterMemberInfo>[] {
@@ -357,15 +358,15 @@ export class MemberChanges {
     });
   }
 
-  #ask(pending: PendingChange, correlationId: number): MemberResult | undefined {
+  #sendToLeader(pending: PendingChange, correlationId: number): MemberResult | undefined {
     const { request } = pending;
     const { membership, view } = this.#dependencies;
-    const { pendingStop: ending } = this.#peers.configurations;
-    if (ending !== undefined) {
-      const plan = planChange(ending.configuration, request, NO_LEADER);
+    const { pendingStop } = this.#peers.configurations;
+    if (pendingStop !== undefined) {
+      const plan = planChange(pendingStop.configuration, request, NO_LEADER);
       return plan.type === 'done' && request.action !== 'find'
-        ? { code: 'DONE', text: ending.reason }
-        : { code: 'REJECTED', text: ending.reason };
+        ? { code: 'DONE', text: pendingStop.reason }
+        : { code: 'REJECTED', text: pendingStop.reason };
     }
     if (view.role === 'LEADER' || view.leaderMemberId === NULL_VALUE) {
       return this.decide(request);

@@ -14,9 +14,9 @@ function warningsOfRestarts(upMs: number, hasStopped: boolean, inSyncFollowerIds
     { role: 'LEADER', electionState: 'CLOSED', leaderMemberId: 0, inSyncFollowerIds } as never,
     { lastContact: () => contact } as never,
   );
-  const elapse = (durationMs: number, heard?: Contact): void => {
+  const elapse = (durationMs: number, received?: Contact): void => {
     for (const endMs = nowMs + durationMs; nowMs < endMs; nowMs += 200) {
-      contact = heard === undefined ? contact : { ...heard };
+      contact = received === undefined ? contact : { ...received };
       watch.poll(nowMs * 1e6);
     }
   };

@@ -65,12 +65,12 @@ export class PeerMonitor {
     }
   }
 
-  get #leads(): boolean {
+  get #isLeader(): boolean {
     return this.#view.role === 'LEADER' && this.#view.electionState === 'CLOSED';
   }
 
   #startGrace(peer: PeerLiveness): void {
-    peer.graceCount = this.#leads ? peer.graceCount + 1 : 0;
+    peer.graceCount = this.#isLeader ? peer.graceCount + 1 : 0;
     if (peer.graceCount <= MAX_GRACE_COUNT) {
       peer.graceMs = EXPECTED_WAIT_MS;
     }
@@ -116,7 +116,7 @@ export class PeerMonitor {
       MIN_CONTACT_TIMEOUT_MS,
       (MISSED_HEARTBEAT_COUNT * config.leaderHeartbeatIntervalNs) / NS_PER_MS,
     );
-    peer.lastContactAgeMs = this.#leads ? peer.lastContactAgeMs + stepMs : 0;
+    peer.lastContactAgeMs = this.#isLeader ? peer.lastContactAgeMs + stepMs : 0;
     if (peer.state === 'UNREACHABLE' || peer.lastContactAgeMs < limitMs || peer.graceMs > 0) {
       return;
     }

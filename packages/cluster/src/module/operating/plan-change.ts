@@ -84,7 +84,7 @@ function planGoal(
   }
   const { id } = member;
   if (action === 'find') {
-    return done(member);
+    return donePlan(member);
   }
   if (action === 'remove') {
     const members = current.members.filter((each) => each !== member);
@@ -94,7 +94,7 @@ function planGoal(
     return planMove(current, member, { ...moved, id }, address);
   }
   if (member.role === 'voter') {
-    return done(member);
+    return donePlan(member);
   }
   if (!info.inSyncIds.includes(id)) {
     return { type: 'unsafe', text: `a member must be running and caught up to become a voter: memberId=${id}` };
@@ -110,7 +110,7 @@ function planMove(
   address: string,
 ): ChangePlan {
   if (formatEndpoints(moved) === member.endpoints) {
-    return done(member);
+    return donePlan(member);
   }
   // A move must change the consensus endpoint. Otherwise the member would keep running, announce its own endpoints
   // again, and so undo the change.
@@ -137,7 +137,7 @@ function planAddition(current: MemberConfiguration, address: string, role: Membe
     return { type: 'invalid', text: `the member at this address is not a standby: ${details}. Remove it first` };
   }
   if (known !== undefined) {
-    return done(known);
+    return donePlan(known);
   }
   const members = [...current.members, { id, role, endpoints: formatEndpoints(added), moveCount: 0 }];
   const text = `adds member ${id} as a ${role} at ${addressOf(added)}`;
@@ -193,8 +193,8 @@ function checkSafety(
 /** Checks that each endpoint of a new address is unused and reachable. @returns the problem, or undefined. */
 function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
   const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
-  const taken = others.flatMap(boundEndpoints).map(socketOf);
-  const mayBeLoopback = taken.length === 0 || taken.some(isLoopbackEndpoint);
+  const usedEndpoints = others.flatMap(boundEndpoints).map(socketOf);
+  const mayBeLoopback = usedEndpoints.length === 0 || usedEndpoints.some(isLoopbackEndpoint);
   // Only the catch-up endpoint may have port 0, because only its bound port is announced to the others.
   const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
   const portless = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
@@ -206,16 +206,16 @@ function addressProblem(member: ClusterMember, others: readonly ClusterMember[])
       (isLoopbackEndpoint(endpoint) && !mayBeLoopback
         ? 'the other members cannot reach a loopback address'
         : undefined) ??
-      (taken.includes(socketOf(endpoint)) ? 'the endpoint is in use' : undefined);
+      (usedEndpoints.includes(socketOf(endpoint)) ? 'the endpoint is in use' : undefined);
     if (problem !== undefined) {
       return `${problem}: endpoint=${endpoint}`;
     }
-    taken.push(socketOf(endpoint));
+    usedEndpoints.push(socketOf(endpoint));
   }
   return undefined;
 }
 
-function done(member: ListedMember): ChangePlan {
+function donePlan(member: ListedMember): ChangePlan {
   const text = `member ${member.id} is a ${member.role}: address=${addressOf(memberFromEndpoints(member))}`;
   return { type: 'done', text, memberId: member.id };
 }

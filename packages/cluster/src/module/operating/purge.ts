@@ -67,32 +67,35 @@ export function* purge(
   );
   const keepsLog = (isMixed || !config.rejoinEnabled) && unreachableIds.length > 0;
   // A member that is below its disk reserve keeps no extra log for members that can install a snapshot instead.
-  const awaited = isMixed || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
-  const needed = keepsLog ? 'all' : Math.min(...awaited.map(({ logPosition }) => logPosition));
-  const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
-  const [wanted = 0] = positions.slice(-snapshotCount);
+  const awaitedReports =
+    isMixed || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
+  const neededPosition = keepsLog ? 'all' : Math.min(...awaitedReports.map(({ logPosition }) => logPosition));
+  const plan = planRetention(positions, snapshotCount, neededPosition, log.startPosition);
+  const [oldestKeptPosition = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
   // Keep the seed snapshots while the log begins at 0, because only they show that the initial state was not empty.
-  const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
-  const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
+  const keptPositions = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
+  const expired = snapshots.filter(
+    ({ logPosition }) => logPosition < oldestKeptPosition && !keptPositions.includes(logPosition),
+  );
   if (!isDryRun) {
     // The log must be durable up to the kept sets. A standby or Java Aeron may have written them without syncing this
     // log.
     yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
     yield* memberFiles.storeInBackground(); // the entries of the newest set may not be on disk yet
-    yield* deleteSnapshots(dependencies, old);
+    yield* deleteSnapshots(dependencies, expired);
     if (newStartPosition > log.startPosition) {
       yield* purgeSegments(archive, recordingId, newStartPosition);
     }
   }
   return {
-    deletedSnapshotPositions: [...new Set(old.map(({ logPosition }) => logPosition))],
+    deletedSnapshotPositions: [...new Set(expired.map(({ logPosition }) => logPosition))],
     keptSnapshotPositions: plan.keptPositions,
     deletedLogBytes: newStartPosition - log.startPosition,
     logStartPosition: newStartPosition,
     awaitedMemberIds: keepsLog
       ? unreachableIds
-      : awaited.filter(({ logPosition }) => logPosition < wanted).map(({ memberId }) => memberId),
+      : awaitedReports.filter(({ logPosition }) => logPosition < oldestKeptPosition).map(({ memberId }) => memberId),
   };
 }
 
@@ -117,27 +120,27 @@ function* usablePositions(
   logStartPosition: number,
 ): Task<number[]> {
   const commitPosition = dependencies.counters.commitPosition.get();
-  const present: RecordingLogEntry[] = [];
+  const recorded: RecordingLogEntry[] = [];
   for (const entry of snapshots) {
     const isUsable = entry.isValid && entry.logPosition >= logStartPosition && entry.logPosition <= commitPosition;
     const found = isUsable ? yield* describeRecording(dependencies.archive, entry.recordingId) : undefined;
     if (found !== undefined && found.stopPosition > found.startPosition) {
-      present.push(entry);
+      recorded.push(entry);
     }
   }
-  const sets = usableSets(present, undefined, dependencies.config.serviceCount);
+  const sets = usableSets(recorded, undefined, dependencies.config.serviceCount);
   return [...new Set(sets.map(({ logPosition }) => logPosition))];
 }
 
 /** Invalidates the entries before it deletes their recordings, so that a crash leaves no valid entry dangling. */
-function* deleteSnapshots(dependencies: LogDependencies, old: readonly RecordingLogEntry[]): Task<void> {
+function* deleteSnapshots(dependencies: LogDependencies, expired: readonly RecordingLogEntry[]): Task<void> {
   const { archive, memberFiles, recordingLog } = dependencies;
-  if (old.length === 0) {
+  if (expired.length === 0) {
     return;
   }
-  recordingLog.invalidate((entry) => old.includes(entry));
+  recordingLog.invalidate((entry) => expired.includes(entry));
   yield* memberFiles.storeInBackground();
-  for (const { recordingId } of old) {
+  for (const { recordingId } of expired) {
     // An invalid entry may come from another archive, so its recording id may now name a recording that is in use.
     if ([...recordingLog.terms, ...recordingLog.snapshots].some((each) => each.recordingId === recordingId)) {
       continue;

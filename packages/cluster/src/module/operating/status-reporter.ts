@@ -70,7 +70,7 @@ export class StatusReporter {
   }
 
   /** Detects and reports pauses of this thread and of the archive. Call it at each tick. */
-  reportPauses(nowNs: number, watch: LogMonitor): void {
+  reportPauses(nowNs: number, logMonitor: LogMonitor): void {
     const { config, pauses, syncLevel } = this.#dependencies;
     // Detects a thread that woke up late. That delay is outside any duty cycle, so the cycle time does not show it.
     const lateNs = nowNs - Math.max(this.#reportedAtNs ?? nowNs, pauses.stallEndNs) - maxParkNs(config);
@@ -79,12 +79,12 @@ export class StatusReporter {
     }
     this.#reportedAtNs = nowNs;
     pauses.poll(nowNs);
-    const position = this.#view.electionState === 'CLOSED' ? watch.pollLaggingPosition() : undefined;
+    const position = this.#view.electionState === 'CLOSED' ? logMonitor.pollLaggingPosition() : undefined;
     if (position === this.#laggingPosition) {
       return;
     }
     // A stall of this thread is reported separately, so its time is not counted against the archive.
-    const durationNs = (watch.lagEndNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
+    const durationNs = (logMonitor.lagEndNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
     if (this.#laggingPosition !== undefined && durationNs > config.cycleThresholdNs) {
       const work = syncLevel ? 'write and sync' : 'write';
       pauses.report(
@@ -125,7 +125,7 @@ export class StatusReporter {
       const text = `the member keeps failing with an internal error; see its error log for the stack trace: ${failures.message}`;
       readiness.report(CONSENSUS_SUBJECT, 'MEMBER_FAILING', text);
     } else if (problem !== undefined) {
-      readiness.report(CONSENSUS_SUBJECT, problem.code, problem.text, this.#isUsual(problem.code));
+      readiness.report(CONSENSUS_SUBJECT, problem.code, problem.text, this.#isExpectedProblem(problem.code));
     } else if (blockage !== undefined) {
       readiness.report(CONSENSUS_SUBJECT, 'LOG_STALLED', blockage);
     } else if (electionState === 'CLOSED') {
@@ -135,7 +135,7 @@ export class StatusReporter {
   }
 
   /** Whether the problem is explained by members that shut down gracefully or have not started yet. */
-  #isUsual(code: ProblemCode): boolean {
+  #isExpectedProblem(code: ProblemCode): boolean {
     const hasNoQuorum = this.#isExplainedByStops() && this.#inbox.isQuorumUnreachable(this.#view.voters);
     if (code === 'NO_LEADER' || code === 'WAITING_FOR_MEMBERS') {
       return (

@@ -108,7 +108,7 @@ export class StorageReserve {
     this.isClosed = false;
     // Only the end of the election shows whether the problem is resolved.
     this.#dependencies.readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
-    this.#show(DISK_OK, []);
+    this.#publishLevel(DISK_OK, []);
   }
 
   /** Decides the cluster's disk level, and appends it to the log if it changed. Call it only while appending. */
@@ -120,8 +120,8 @@ export class StorageReserve {
     const majorityLevel = majorityDiskLevel(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
     const level = Math.max(majorityLevel, isLocalCritical ? this.ownLevel : DISK_OK) as DiskLevel;
     const isIngressClosed = level !== DISK_OK && !admission.validatesCalls();
-    this.#announce(level, this.#lowIdsOf(disks, nowNs), isIngressClosed);
-    this.isUndecided = !this.#tryLog(isIngressClosed ? DISK_OK : level);
+    this.#reportLevel(level, this.#lowIdsOf(disks, nowNs), isIngressClosed);
+    this.isUndecided = !this.#tryAppendLevel(isIngressClosed ? DISK_OK : level);
     this.isClosed = isIngressClosed || this.isUndecided;
     admission.isDiskFull = this.#loggedLevel !== DISK_OK;
     if (isIngressClosed) {
@@ -163,7 +163,7 @@ export class StorageReserve {
     this.isNear = isNear;
     counters.diskLevel.set(level);
     if (this.#parts.view.role !== 'LEADER') {
-      this.#show(DISK_OK, level === DISK_OK ? [] : [membership.memberId]);
+      this.#publishLevel(DISK_OK, level === DISK_OK ? [] : [membership.memberId]);
     }
   }
 
@@ -179,7 +179,7 @@ export class StorageReserve {
     return ids.sort((a, b) => a - b);
   }
 
-  #announce(level: DiskLevel, lowIds: readonly number[], isIngressClosed: boolean): void {
+  #reportLevel(level: DiskLevel, lowIds: readonly number[], isIngressClosed: boolean): void {
     const { logger, onError } = this.#dependencies;
     if (level > this.clusterLevel) {
       const typedEffect = level === DISK_LOW ? 'rejects commands that need space' : 'can only read and delete';
@@ -193,10 +193,10 @@ export class StorageReserve {
       this.#problems.end('cluster', 'a majority has enough disk space again, so the cluster accepts all messages');
     }
     this.#wantsSnapshot ||= level > this.clusterLevel || lowIds.length > this.lowMemberIds.length;
-    this.#show(level, lowIds);
+    this.#publishLevel(level, lowIds);
   }
 
-  #show(level: DiskLevel, lowIds: readonly number[]): void {
+  #publishLevel(level: DiskLevel, lowIds: readonly number[]): void {
     const { clusterDiskLevel } = this.#dependencies.counters;
     if (lowIds.join() !== this.lowMemberIds.join()) {
       clusterDiskLevel.updateLabel(lowIds.length === 0 ? this.#label : `${this.#label}${LOW_MEMBERS_MARK}${lowIds}`);
@@ -207,7 +207,7 @@ export class StorageReserve {
   }
 
   /** Appends the disk level to the log if it has changed. @returns false if the log is back pressured. */
-  #tryLog(level: DiskLevel): boolean {
+  #tryAppendLevel(level: DiskLevel): boolean {
     if (level !== this.#loggedLevel) {
       const { clusterClock, publisher } = this.#dependencies;
       const { leadershipTermId } = this.#parts.view;
@@ -222,15 +222,15 @@ export class StorageReserve {
     const { config } = this.#dependencies;
     const { trySnapshot, view } = this.#parts;
     const { logPosition, timeNs, waitNs } = this.#lastSnapshot;
-    const isLate = nowNs > timeNs + waitNs;
+    const hasWaitExpired = nowNs > timeNs + waitNs;
     const isDue =
       this.#loggedLevel !== DISK_OK &&
       (view.commitPosition >
         logPosition + SNAPSHOT_FRACTION * (config.storageReserveBytes || Number.POSITIVE_INFINITY) ||
-        isLate);
+        hasWaitExpired);
     this.#wantsSnapshot &&= this.isNear || this.lowMemberIds.length > 0;
     if ((isDue || this.#wantsSnapshot) && config.retentionSnapshotCount > 0 && trySnapshot()) {
-      const nextWaitNs = isLate && !this.#wantsSnapshot ? 2 * waitNs : FIRST_SNAPSHOT_WAIT_NS;
+      const nextWaitNs = hasWaitExpired && !this.#wantsSnapshot ? 2 * waitNs : FIRST_SNAPSHOT_WAIT_NS;
       this.#wantsSnapshot = false;
       this.#lastSnapshot = { logPosition: view.commitPosition, timeNs: nowNs, waitNs: nextWaitNs };
     }

@@ -58,7 +58,7 @@ export function freezeSnapshotSet(
   parts.state.onCommit(logPosition);
   repairServiceMessages(dependencies, parts.state);
   const { termBaseLogPosition } = term;
-  const place = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
+  const snapshotPoint = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
   const entries = moduleEntries(parts.state, leadershipTermId, logPosition);
   const body = Array.from(extension?.takeSnapshot() ?? [], (message) => cloneMessage(message));
   const snapshot: NewSnapshot = {
@@ -71,7 +71,7 @@ export function freezeSnapshotSet(
     timeUnit: config.timeUnit,
     entries,
     bodyLengths: {
-      largestLength: body.reduce((longest, { length }) => Math.max(longest, length), 0),
+      largestLength: body.reduce((max, { length }) => Math.max(max, length), 0),
       totalLength: body.reduce((total, { length }) => total + length, 0),
     },
     *writeBody(writer) {
@@ -80,11 +80,14 @@ export function freezeSnapshotSet(
       }
     },
   };
-  return storeSet(dependencies, parts, { place, snapshot, acknowledgedIds: effect.snapshotRecordingIds });
+  return storeSet(dependencies, parts, { snapshotPoint, snapshot, acknowledgedIds: effect.snapshotRecordingIds });
 }
 
 interface FrozenSet {
-  readonly place: Pick<RecordingLogEntry, 'leadershipTermId' | 'termBaseLogPosition' | 'logPosition' | 'timestamp'>;
+  readonly snapshotPoint: Pick<
+    RecordingLogEntry,
+    'leadershipTermId' | 'termBaseLogPosition' | 'logPosition' | 'timestamp'
+  >;
   /** The snapshot of the consensus module. */
   readonly snapshot: NewSnapshot;
   /** For each service, the recording id of its snapshot, or `WRITTEN_IN_BACKGROUND`. */
@@ -94,17 +97,17 @@ interface FrozenSet {
 function* storeSet(
   dependencies: LogDependencies,
   { divergence, isLast }: SetDependencies,
-  { place, snapshot, acknowledgedIds }: FrozenSet,
+  { snapshotPoint, snapshot, acknowledgedIds }: FrozenSet,
 ): Task<void> {
   const { archive, config, counters, memberFiles, recordingLog, serviceAcks } = dependencies;
-  const { logPosition } = place;
+  const { logPosition } = snapshotPoint;
   const serviceRecordingIds = yield* awaitWritten(serviceAcks, logPosition, acknowledgedIds);
   const moduleRecordingId = yield* writeSnapshot(archive, snapshot);
   const recordingIds = [moduleRecordingId, ...serviceRecordingIds];
   for (const [index, recordingId] of recordingIds.entries()) {
-    const found = yield* verifySnapshot(archive, { ...config, recordingId, owner: ownerAt(index) }, logPosition);
-    if (typeof found === 'string') {
-      throw new AeronError('SNAPSHOT_FAILED', `failed to read back a snapshot recording: ${found}`);
+    const verifyResult = yield* verifySnapshot(archive, { ...config, recordingId, owner: ownerAt(index) }, logPosition);
+    if (typeof verifyResult === 'string') {
+      throw new AeronError('SNAPSHOT_FAILED', `failed to read back a snapshot recording: ${verifyResult}`);
     }
     yield* makeSnapshotDurable(archive, recordingId);
   }
@@ -119,10 +122,10 @@ function* storeSet(
     throw new AeronError('SNAPSHOT_FAILED', withFields`${problem}: logPosition=${logPosition}`);
   }
   for (const [serviceId, recordingId] of [...serviceRecordingIds.entries()].reverse()) {
-    recordingLog.appendSnapshot({ ...place, serviceId, recordingId });
+    recordingLog.appendSnapshot({ ...snapshotPoint, serviceId, recordingId });
   }
   // The module's entry comes last, because it marks the set as complete.
-  recordingLog.appendSnapshot({ ...place, serviceId: CONSENSUS_MODULE_ID, recordingId: moduleRecordingId });
+  recordingLog.appendSnapshot({ ...snapshotPoint, serviceId: CONSENSUS_MODULE_ID, recordingId: moduleRecordingId });
   yield* memberFiles.storeInBackground();
   counters.snapshotCount.increment();
 }
@@ -183,11 +186,11 @@ export class SnapshotSchedule {
     const age = now.timestamp - Math.max((last ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);
     const isLong = snapshotLogBytes > 0 && length >= snapshotLogBytes;
     const isOld = snapshotIntervalNs > 0 && (age / UNITS_PER_MS[config.timeUnit]) * NS_PER_MS >= snapshotIntervalNs;
-    const worthwhileNs = REPLAY_TIME_PER_SNAPSHOT_TIME * services.totalNs('CONTAINER_SNAPSHOT_TIME');
+    const minReplayNs = REPLAY_TIME_PER_SNAPSHOT_TIME * services.totalNs('CONTAINER_SNAPSHOT_TIME');
     const isCostly =
       snapshotReplayTimeNs > 0 &&
       nowNs > this.#cooldownUntilNs &&
-      services.totalNs('CONTAINER_REPLAY_TIME') >= Math.max(snapshotReplayTimeNs, worthwhileNs);
+      services.totalNs('CONTAINER_REPLAY_TIME') >= Math.max(snapshotReplayTimeNs, minReplayNs);
     if ((isLong || ((isOld || isCostly) && length > 0)) && this.#trySnapshot()) {
       this.#lastAttempt = now;
     }

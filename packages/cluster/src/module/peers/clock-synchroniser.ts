@@ -92,7 +92,7 @@ export class ClockSynchroniser {
     if (finding !== undefined) {
       this.#report(finding, aheadMs);
     }
-    counters.skewedClocks.set(isLeader ? this.#clocks.wrongCount : 0);
+    counters.skewedClocks.set(isLeader ? this.#clocks.skewedCount : 0);
   }
 
   /**

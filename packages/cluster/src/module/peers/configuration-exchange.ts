@@ -137,7 +137,7 @@ export class ConfigurationExchange {
   /** @throws AeronError INVALID_MESSAGE. */
   onMessage(message: ConfigurationMessage, { hasIncarnation, identity }: Origin): void {
     const { config, memberFiles, membership } = this.#dependencies;
-    const heard = decodeConfiguration(message);
+    const received = decodeConfiguration(message);
     // A restored member keeps the configuration that the operator's command gave it, until it has an incarnation id.
     if (
       awaitsIncarnation(memberFiles.record) ||
@@ -151,7 +151,7 @@ export class ConfigurationExchange {
     if (identity.startsWith('replica:')) {
       if (
         !message.isResponse &&
-        configurationHashes(heard).join() !== configurationHashes(membership.configuration).join()
+        configurationHashes(received).join() !== configurationHashes(membership.configuration).join()
       ) {
         this.#respond(senderOf(message), identity);
       }
@@ -174,7 +174,7 @@ export class ConfigurationExchange {
     const isVerified = hasIncarnation || (memberFiles.record.incarnationId ?? NO_INCARNATION) === NO_INCARNATION;
     const { action, configuration: next } = chooseConfiguration(
       { memberId: membership.memberId, configuration: membership.configuration, committedTermId, isAt },
-      { senderId: message.memberId, configuration: heard, isCommitted: message.isCommitted, isVerified },
+      { senderId: message.memberId, configuration: received, isCommitted: message.isCommitted, isVerified },
     );
     if (action === 'removed' || action === 'moved') {
       this.#end(next);
@@ -182,7 +182,7 @@ export class ConfigurationExchange {
     }
     const configuration = withNewAddress(next, config.member);
     if (action === 'fork') {
-      const details = `leadershipTermId=${committedTermId} changeTermId=${heard.changeTermId}`;
+      const details = `leadershipTermId=${committedTermId} changeTermId=${received.changeTermId}`;
       const reason = `its directory was rolled back to before a membership change: ${details}`;
       this.#state.fork = { configuration, repairCause: { kind: 'LOST', reason } };
     } else if (action === 'adopt') {
@@ -192,7 +192,7 @@ export class ConfigurationExchange {
     }
     if (
       !message.isResponse &&
-      configurationHashes(heard).join() !== configurationHashes(membership.configuration).join()
+      configurationHashes(received).join() !== configurationHashes(membership.configuration).join()
     ) {
       this.#respond(sender);
     }
@@ -219,8 +219,8 @@ export class ConfigurationExchange {
     const { config, onError, membership, readiness } = this.#dependencies;
     const { members } = membership.configuration;
     if (members.some(({ id, moveCount }) => id === membership.memberId && moveCount > 0)) {
-      for (const named of config.members.filter((each) => findByEndpoint(members, each) === undefined)) {
-        this.#links.sendToUnknownPeer(named.consensusEndpoint, this.#message(false));
+      for (const configured of config.members.filter((each) => findByEndpoint(members, each) === undefined)) {
+        this.#links.sendToUnknownPeer(configured.consensusEndpoint, this.#message(false));
       }
       if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
@@ -243,8 +243,8 @@ export class ConfigurationExchange {
     const { members } = configuration;
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { memberId } = membership;
-    const own = members.find(({ id }) => id === memberId);
-    const address = own && addressOf(memberFromEndpoints(own));
+    const ownEntry = members.find(({ id }) => id === memberId);
+    const address = ownEntry && addressOf(memberFromEndpoints(ownEntry));
     let cause: string | Rejection;
     if (memberFiles.record.incarnationId === undefined && config.join.length === 0) {
       // The member knows its id only from its own settings, and the cluster may have given that id to another member.

@@ -93,11 +93,11 @@ export async function joinCluster(
     }
     if (nowNs >= noticeAtNs) {
       noticeAtNs = Number.POSITIVE_INFINITY;
-      const needs =
+      const advice =
         "The cluster needs a leader that is not a Java member, must be able to reach this address, and must trust this member's key if it uses keys";
       logger.log(
         'WAITING_FOR_MEMBERS',
-        withFields`the new member is waiting for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`,
+        withFields`the new member is waiting for the cluster: join=${config.join} address=${addressOf(config.member)}. ${advice}`,
       );
     }
     return readResponse();
@@ -125,7 +125,7 @@ function responseReader(
     MemberResponse: ({ text }) => {
       rejection = text;
     },
-    MemberConfiguration: (message, fits) => {
+    MemberConfiguration: (message, isCompatible) => {
       const fields = message.toObject();
       const configuration = decodeConfiguration(fields);
       const sender = senderOf(fields);
@@ -140,18 +140,18 @@ function responseReader(
         }
         return;
       }
-      const own = findByEndpoint(configuration.members, config.member);
+      const ownEntry = findByEndpoint(configuration.members, config.member);
       // The assigned id is final only once the configuration is committed. A voter's id dates from an earlier change.
-      if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {
+      if (isCompatible && ownEntry !== undefined && (message.isCommitted || ownEntry.role === 'voter')) {
         // A member that is set up as a standby rejects the role of learner, because a learner becomes a voter
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.
-        if (config.isStandby && own.role === 'learner') {
+        if (config.isStandby && ownEntry.role === 'learner') {
           const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
-          rejection = withFields`it is configured as a standby, but was added as a voting member: memberId=${own.id}. ${advice}`;
+          rejection = withFields`it is configured as a standby, but was added as a voting member: memberId=${ownEntry.id}. ${advice}`;
         } else {
           membership = {
-            memberId: own.id,
-            configuration: withNewAddress(configuration, { ...config.member, id: own.id }),
+            memberId: ownEntry.id,
+            configuration: withNewAddress(configuration, { ...config.member, id: ownEntry.id }),
           };
         }
       }

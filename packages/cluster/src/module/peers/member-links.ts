@@ -21,7 +21,7 @@ const HOLD_FRACTION = 1 / 4;
  * A commit position that advanced by more than this many bytes is sent immediately, because uncommitted entries fill
  * the follower's receiver window.
  */
-const MAX_HELD_LENGTH = 4096;
+const MAX_DEFERRED_LENGTH = 4096;
 /** Limits on links to non-member endpoints, each of which costs a publication. */
 const MAX_UNKNOWN_PEERS = 8;
 const UNKNOWN_PEER_TTL_NS = 5e9;
@@ -30,7 +30,7 @@ export class MemberLinks {
   /** The time at which `sendDue` has something to send. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #links = new Map<number, MemberLink>();
-  readonly #strangers = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
+  readonly #unknownPeerLinks = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
   readonly #open: (endpoint: string, owner?: Identity) => MemberLink;
   readonly #clock: Clock;
   readonly #trailer: ClusterTrailer;
@@ -66,11 +66,11 @@ export class MemberLinks {
     for (const link of this.#links.values()) {
       link.poll(nowNs);
     }
-    for (const [key, { endNs, link }] of this.#strangers) {
+    for (const [key, { endNs, link }] of this.#unknownPeerLinks) {
       link.poll(nowNs);
       if (nowNs >= endNs) {
         link.close();
-        this.#strangers.delete(key);
+        this.#unknownPeerLinks.delete(key);
       }
     }
   }
@@ -85,9 +85,9 @@ export class MemberLinks {
   sendToUnknownPeer(endpoint: string, message: PeerMessage, requester?: Identity): void {
     const owner = requester?.startsWith('replica:') ? requester : undefined;
     const key = `${endpoint} ${owner}`;
-    if (this.#strangers.has(key) || this.#strangers.size < MAX_UNKNOWN_PEERS) {
-      const link = this.#strangers.get(key)?.link ?? this.#open(endpoint, owner);
-      this.#strangers.set(key, { link, endNs: this.#clock.nanoTime() + UNKNOWN_PEER_TTL_NS });
+    if (this.#unknownPeerLinks.has(key) || this.#unknownPeerLinks.size < MAX_UNKNOWN_PEERS) {
+      const link = this.#unknownPeerLinks.get(key)?.link ?? this.#open(endpoint, owner);
+      this.#unknownPeerLinks.set(key, { link, endNs: this.#clock.nanoTime() + UNKNOWN_PEER_TTL_NS });
       this.#trailer.setWallMs(this.#clock.epochMs());
       this.#trailer.setIncarnation(this.#memberFiles.record);
       link.send(message);
@@ -132,7 +132,7 @@ export class MemberLinks {
       link.commits.flush();
       link.close();
     }
-    for (const { link } of this.#strangers.values()) {
+    for (const { link } of this.#unknownPeerLinks.values()) {
       link.close();
     }
   }
@@ -230,7 +230,7 @@ export class CommitCoalescer {
   dueNs = Number.POSITIVE_INFINITY;
   readonly #send: (message: CommitPosition) => void;
   readonly #holdNs: number;
-  #held: CommitPosition | undefined;
+  #deferred: CommitPosition | undefined;
   #sent: CommitPosition | undefined;
 
   constructor(send: (message: CommitPosition) => void, holdNs: number) {
@@ -242,18 +242,18 @@ export class CommitCoalescer {
   offer(message: CommitPosition, nowNs: number): void {
     const sent = this.#sent;
     const length = sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
-    this.#held = message;
+    this.#deferred = message;
     this.dueNs = Math.min(this.dueNs, nowNs + this.#holdNs);
-    if (nowNs >= this.dueNs || length <= 0 || length > MAX_HELD_LENGTH) {
+    if (nowNs >= this.dueNs || length <= 0 || length > MAX_DEFERRED_LENGTH) {
       this.flush();
     }
   }
 
   /** Sends the deferred message, if there is one. */
   flush(): void {
-    const message = this.#held;
+    const message = this.#deferred;
     if (message !== undefined) {
-      this.#held = undefined;
+      this.#deferred = undefined;
       this.dueNs = Number.POSITIVE_INFINITY;
       this.#sent = message;
       this.#send(message);

@@ -40,7 +40,7 @@ const OTHER_IDS =
 const OTHER_ENDPOINTS =
   'different consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
 /** The maximum differing entries printed per member list, so that the message fits a counter's label. */
-const SHOWN_ENTRY_COUNT = 3;
+const MAX_PRINTED_ENTRIES = 3;
 
 /** The fields that are checked in each message that has them. */
 interface CheckedFields {
@@ -76,12 +76,12 @@ export class PeerGate {
    */
   readonly #rejected = new WeakMap<Image, MessageText>();
   /** The peers rejected for their member list's hash that have not yet sent the list itself. */
-  readonly #unlisted = new WeakSet<Image>();
+  readonly #awaitingList = new WeakSet<Image>();
 
   /** The already reported peers of another incarnation, with the reason. */
-  readonly #foreign = new WeakMap<Image, MessageText>();
+  readonly #foreignImages = new WeakMap<Image, MessageText>();
   /** The already reported peers with a different policy. */
-  readonly #differing = new WeakSet<Image>();
+  readonly #policyMismatches = new WeakSet<Image>();
 
   constructor({ config, memberFiles, onError, policy, membership }: GateDependencies) {
     this.#memberFiles = memberFiles;
@@ -134,7 +134,7 @@ export class PeerGate {
 
   /** Whether the sender was rejected for its member list, and `onMemberList` has not been called for it yet. */
   awaitsMemberList(header: Header): boolean {
-    return this.#unlisted.has(header.context as Image);
+    return this.#awaitingList.has(header.context as Image);
   }
 
   /** Reports how a rejected peer's member list differs, once the peer has sent the list. */
@@ -142,17 +142,17 @@ export class PeerGate {
     const [found, own] = [members, this.#membership.configuration.members].map((list) =>
       list.map((member) => `${member.id},${memberFromEndpoints(member).consensusEndpoint}`),
     ) as [string[], string[]];
-    const only = (entries: string[], others: string[]): string =>
+    const entriesNotIn = (entries: string[], others: string[]): string =>
       entries
         .filter((entry) => !others.includes(entry))
-        .slice(0, SHOWN_ENTRY_COUNT)
+        .slice(0, MAX_PRINTED_ENTRIES)
         .join('|') || 'none';
-    const values = withFields`found=${printable(only(found, own))} own=${only(own, found)}`;
+    const values = withFields`found=${printable(entriesNotIn(found, own))} own=${entriesNotIn(own, found)}`;
     this.#evaluate(
       withFields`different entries in its member list (aeron.cluster.members): ${values}. Give all members the same list`,
       header,
     );
-    this.#unlisted.delete(header.context as Image);
+    this.#awaitingList.delete(header.context as Image);
   }
 
   /** Whether a decoded message may pass. @param senderId undefined if the message does not name its sender. */
@@ -195,8 +195,8 @@ export class PeerGate {
       return difference;
     }
     const image = header.context as Image;
-    if (!this.#differing.has(image)) {
-      this.#differing.add(image);
+    if (!this.#policyMismatches.has(image)) {
+      this.#policyMismatches.add(image);
       const text = withFields`the member at ${image.sourceIdentity} would respond to clients differently: it has ${difference}`;
       this.#onError(new AeronError('SETTINGS_MISMATCH', withFields`${text}. Give all members the same settings`));
     }
@@ -210,16 +210,16 @@ export class PeerGate {
       return true;
     }
     const image = header.context as Image;
-    if (!this.#foreign.has(image)) {
+    if (!this.#foreignImages.has(image)) {
       const problem = withFields`it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
       const advice = `If most members have the other id, this member has the wrong volume. ${FIXES.OWN_DIRECTORIES}`;
       const text = withFields`the peer at ${image.sourceIdentity} was rejected: ${problem}. ${advice}`;
-      this.#foreign.set(image, text);
+      this.#foreignImages.set(image, text);
       this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
     const isProbe = RECOVERY_PROBE_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
     if (!isProbe) {
-      this.#recordRejection(this.#foreign.get(image));
+      this.#recordRejection(this.#foreignImages.get(image));
     }
     return isProbe;
   }
@@ -255,7 +255,7 @@ export class PeerGate {
       this.#rejected.set(image, text);
       this.#recordRejection(text);
       if (difference === OTHER_IDS || difference === OTHER_ENDPOINTS) {
-        this.#unlisted.add(image);
+        this.#awaitingList.add(image);
       }
       this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
     }
@@ -300,7 +300,7 @@ const OFFSETS = {
 const TRAILER_LENGTH = 64;
 const MARKER = -0x2c51a3e7;
 /** Sent instead of the endpoints hash if the sender accepts any endpoints. */
-const ANY = 0;
+const ANY_ENDPOINTS = 0;
 /** The result of `difference` if only the configurations differ, and the members can resolve that themselves. */
 export const OTHER_CONFIGURATION = 'a different configuration';
 /** Sent by a restored member instead of an incarnation id. It keeps receivers from bootstrapping a second cluster. */
@@ -334,7 +334,7 @@ export class ClusterTrailer {
   setConfiguration(configuration: MemberConfiguration): void {
     const [ids, endpoints] = configurationHashes(configuration);
     this.buffer.putInt32(OFFSETS.ids, ids);
-    this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY : endpoints);
+    this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY_ENDPOINTS : endpoints);
   }
 
   /** Sets the sender's wall clock time, so that a new leader knows a quorum's clocks before it appends an entry. */
@@ -400,7 +400,7 @@ export class ClusterTrailer {
     if (found('ids') !== own('ids')) {
       return OTHER_IDS;
     }
-    return found('endpoints') === ANY || own('endpoints') === ANY ? undefined : OTHER_ENDPOINTS;
+    return found('endpoints') === ANY_ENDPOINTS || own('endpoints') === ANY_ENDPOINTS ? undefined : OTHER_ENDPOINTS;
   }
 }
 
@@ -467,5 +467,5 @@ function incarnationFieldOf(buffer: AtomicBuffer, offset: number, length: number
 
 function hashValues(values: readonly (string | number)[]): number {
   const hash = fnv1a(FNV_OFFSET_BASIS, Buffer.from(values.join()));
-  return hash === ANY ? 1 : hash;
+  return hash === ANY_ENDPOINTS ? 1 : hash;
 }

@@ -55,7 +55,7 @@ export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Tas
     // crash the disk could wrongly look intact.
     yield* memberFiles.storeInBackground({ repairCause });
   }
-  const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(disk)];
+  const oldIds = [...memberFiles.record.retiredRecordingIds, ...listedRecordingIds(disk)];
   const retiredRecordingIds = repairCause.isForeign ? [] : yield* filterClusterRecordings(disk, oldIds);
   space.spareRecordingIds = mayDiscard && !repairCause.isForeign ? retiredRecordingIds : undefined;
   const start = yield* fetchSnapshots(disk, installation);
@@ -65,7 +65,7 @@ export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Tas
   const candidateTermId = Math.max(plan.candidateTermId, memberFiles.candidateTermId);
   const vote = { candidateTermId, logPosition: 0, timestamp: Math.floor(platform.clock.epochMs()) };
   const isRejoining = plan.isRejoining || memberFiles.record.isRejoining;
-  const cleared = {
+  const clearedFields = {
     repairCause: undefined,
     lostSnapshotPosition: undefined,
     logOrigin: undefined,
@@ -77,7 +77,7 @@ export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Tas
       withFields`member ${disk.membership.memberId} is discarding its log and snapshots to copy the other members' data: logPosition=${plan.logPosition}`,
     );
   }
-  yield* joinIncarnationWith(disk, incarnationId, { ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
+  yield* joinIncarnationWith(disk, incarnationId, { ...clearedFields, vote, isRejoining, retiredRecordingIds }, () => {
     const { snapshots, logRecordingId: recordingId } = start;
     recordingLog.truncate(NULL_VALUE, 0);
     memberFiles.summary.removeFrom(0);
@@ -180,7 +180,7 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
 export function* purgeRetired(disk: Disk): Task<void> {
   const { retiredRecordingIds } = disk.memberFiles.record;
   for (const id of yield* filterClusterRecordings(disk, retiredRecordingIds)) {
-    if (!namedRecordings(disk).includes(id)) {
+    if (!listedRecordingIds(disk).includes(id)) {
       yield* purgeRecording(disk.archive, id);
     }
   }
@@ -191,7 +191,7 @@ export function* purgeRetired(disk: Disk): Task<void> {
   );
 }
 
-function namedRecordings({ recordingLog }: Disk): number[] {
+function listedRecordingIds({ recordingLog }: Disk): number[] {
   return recordingLog.entries.filter(({ type }) => type !== 'STANDBY_SNAPSHOT').map(({ recordingId }) => recordingId);
 }
 

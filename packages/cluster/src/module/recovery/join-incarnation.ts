@@ -29,8 +29,8 @@ const NO_PROBE_RESULT: ProbeResult<LogStateReport> = {
 export function* findIncarnation(dependencies: ModuleDependencies, member: StartingMember): Task<boolean> {
   const { record } = dependencies.memberFiles;
   const { origin } = record;
-  const isAwaited = awaitsIncarnation(record);
-  if (isAwaited && origin !== undefined) {
+  const isRestored = awaitsIncarnation(record);
+  if (isRestored && origin !== undefined) {
     dependencies.logger.log(
       'RESTORED',
       withFields`the member is starting from restored data as a new incarnation of the cluster: sourceId=${origin.sourceId}`,
@@ -44,17 +44,21 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
   const { action, initialDiskIds = [], incarnationId } = decision;
   const reason = 'it was restored after the other members started their incarnation';
   joinIncarnation(dependencies, incarnationId, {
-    ...(isAwaited && origin && { origin: { ...origin, initialDiskIds } }),
+    ...(isRestored && origin && { origin: { ...origin, initialDiskIds } }),
     ...(action === 'repair' && { repairCause: { kind: 'LOST', reason } }),
   });
   return action !== 'repair';
 }
 
 /** Stores the id of the incarnation that the member bootstrapped or joined, atomically with `extraChanges`. */
-export function joinIncarnation(dependencies: ModuleDependencies, incarnationId: number, more: Changes = {}): void {
+export function joinIncarnation(
+  dependencies: ModuleDependencies,
+  incarnationId: number,
+  extraChanges: Changes = {},
+): void {
   const { memberFiles } = dependencies;
   if (incarnationId !== memberFiles.record.incarnationId) {
-    memberFiles.change(joiningChanges(incarnationId, more));
+    memberFiles.change(joiningChanges(incarnationId, extraChanges));
     logJoined(dependencies, incarnationId);
   }
 }
@@ -63,12 +67,12 @@ export function joinIncarnation(dependencies: ModuleDependencies, incarnationId:
 export function* joinIncarnationWith(
   dependencies: ModuleDependencies,
   incarnationId: number,
-  more: Changes,
+  extraChanges: Changes,
   editLog: () => void,
 ): Task<void> {
   const { memberFiles } = dependencies;
   const isNew = incarnationId !== memberFiles.record.incarnationId;
-  yield* memberFiles.storeInBackground(isNew ? joiningChanges(incarnationId, more) : more, editLog);
+  yield* memberFiles.storeInBackground(isNew ? joiningChanges(incarnationId, extraChanges) : extraChanges, editLog);
   if (isNew) {
     logJoined(dependencies, incarnationId);
   }
@@ -76,11 +80,11 @@ export function* joinIncarnationWith(
 
 type Changes = Parameters<ModuleDependencies['memberFiles']['change']>[0];
 
-function joiningChanges(incarnationId: number, more: Changes): Changes {
+function joiningChanges(incarnationId: number, extraChanges: Changes): Changes {
   return {
     incarnationId,
     foreignMemberAddress: undefined,
-    ...more,
+    ...extraChanges,
     ...(incarnationId === NO_INCARNATION && { origin: undefined }),
   };
 }

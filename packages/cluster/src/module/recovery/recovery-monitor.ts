@@ -184,17 +184,17 @@ export class RecoveryMonitor {
     this.#electionPosition = logPosition;
     const probeReplies = hasStalled ? yield* this.#recoveryProbe.queryMembers() : [];
     const end = { logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1, logPosition };
-    const other = findPurgedGap(probeReplies, end, this.#view);
+    const purgedPeer = findPurgedGap(probeReplies, end, this.#view);
     if (recording.position !== this.#electionPosition || this.hasRejectedLeader) {
       return;
     }
-    if (other === undefined) {
+    if (purgedPeer === undefined) {
       this.#checkFreeSpace(probeReplies, logPosition);
       return;
     }
-    const details = withFields`logStartPosition=${other.logStartPosition} needed=${logPosition}`;
-    const reason = withFields`member ${other.memberId} deleted a part of the log that this member needs: ${details}`;
-    if (canRepair(this.#dependencies) && other.snapshots.length > 0) {
+    const details = withFields`logStartPosition=${purgedPeer.logStartPosition} needed=${logPosition}`;
+    const reason = withFields`member ${purgedPeer.memberId} deleted a part of the log that this member needs: ${details}`;
+    if (canRepair(this.#dependencies) && purgedPeer.snapshots.length > 0) {
       throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason: reason.text });
     }
     if (reason.text !== this.#lastReason) {

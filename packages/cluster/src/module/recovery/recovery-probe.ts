@@ -120,7 +120,7 @@ export class RecoveryProbe {
 
   onMessage(message: LogStateReport | MemberMessage): void {
     if (message.type === 'LogStateReport') {
-      this.#take(message);
+      this.#recordReport(message);
       const expired = this.#expired.find(({ correlationId }) => correlationId === message.correlationId);
       if (expired?.reports.has(message.memberId) === false) {
         const maxWaitNs = MAX_WAIT_TIMEOUTS * this.#dependencies.config.electionTimeoutNs;
@@ -130,12 +130,12 @@ export class RecoveryProbe {
       // A Java member does not reply to the probe, so its `CanvassPosition` stands in for the reply.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
       for (const correlationId of this.#probes.keys()) {
-        this.#take({ ...EMPTY_LOG_STATE, correlationId, memberId, candidateTermId, logPosition });
+        this.#recordReport({ ...EMPTY_LOG_STATE, correlationId, memberId, candidateTermId, logPosition });
       }
     }
   }
 
-  #take(report: LogStateReport): void {
+  #recordReport(report: LogStateReport): void {
     const probe = this.#probes.get(report.correlationId);
     if (probe?.probedIds.includes(report.memberId)) {
       probe.reports.set(report.memberId, report);
@@ -147,11 +147,11 @@ export class RecoveryProbe {
     const { config, memberFiles, recordingLog } = this.#dependencies;
     const { diskId, incarnationId = NO_INCARNATION, origin, vote } = memberFiles.record;
     const candidateTermId = Math.max(vote.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE);
-    const own = { correlationId, memberId: config.clusterMemberId, diskId, incarnationId, candidateTermId };
+    const ownFields = { correlationId, memberId: config.clusterMemberId, diskId, incarnationId, candidateTermId };
     const initialMembers = origin?.initialDiskIds.map((id) => ({ diskId: id })) ?? [];
     this.#links.send(memberId, {
       ...EMPTY_LOG_STATE,
-      ...own,
+      ...ownFields,
       sourceId: origin?.sourceId ?? 0,
       initialMembers,
       ...info,

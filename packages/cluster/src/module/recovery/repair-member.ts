@@ -71,7 +71,7 @@ export function* repairMember(
   const { memberFiles } = disk;
   const files = new StartupFileRepair(disk, intactFiles);
   const space = new RepairSpace(disk);
-  const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
+  const localState = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
   const nextProbe = member.beginProbes({ hasLostData: repairCause.kind !== 'EMPTY' }, repairCause);
   for (;;) {
     checkDirectory(disk, repairCause);
@@ -95,8 +95,9 @@ export function* repairMember(
     // Another member that is still bootstrapping the cluster has data, but does not offer it yet. So the repair waits
     // for that member.
     if (incarnationId !== undefined && !probeReplies.some(({ isBootstrapping }) => isBootstrapping)) {
-      const plan = planRejoin(settings, { ...probeResult, probeReplies }, own);
-      const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...probeResult, probeReplies }, own, plan);
+      const plan = planRejoin(settings, { ...probeResult, probeReplies }, localState);
+      const mayDiscard =
+        plan !== undefined && mayDiscardEarly(settings, { ...probeResult, probeReplies }, localState, plan);
       if (plan !== undefined) {
         member.endWait();
       }

@@ -143,15 +143,15 @@ export class RepairSpace {
       config,
       platform: { files },
     } = this.#disk;
-    const [longest] = Array.from({ length: config.serviceCount }, (_, id) =>
+    const [largest] = Array.from({ length: config.serviceCount }, (_, id) =>
       serviceFilesDirectory(config.servicesDirectoryName, id),
     )
       .flatMap((directory) => Array.from(namesOnDisk(files, directory).dat, (name) => filePath(directory, name)))
       .map((path) => ({ path, length: files.length(path) }))
       .sort((a, b) => b.length - a.length);
-    if (longest !== undefined) {
-      const keptLength = longest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_FRACTION * config.storageReserveBytes);
-      withOpenFile(files, longest.path, 'read-write', (file) => file.truncate(Math.max(0, keptLength)));
+    if (largest !== undefined) {
+      const keptLength = largest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_FRACTION * config.storageReserveBytes);
+      withOpenFile(files, largest.path, 'read-write', (file) => file.truncate(Math.max(0, keptLength)));
     }
   }
 
@@ -159,8 +159,8 @@ export class RepairSpace {
     const { config, platform } = this.#disk;
     for (const [serviceId, list] of lists.entries()) {
       const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
-      const wanted = new Set(list.map(({ name }) => name));
-      for (const name of [...namesOnDisk(platform.files, directory).dat].filter((each) => !wanted.has(each))) {
+      const listedNames = new Set(list.map(({ name }) => name));
+      for (const name of [...namesOnDisk(platform.files, directory).dat].filter((each) => !listedNames.has(each))) {
         platform.files.deleteFile(filePath(directory, name));
       }
     }

@@ -126,20 +126,23 @@ function* completeFiles(
   set: readonly RecordingLogEntry[],
   source: CopySource | undefined,
 ): Task<void> {
-  const wanted = yield* readFileLists(archive, config, set);
-  if (wanted.every(({ length }) => length === 0)) {
+  const wantedLists = yield* readFileLists(archive, config, set);
+  if (wantedLists.every(({ length }) => length === 0)) {
     return;
   }
-  const known = yield* readFileLists(archive, config, latestSnapshots(recordingLog.entries) ?? []);
-  const copier = new FileCopier(platform, config.servicesDirectoryName, known);
+  const storedLists = yield* readFileLists(archive, config, latestSnapshots(recordingLog.entries) ?? []);
+  const copier = new FileCopier(platform, config.servicesDirectoryName, storedLists);
   for (let count = 0; source === undefined && count < WRITE_WAIT_COUNT; count++) {
-    if ((yield* ignoreErrorCode('SNAPSHOT_UNUSABLE', copier.copy(wanted, []))) !== undefined) {
+    if ((yield* ignoreErrorCode('SNAPSHOT_UNUSABLE', copier.copy(wantedLists, []))) !== undefined) {
       return;
     }
     const endNs = platform.clock.nanoTime() + WRITE_WAIT_NS;
     yield* until('AWAIT_FILES', () => platform.clock.nanoTime() >= endNs || undefined);
   }
-  yield* copier.copy(wanted, source === undefined ? [] : [new ArchiveFileSource(archive, source, config.clusterId)]);
+  yield* copier.copy(
+    wantedLists,
+    source === undefined ? [] : [new ArchiveFileSource(archive, source, config.clusterId)],
+  );
 }
 
 function standbySource(dependencies: ModuleDependencies, archive: ArchiveSession, endpoint: string): CopySource {

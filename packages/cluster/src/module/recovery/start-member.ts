@@ -382,20 +382,20 @@ function* openLog(
   }
   const { startPosition } = descriptor;
   const format = formatOf(descriptor);
-  explainOtherFormat(disk, format);
+  warnIfFormatDiffers(disk, format);
   const position = yield* stopRecording(archive, recordingId);
   return { recording: new LogRecording(archive, recordingId, format, position), startPosition };
 }
 
 /** Logs if the configured term length or MTU is ignored, because the recorded log has a different one. */
-function explainOtherFormat({ config, logger }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
+function warnIfFormatDiffers({ config, logger }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
   const uri = ChannelUri.parse(config.logChannel);
   for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
-    const wanted = uri.get(key);
-    if (wanted !== undefined && parseSize(wanted) !== recorded) {
+    const configured = uri.get(key);
+    if (configured !== undefined && parseSize(configured) !== recorded) {
       logger.log(
         'SETTING_NOT_APPLIED',
-        `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${wanted}; ` +
+        `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${configured}; ` +
           'to change it, run on each member: cluster-tool CLUSTER_DIR reconfigure',
       );
     }
@@ -424,10 +424,12 @@ function* removeLostTerms(
   { memberFiles, recordingLog }: ModuleDependencies,
   { terms, appendPosition }: RecoveredState,
 ): Task<void> {
-  const known = terms.at(-1);
+  const recoveredTerm = terms.at(-1);
   const stored = recordingLog.terms.at(-1);
-  if (known !== undefined && stored !== undefined && stored.leadershipTermId > known.leadershipTermId) {
-    yield* memberFiles.storeInBackground({}, () => recordingLog.truncate(known.leadershipTermId, appendPosition));
+  if (recoveredTerm !== undefined && stored !== undefined && stored.leadershipTermId > recoveredTerm.leadershipTermId) {
+    yield* memberFiles.storeInBackground({}, () =>
+      recordingLog.truncate(recoveredTerm.leadershipTermId, appendPosition),
+    );
   }
 }
 

@@ -47,7 +47,7 @@ export class StartupFileRepair {
    * @throws Error if the disk of this member fails.
    */
   *copy(
-    wanted: FileLists,
+    wantedLists: FileLists,
     firstId?: number,
     connectLimitNs?: number,
   ): Task<CopiedFiles & { hasFirstResponded: boolean }> {
@@ -57,7 +57,7 @@ export class StartupFileRepair {
       .map((each) => new ArchiveFileSource(archive, each, config.clusterId));
     const pool = new SourcePool(platform.clock, sources, connectLimitNs);
     try {
-      const copied = yield* this.#copier.copyAvailable(wanted, pool);
+      const copied = yield* this.#copier.copyAvailable(wantedLists, pool);
       if (copied.fileCount > 0) {
         logger.log(
           'REPAIR_PROGRESS',
@@ -78,22 +78,25 @@ export class StartupFileRepair {
    * @returns whether the member may use the snapshots.
    * @throws as `copy`.
    */
-  *complete(wanted: FileLists, firstId?: number): Task<boolean> {
+  *complete(wantedLists: FileLists, firstId?: number): Task<boolean> {
     const { config, onError, platform } = this.#disk;
-    const { incomplete, hasFirstResponded } = yield* this.copy(wanted, firstId);
-    const needed = incomplete.find(
+    const { incomplete, hasFirstResponded } = yield* this.copy(wantedLists, firstId);
+    const neededFile = incomplete.find(
       ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
     );
-    const first = needed ?? incomplete[0];
+    const first = neededFile ?? incomplete[0];
     // Summarise the missing data, to compare attempts. Range ends are omitted, because a growing file's length varies.
     const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
-    if (first === undefined || (needed === undefined && hasFirstResponded && missingData === this.#lastMissingData)) {
+    if (
+      first === undefined ||
+      (neededFile === undefined && hasFirstResponded && missingData === this.#lastMissingData)
+    ) {
       return true;
     }
     this.#lastMissingData = hasFirstResponded ? missingData : undefined;
     const failure = plainText(incompleteText(first)).replace(/correlationId=\d+/g, '');
     if (failure !== this.#lastFailure) {
-      const fix = needed === undefined ? '' : `. ${fileFix(config.clusterDirectoryName)}`;
+      const fix = neededFile === undefined ? '' : `. ${fileFix(config.clusterDirectoryName)}`;
       const text = withFields`${incompleteText(first)}. The member keeps retrying, including with newer snapshots${fix}`;
       onError(new AeronError('COPY_FAILED', text));
     }

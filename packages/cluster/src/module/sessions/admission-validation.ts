@@ -42,7 +42,7 @@ export class Validation {
       if (!(this.#isLargeCommand(incoming) || (hasPenalty && this.isPossible))) {
         return true;
       }
-      this.#ask(session, incoming, hasPenalty ? 'validation' : 'early', isDiskFull);
+      this.#requestValidation(session, incoming, hasPenalty ? 'validation' : 'early', isDiskFull);
       return false;
     }
     if (validation === 'unverified') {
@@ -53,7 +53,7 @@ export class Validation {
 
   /** Sends the message to the service as a query. If the session is throttled, `session.validation` is unchanged. */
   begin(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): void {
-    this.#ask(session, incoming, 'validation', isDiskFull);
+    this.#requestValidation(session, incoming, 'validation', isDiskFull);
   }
 
   /** Records a validation result. @returns false if no session waits for it. */
@@ -83,7 +83,7 @@ export class Validation {
     return validates && hasTypedCalls && needsSchemaValidation(buffer.bytes, offset, offset + length);
   }
 
-  #ask(
+  #requestValidation(
     session: AdmissionSession,
     incoming: IngressMessage,
     purpose: 'early' | 'validation',

@@ -36,7 +36,7 @@ export class Admission implements CostListener, DiversionListener {
   readonly #validation: Validation;
   readonly #fullDisk: FullDiskAdmission;
   readonly #splitter: BatchSplitter;
-  readonly #run = newSessionBatchReader();
+  readonly #batchReader = newSessionBatchReader();
 
   /** @param ingressJob is woken when a waiting message may be able to pass. */
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries, ingressJob: Job) {
@@ -113,10 +113,10 @@ export class Admission implements CostListener, DiversionListener {
       return true;
     }
     const maxCount = this.#fairness.scheduler.maxBatchSize(session);
-    const foundCount = this.#run.scan(header, SESSION_HEADER_LENGTH + incoming.length, maxCount);
+    const foundCount = this.#batchReader.scan(header, SESSION_HEADER_LENGTH + incoming.length, maxCount);
     const startPosition = publisher.endPosition;
-    const callCount = foundCount > 0 ? publisher.appendBatch(header.buffer, this.#run, foundCount) : 0;
-    this.#run.consume(header, callCount);
+    const callCount = foundCount > 0 ? publisher.appendBatch(header.buffer, this.#batchReader, foundCount) : 0;
+    this.#batchReader.consume(header, callCount);
     if (callCount > 0) {
       const load = { callCount, estimatedNs: 0, length: publisher.endPosition - startPosition, isBatch: true };
       this.#fairness.onAdmitted(session, load, 'log', publisher.endPosition, true);

@@ -35,8 +35,8 @@ export class ClientFrontend {
   readonly #requests: ClientRequests;
   readonly #unused: UnusedStreams;
 
-  constructor(shared: SessionDependencies, given: ClientTargets, trySnapshot: () => boolean) {
-    const { queries, changes, ingressJob, ...links } = given;
+  constructor(shared: SessionDependencies, clientTargets: ClientTargets, trySnapshot: () => boolean) {
+    const { queries, changes, ingressJob, ...links } = clientTargets;
     const warnings = new PeerQuotas('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
     const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#open = new OpenClients(dependencies);

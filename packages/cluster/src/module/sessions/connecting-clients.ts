@@ -39,7 +39,7 @@ const NO_SESSION = -1;
 /** How many clients beyond the session limit may wait for a rejection. Each costs a publication. */
 const REJECTED_CLIENTS_MAX = 64;
 /** Like `REJECTED_CLIENTS_MAX`, but per identity, so that other identities still get responses. */
-const REJECTED_CLIENTS_OF_PEER_MAX = 16;
+const MAX_REJECTED_PER_PEER = 16;
 const MAX_DETAIL_LENGTH = 1000;
 const NOT_LOGGABLE: Rejection = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
 const SESSION_LIMIT: Rejection = { code: EventCode.ERROR, detail: 'concurrent session limit' };
@@ -91,11 +91,11 @@ export class ConnectingClients {
       return;
     }
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
-    const known = this.#clients.find((client) => client.isDuplicate(request));
-    if (known !== undefined) {
+    const duplicate = this.#clients.find((client) => client.isDuplicate(request));
+    if (duplicate !== undefined) {
       // A duplicate request extends the deadline, unless the client was challenged. It may have missed the challenge,
       // and gets a new one only after the deadline.
-      known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
+      duplicate.deadlineMs = duplicate.isChallenged ? duplicate.deadlineMs : deadlineMs;
       return;
     }
     if (!this.#mayWait(request.identity)) {
@@ -103,7 +103,7 @@ export class ConnectingClients {
     }
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
     const rejection = this.#rejection(request, replacedId);
-    const isLimited = rejection?.code === EventCode.ERROR || this.#hasOthers(request.identity);
+    const isLimited = rejection?.code === EventCode.ERROR || this.#hasOtherOwners(request.identity);
     if (isLimited) {
       if (!this.#requests.consume(request.identity, nowMs)) {
         return;
@@ -210,14 +210,14 @@ export class ConnectingClients {
     const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
     return (
       this.#clients.length < this.#dependencies.config.maxConcurrentSessions + REJECTED_CLIENTS_MAX &&
-      this.#sessions.rejection(identity, ownCount + 1 - REJECTED_CLIENTS_OF_PEER_MAX) === undefined
+      this.#sessions.rejection(identity, ownCount + 1 - MAX_REJECTED_PER_PEER) === undefined
     );
   }
 
   /**
    * Whether another identity has a session. If not, this identity's requests delay nobody, and are not rate limited.
    */
-  #hasOthers(identity: Identity): boolean {
+  #hasOtherOwners(identity: Identity): boolean {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
   }
 
@@ -238,7 +238,7 @@ export class ConnectingClients {
    */
   #explainFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
     const { request } = client;
-    const channel = withShortestTerm(request.responseChannel);
+    const channel = withMinTermLength(request.responseChannel);
     if (
       client.hasRetriedStream ||
       !this.#requests.consume(request.identity, nowMs) ||
@@ -282,7 +282,7 @@ export class ConnectingClients {
     if (!view.isAppending) {
       return false;
     }
-    if (!this.#makeRoom(clientInfo, encodedPrincipal)) {
+    if (!this.#freeSessionSlot(clientInfo, encodedPrincipal)) {
       client.rejection = SESSION_LIMIT;
       return false;
     }
@@ -310,7 +310,7 @@ export class ConnectingClients {
   }
 
   /** Closes the client's own previous session, if any. @returns whether there is a free session slot. */
-  #makeRoom(clientInfo: string, principal: Uint8Array): boolean {
+  #freeSessionSlot(clientInfo: string, principal: Uint8Array): boolean {
     const { sessions } = this.#dependencies.state;
     const old = replacedSession(clientInfo, sessions);
     if (old === undefined) {
@@ -356,7 +356,7 @@ export class ConnectingClients {
 }
 
 /** Sets the minimum term length. Returns the channel unchanged if it is malformed or too long. */
-function withShortestTerm(responseChannel: string): string {
+function withMinTermLength(responseChannel: string): string {
   try {
     const uri = ChannelUri.parse(responseChannel);
     uri.put('term-length', '64k');

@@ -12,13 +12,13 @@ import { FairScheduler, type ServiceRoute, type WorkItem } from './fair-schedule
 import type { IngressMessage } from './ingress-message.ts';
 
 /** The maximum admitted but unfinished work, in service time. Under overload, a cheap call waits about this long. */
-const AHEAD_NS = 100e6;
+const MAX_IN_FLIGHT_NS = 100e6;
 const REVIEW_INTERVAL_NS = 1e9;
 const MAX_NAMED_CALLERS = 4;
 
 export class FairAdmission {
   /** The state of the fairness rules. It is replaced in each leadership term. */
-  scheduler = new FairScheduler(AHEAD_NS);
+  scheduler = new FairScheduler(MAX_IN_FLIGHT_NS);
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
   readonly #sessions = new Map<number, AdmissionSession>();
@@ -27,14 +27,14 @@ export class FairAdmission {
   readonly #logPositions: number[];
   readonly #queryIds: number[];
   /** The callers that had to wait since the last review. */
-  readonly #waitedCallers = new Set<AdmissionCaller>();
+  readonly #throttledSinceReview = new Set<AdmissionCaller>();
   readonly #label: string;
-  #shownNames = '';
+  #labelNames = '';
   #reviewAtNs = 0;
   /** Whether the services were asked for their next cost report. */
   #hasRequested = false;
   /** The message whose delay is being measured. */
-  #probe: { readonly route: ServiceRoute; readonly place: number; readonly startNs: number } | undefined;
+  #probe: { readonly route: ServiceRoute; readonly positionOrQueryId: number; readonly startNs: number } | undefined;
 
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink) {
     const { config, counters } = dependencies;
@@ -47,7 +47,7 @@ export class FairAdmission {
 
   /** Discards all accounts, and all messages in flight to the services. */
   reset(): void {
-    this.scheduler = new FairScheduler(AHEAD_NS);
+    this.scheduler = new FairScheduler(MAX_IN_FLIGHT_NS);
     this.#sessions.clear();
     this.#callers.clear();
     this.#probe = undefined;
@@ -73,7 +73,7 @@ export class FairAdmission {
 
   /** Counts the session's caller in the metric of throttled callers. */
   countAsThrottled({ caller }: AdmissionSession): void {
-    this.#waitedCallers.add(caller);
+    this.#throttledSinceReview.add(caller);
   }
 
   /**
@@ -82,12 +82,18 @@ export class FairAdmission {
    * @param positionOrQueryId the log position after the message, or the id of the query.
    * @param canProbe whether `checkDelay` can see when this message reaches the services.
    */
-  onAdmitted(session: AdmissionSession, load: WorkItem, route: ServiceRoute, place: number, canProbe: boolean): void {
+  onAdmitted(
+    session: AdmissionSession,
+    load: WorkItem,
+    route: ServiceRoute,
+    positionOrQueryId: number,
+    canProbe: boolean,
+  ): void {
     // The delay matters only while a session waits, so it is measured only then.
     if (canProbe && this.#probe === undefined && this.scheduler.throttled.size > 0) {
-      this.#probe = { route, place, startNs: this.#dependencies.platform.clock.nanoTime() };
+      this.#probe = { route, positionOrQueryId, startNs: this.#dependencies.platform.clock.nanoTime() };
     }
-    this.scheduler.onAdmitted(session, load, route, place);
+    this.scheduler.onAdmitted(session, load, route, positionOrQueryId);
   }
 
   /** Records the sampled message's delay once it has reached the services. */
@@ -96,7 +102,7 @@ export class FairAdmission {
     if (probe === undefined) {
       return;
     }
-    if ((probe.route === 'log' ? this.#dependencies.view.commitPosition : releasedQueryId) >= probe.place) {
+    if ((probe.route === 'log' ? this.#dependencies.view.commitPosition : releasedQueryId) >= probe.positionOrQueryId) {
       this.scheduler.onDelay(Math.max(nowNs - probe.startNs, 0));
       this.#probe = undefined;
     }
@@ -139,10 +145,10 @@ export class FairAdmission {
     }
     this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
     this.#updateCounters();
-    const present = new Set<AdmissionCaller>();
+    const activeCallers = new Set<AdmissionCaller>();
     for (const [clusterSessionId, session] of this.#sessions) {
       if (session.inFlightCount > 0 || isOpen(clusterSessionId)) {
-        present.add(session.caller);
+        activeCallers.add(session.caller);
       } else {
         this.#sessions.delete(clusterSessionId);
         this.scheduler.throttled.delete(session);
@@ -150,7 +156,7 @@ export class FairAdmission {
     }
     for (const caller of this.#callers.values()) {
       caller.review();
-      if (caller.penaltyBytes === 0 && !present.has(caller)) {
+      if (caller.penaltyBytes === 0 && !activeCallers.has(caller)) {
         this.#callers.delete(caller.identity);
       }
     }
@@ -162,17 +168,19 @@ export class FairAdmission {
    */
   #updateCounters(): void {
     const { throttledCallers, admittedWork } = this.#dependencies.counters;
-    const heaviest = [...this.#waitedCallers].sort((a, b) => b.inFlightNs - a.inFlightNs).slice(0, MAX_NAMED_CALLERS);
+    const heaviest = [...this.#throttledSinceReview]
+      .sort((a, b) => b.inFlightNs - a.inFlightNs)
+      .slice(0, MAX_NAMED_CALLERS);
     const names = heaviest
       .map(({ identity }) => identity)
       .sort()
       .join();
-    if (names !== this.#shownNames) {
-      this.#shownNames = names;
+    if (names !== this.#labelNames) {
+      this.#labelNames = names;
       throttledCallers.updateLabel(names === '' ? this.#label : `${this.#label} callers=${names}`);
     }
-    throttledCallers.set(this.#waitedCallers.size);
+    throttledCallers.set(this.#throttledSinceReview.size);
     admittedWork.set(this.scheduler.inFlightNs);
-    this.#waitedCallers.clear();
+    this.#throttledSinceReview.clear();
   }
 }

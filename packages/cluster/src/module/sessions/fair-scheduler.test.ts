@@ -17,7 +17,7 @@ class Client extends SessionAccount {
   /** The service pauses for this long within the next call. */
   pauseMs = 0;
   sentAtMs = 0;
-  longestWaitMs = 0;
+  maxWaitMs = 0;
   usedMs = 0;
 }
 
@@ -40,7 +40,7 @@ function overload(clients: readonly Client[], random: SeededRandom, onDone?: (cl
     scheduler.beginPass(nowMs * NS_PER_MS);
     for (const client of random.shuffle(clients.filter(({ inFlightCount }) => inFlightCount === 0))) {
       const load = { callCount: 1, estimatedNs: client.priceMs * NS_PER_MS, length: 0 };
-      client.longestWaitMs = Math.max(client.longestWaitMs, nowMs - client.sentAtMs);
+      client.maxWaitMs = Math.max(client.maxWaitMs, nowMs - client.sentAtMs);
       if (scheduler.mayAdmit(client, load)) {
         scheduler.onAdmitted(client, load, 'log', log.push(client));
       }
@@ -76,7 +76,7 @@ describe.each([1, 2, 20, 200])('200 busy sessions of %d callers', (callerCount) 
           client[random.pick(['pauseMs', 'priceMs'] as const)] = random.nextBetween(20, 150);
         }
       });
-      expect(Math.max(...clients.map(({ longestWaitMs }) => longestWaitMs))).toBeLessThan(5000);
+      expect(Math.max(...clients.map(({ maxWaitMs }) => maxWaitMs))).toBeLessThan(5000);
     },
   );
 });
@@ -127,5 +127,5 @@ it.each([
       client.costMs = client.costMs === 1 ? 100 : 1;
     }
   });
-  expect(Math.max(...fleet.map(({ longestWaitMs }) => longestWaitMs))).toBeLessThan(4000);
+  expect(Math.max(...fleet.map(({ maxWaitMs }) => maxWaitMs))).toBeLessThan(4000);
 });

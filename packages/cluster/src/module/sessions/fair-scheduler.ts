@@ -143,15 +143,15 @@ class FairQueue {
       const excessNs = Math.max(-this.remainingNsOf(account), 0);
       account.spentNs -= excessNs;
       account.isPromoted = true;
-      const givenNs = Math.max(excessNs, account.pendingNs);
-      this.#nextAgingAtNs = Math.max(this.#nextAgingAtNs, nowNs - AGING_BURST_NS) + givenNs / AGING_FRACTION;
+      const grantedNs = Math.max(excessNs, account.pendingNs);
+      this.#nextAgingAtNs = Math.max(this.#nextAgingAtNs, nowNs - AGING_BURST_NS) + grantedNs / AGING_FRACTION;
     }
   }
 }
 
 /** The account of one caller: all sessions with the same security key or, without keys, from the same address. */
 export class CallerAccount extends Account {
-  readonly line = new FairQueue();
+  readonly fairQueue = new FairQueue();
   /** The latest estimate of the time per call, from any of the caller's sessions. */
   callNs = 0;
 }
@@ -227,7 +227,7 @@ export class FairScheduler {
   /** The sessions whose next message waits. */
   readonly throttled = new Set<SessionAccount>();
   readonly #maxInFlightNs: number;
-  readonly #line = new FairQueue();
+  readonly #fairQueue = new FairQueue();
   readonly #queuedCallers = new Set<CallerAccount>();
   readonly #routes: Record<ServiceRoute, { first: AdmittedItem | undefined; last: AdmittedItem | undefined }> = {
     log: { first: undefined, last: undefined },
@@ -271,17 +271,21 @@ export class FairScheduler {
       return INITIAL_WINDOW;
     }
     // Add the other sessions' in-flight work, or this session would get less service time than they do.
-    const usefulNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.inFlightNs - session.inFlightNs;
+    const targetNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.inFlightNs - session.inFlightNs;
     const adaptive = session.adaptiveWindow(this.#nowNs, this.#periodNs());
-    return Math.max(SESSION_WINDOW, Math.min(adaptive, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
+    return Math.max(SESSION_WINDOW, Math.min(adaptive, Math.ceil(targetNs / Math.max(session.callNs, 1))));
   }
 
   /** Returns how many more calls of a just-admitted session fit into its windows, its time slice and the capacity. */
   maxBatchSize(session: SessionAccount): number {
     const { caller } = session;
     const callerWindow = Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()));
-    const capacityNs = this.#hasRoom() ? this.#maxInFlightNs + this.#delayNs - this.inFlightNs : 0;
-    const remainingNs = Math.min(capacityNs, this.#line.remainingNsOf(caller), caller.line.remainingNsOf(session));
+    const capacityNs = this.#hasCapacity() ? this.#maxInFlightNs + this.#delayNs - this.inFlightNs : 0;
+    const remainingNs = Math.min(
+      capacityNs,
+      this.#fairQueue.remainingNsOf(caller),
+      caller.fairQueue.remainingNsOf(session),
+    );
     const fittingCount = Math.floor(remainingNs / Math.max(session.callNs, 1));
     return Math.min(this.windowOf(session) - session.inFlightCount, callerWindow - caller.inFlightCount, fittingCount);
   }
@@ -289,7 +293,9 @@ export class FairScheduler {
   /** Whether a waiting session must keep waiting regardless of its message's cost, which then needs no estimate. */
   staysThrottled(session: SessionAccount): boolean {
     const staysThrottled =
-      this.throttled.size > 0 && this.throttled.has(session) && !(this.#hasRoom() && this.#isWithinWindows(session));
+      this.throttled.size > 0 &&
+      this.throttled.has(session) &&
+      !(this.#hasCapacity() && this.#isWithinWindows(session));
     if (staysThrottled) {
       session.throttledPass = this.#pass;
     }
@@ -302,9 +308,9 @@ export class FairScheduler {
     session.pendingNs = Math.max(callCount * session.callNs, estimatedNs) + length * BYTE_NS;
     // Exclude a promoted session's cost from the caller check, because the caller's time slice is sized for its first
     // waiting session and might never fit it. The caller is still charged.
-    const isCallerEligible = this.#line.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
-    const isSessionEligible = caller.line.isEligible(session, session.pendingNs) && isCallerEligible;
-    return (isSessionEligible && this.#hasRoom() && this.#isWithinWindows(session)) || this.throttle(session);
+    const isCallerEligible = this.#fairQueue.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
+    const isSessionEligible = caller.fairQueue.isEligible(session, session.pendingNs) && isCallerEligible;
+    return (isSessionEligible && this.#hasCapacity() && this.#isWithinWindows(session)) || this.throttle(session);
   }
 
   /** Marks the session as waiting, for example because the route to the services is back pressured. */
@@ -367,7 +373,7 @@ export class FairScheduler {
     return WINDOW_PERIOD_NS + 2 * this.#delayNs;
   }
 
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     return this.inFlightNs < this.#maxInFlightNs + this.#delayNs && this.#inFlightBytes < MAX_IN_FLIGHT_BYTES;
   }
 
@@ -383,9 +389,9 @@ export class FairScheduler {
   /** Rebuilds the admission queue. It skips sessions and callers at their in-flight limit, so they block no others. */
   #rebuildQueue(): void {
     const callers = this.#queuedCallers;
-    this.#line.clear();
+    this.#fairQueue.clear();
     for (const caller of callers) {
-      caller.line.clear();
+      caller.fairQueue.clear();
       caller.slackNs = FAIR_SHARE_SLACK_NS;
     }
     callers.clear();
@@ -393,14 +399,14 @@ export class FairScheduler {
     for (const session of this.throttled) {
       const { caller, pendingNs } = session;
       if (session.inFlightCount < this.windowOf(session)) {
-        caller.pendingNs = caller.line.add(session) ? pendingNs : caller.pendingNs;
+        caller.pendingNs = caller.fairQueue.add(session) ? pendingNs : caller.pendingNs;
         caller.slackNs = Math.min(caller.slackNs + slackPerSessionNs, MAX_SLACK_NS);
         callers.add(caller);
       }
     }
     for (const caller of callers) {
       if (caller.inFlightCount < Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()))) {
-        this.#line.add(caller);
+        this.#fairQueue.add(caller);
       }
     }
   }
@@ -411,29 +417,29 @@ export class FairScheduler {
    */
   #promoteOverdue(): void {
     for (const session of this.throttled) {
-      session.caller.line.promoteIfOverdue(session, this.#nowNs);
-      this.#line.promoteIfOverdue(session.caller, this.#nowNs);
+      session.caller.fairQueue.promoteIfOverdue(session, this.#nowNs);
+      this.#fairQueue.promoteIfOverdue(session.caller, this.#nowNs);
     }
   }
 
   #removeCompleted(route: ServiceRoute, position: number, sessions: SessionAccount[]): void {
     const queue = this.#routes[route];
-    for (let done = queue.first; done !== undefined; done = done.next) {
-      const { session } = done;
-      const count = doneCountOf(done, position) - done.doneCount;
+    for (let item = queue.first; item !== undefined; item = item.next) {
+      const { session } = item;
+      const count = doneCountOf(item, position) - item.doneCount;
       if (count > 0) {
         if (session.newCount === 0) {
           sessions.push(session);
         }
         session.newCount += count;
-        done.doneCount += count;
+        item.doneCount += count;
       }
-      if (done.position > position) {
+      if (item.position > position) {
         break;
       }
-      session.estimatedNs -= done.estimatedNs;
-      this.#inFlightBytes -= done.length;
-      queue.first = done.next;
+      session.estimatedNs -= item.estimatedNs;
+      this.#inFlightBytes -= item.length;
+      queue.first = item.next;
     }
     if (queue.first === undefined) {
       queue.last = undefined;

@@ -20,7 +20,7 @@ export class IngressThrottle {
   #creditNs = MAX_WAIT_NS;
   #lastNs = 0;
   #position = -1;
-  #movedNs = 0;
+  #lastProgressNs = 0;
   #isWaiting = false;
   /** Whether a voter used up the waiting budget. The leader then stops waiting until that voter has caught up. */
   #isDisabled = false;
@@ -32,19 +32,19 @@ export class IngressThrottle {
    * @param termLength the term length of the log. A follower can lag by about one and a half term lengths.
    */
   mustWait(nowNs: number, commitPosition: number, slowestPosition: number, termLength: number): boolean {
-    const passedNs = nowNs - this.#lastNs;
+    const elapsedNs = nowNs - this.#lastNs;
     const isLagging = commitPosition - slowestPosition > Math.max(termLength / 2, MIN_LAG_LENGTH);
     this.#lastNs = nowNs;
     this.#creditNs = Math.min(
-      this.#creditNs + WAIT_FRACTION * passedNs - (this.#isWaiting ? passedNs : 0),
+      this.#creditNs + WAIT_FRACTION * elapsedNs - (this.#isWaiting ? elapsedNs : 0),
       MAX_WAIT_NS,
     );
     if (slowestPosition !== this.#position) {
       this.#position = slowestPosition;
-      this.#movedNs = nowNs;
+      this.#lastProgressNs = nowNs;
     }
     this.#isDisabled = isLagging && (this.#isDisabled || this.#creditNs <= 0);
-    this.#isWaiting = isLagging && !this.#isDisabled && nowNs - this.#movedNs < STALL_TIMEOUT_NS;
+    this.#isWaiting = isLagging && !this.#isDisabled && nowNs - this.#lastProgressNs < STALL_TIMEOUT_NS;
     return this.#isWaiting;
   }
 }

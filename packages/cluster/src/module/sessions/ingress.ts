@@ -264,8 +264,8 @@ export class ClientRequests {
         }
       },
       ChallengeResponse: (message, header) => {
-        const asked = isReaderId(message.clusterSessionId) ? readers.connecting : connecting;
-        asked.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
+        const connector = isReaderId(message.clusterSessionId) ? readers.connecting : connecting;
+        connector.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
         // The client of an open session also uses this message to present the session's secret to a new leader.
         this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
       },
@@ -287,7 +287,7 @@ export class ClientRequests {
   /** Starts an ingress pass, and offers the gateways' queued messages. @returns how many were admitted. */
   beginPass(nowNs: number): number {
     this.#admission.beginPass(nowNs);
-    return this.#relayed.busyLanes.size > 0 ? this.#relayed.pollLanes() : 0;
+    return this.#relayed.busyQueues.size > 0 ? this.#relayed.pollQueues() : 0;
   }
 
   /** Ends an ingress pass. @returns whether a message is waiting, in which case the caller must keep polling. */
@@ -296,7 +296,7 @@ export class ClientRequests {
       this.#hasBacklog = this.#open.onIngressRead();
     }
     this.#admission.endPass(fragmentCount);
-    const isWaiting = this.#hasDeferred || this.#relayed.busyLanes.size > 0;
+    const isWaiting = this.#hasDeferred || this.#relayed.busyQueues.size > 0;
     this.#hasDeferred = false;
     return isWaiting;
   }
@@ -334,15 +334,15 @@ export class ClientRequests {
     const image = header.context as Image;
     const payloadLength = length - SESSION_HEADER_LENGTH;
     const incoming = { clusterSessionId, image, buffer, offset: offset + SESSION_HEADER_LENGTH, length: payloadLength };
-    const lane = this.#relayed.lanes.get(clusterSessionId);
-    const senderId = lane?.gateway.clusterSessionId ?? clusterSessionId;
-    if (lane !== undefined && !state.sessions.isOpen(clusterSessionId)) {
+    const relayQueue = this.#relayed.relayQueues.get(clusterSessionId);
+    const senderId = relayQueue?.gateway.clusterSessionId ?? clusterSessionId;
+    if (relayQueue !== undefined && !state.sessions.isOpen(clusterSessionId)) {
       return ControlledAction.CONTINUE;
     }
     if (!this.#isOpen(leadershipTermId, senderId, header)) {
-      const isTaken = this.#readers.onSessionMessage(incoming, timestamp);
-      this.#hasDeferred ||= !isTaken;
-      return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+      const isConsumed = this.#readers.onSessionMessage(incoming, timestamp);
+      this.#hasDeferred ||= !isConsumed;
+      return isConsumed ? ControlledAction.CONTINUE : ControlledAction.ABORT;
     }
     if (!view.isAppending) {
       return ControlledAction.ABORT;
@@ -353,20 +353,20 @@ export class ClientRequests {
     }
     state.sessions.onActivity(senderId, platform.clock.nanoTime() / NS_PER_MS);
     const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
-    let isTaken: boolean;
-    if (lane !== undefined) {
-      isTaken = this.#relayed.onMessage(lane, incoming, isQuery);
+    let isConsumed: boolean;
+    if (relayQueue !== undefined) {
+      isConsumed = this.#relayed.onMessage(relayQueue, incoming, isQuery);
     } else if (timestamp === QUERY_MARK) {
-      isTaken = isQuery ? this.#admission.offerQuery(incoming) : this.#admission.offerMessage(incoming);
+      isConsumed = isQuery ? this.#admission.offerQuery(incoming) : this.#admission.offerMessage(incoming);
     } else {
-      isTaken = this.#admission.offerBatch(incoming, header);
+      isConsumed = this.#admission.offerBatch(incoming, header);
     }
-    if (!isTaken) {
+    if (!isConsumed) {
       this.#hasDeferred = true;
       this.#hasBacklog = true;
       this.#open.onThrottled(image);
     }
-    return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+    return isConsumed ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
 
   /**
@@ -414,8 +414,8 @@ export class ClientRequests {
   /** Binds a session from an earlier leader to the first ingress image whose sender may continue it. */
   #tryBind(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
-    const isFree = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;
-    if (!isFree || gatewayIdOf(session) !== undefined || !mayContinue(session, image.identity, presentedSecret)) {
+    const isUnbound = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;
+    if (!isUnbound || gatewayIdOf(session) !== undefined || !mayContinue(session, image.identity, presentedSecret)) {
       return false;
     }
     this.#open.bind(clusterSessionId, image.correlationId);
@@ -484,12 +484,13 @@ export class ClientRequests {
   #denialReason(
     request: IngressRequestName,
     name: string,
-    known: Uint8Array | undefined,
+    knownPrincipal: Uint8Array | undefined,
     header: Header,
   ): string | undefined {
     const { authenticator, authorisationService } = this.#dependencies;
     const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
-    const principal = known ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
+    const principal =
+      knownPrincipal ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
     // Reject an unknown principal, because passing an empty one would evade rules that deny specific principals.
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
       return 'The leader knows this session only from a snapshot, which has no principal: reconnect';

@@ -95,7 +95,7 @@ export class OpenClients {
   /** Clients with an unsent session event. */
   readonly #pendingEvents = new Map<number, OpenClient>();
   /** Clients whose publication or counter the media driver has not added yet. */
-  readonly #unlinked = new Map<number, OpenClient>();
+  readonly #pendingLinks = new Map<number, OpenClient>();
   #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
   /** The ingress images in which a message was throttled since the last poll. */
@@ -118,7 +118,7 @@ export class OpenClients {
     return (
       this.#pendingEvents.size === 0 &&
       this.#closeNotices.length === 0 &&
-      this.#unlinked.size <= MAX_CONCURRENT_EGRESS_ADDS
+      this.#pendingLinks.size <= MAX_CONCURRENT_EGRESS_ADDS
     );
   }
 
@@ -301,7 +301,7 @@ export class OpenClients {
     }
     this.#clients.clear();
     this.#pendingEvents.clear();
-    this.#unlinked.clear();
+    this.#pendingLinks.clear();
     this.#throttledImages.clear();
     this.#backlogs.clear();
     for (const { stream } of this.#closeNotices.splice(0)) {
@@ -384,7 +384,7 @@ export class OpenClients {
    */
   #link(nowNs: number): void {
     let addingCount = 0;
-    for (const [clusterSessionId, { counter, stream }] of this.#unlinked) {
+    for (const [clusterSessionId, { counter, stream }] of this.#pendingLinks) {
       if (stream.publicationId === undefined) {
         this.#dependencies.state.sessions.onActivity(clusterSessionId, nowNs / NS_PER_MS);
       }
@@ -392,7 +392,7 @@ export class OpenClients {
         counter.start();
         stream.poll(nowNs);
         if (counter.link(stream.publicationId) || stream.hasFailed) {
-          this.#unlinked.delete(clusterSessionId);
+          this.#pendingLinks.delete(clusterSessionId);
         } else {
           addingCount++;
         }
@@ -401,7 +401,7 @@ export class OpenClients {
   }
 
   #add(clusterSessionId: number, client: OpenClient): void {
-    this.#unlinked.set(clusterSessionId, client);
+    this.#pendingLinks.set(clusterSessionId, client);
     this.#clients.set(clusterSessionId, client);
     if (client.pendingEvent !== undefined) {
       this.#pendingEvents.set(clusterSessionId, client);
@@ -465,13 +465,13 @@ export class OpenClients {
     }
     const client = this.#clients.get(clusterSessionId);
     this.#clients.delete(clusterSessionId);
-    this.#unlinked.delete(clusterSessionId);
+    this.#pendingLinks.delete(clusterSessionId);
     client?.counter.close();
     // A cluster that was restored from a copy sends no close notice for a copied session. The client may still have
     // that session with the original cluster.
     const { copiedPosition = Number.NEGATIVE_INFINITY } = this.#dependencies.memberFiles.record.origin ?? {};
-    const isOfOriginal = client?.imageId === undefined && session.openedLogPosition <= copiedPosition;
-    if (client !== undefined && closeReason !== 'CLIENT_ACTION' && !isOfOriginal) {
+    const isCopiedSession = client?.imageId === undefined && session.openedLogPosition <= copiedPosition;
+    if (client !== undefined && closeReason !== 'CLIENT_ACTION' && !isCopiedSession) {
       this.#closeNotices.push({
         session,
         stream: client.stream,

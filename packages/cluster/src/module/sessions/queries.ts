@@ -160,14 +160,14 @@ export class Queries {
     }
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
     // A large command that poses as a query is dropped, because it must not enter the log without validation.
-    const isTaken =
+    const isConsumed =
       (this.#links.serviceLink.capabilities.hasTypedCalls && needsSchemaValidation(payload, 0, payload.length)) ||
       !state.sessions.isOpen(clusterSessionId) ||
       (view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined);
-    if (isTaken) {
+    if (isConsumed) {
       this.releasedId = queryId;
       listener.onDiverted(queryId);
     }
-    return isTaken;
+    return isConsumed;
   }
 }

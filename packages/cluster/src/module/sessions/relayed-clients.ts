@@ -52,7 +52,7 @@ interface CallerQueue {
 }
 
 /** The queue of one session's messages between its gateway's stream and admission. */
-export interface Lane {
+export interface RelayQueue {
   readonly gateway: Gateway;
   readonly caller: string;
   /** The identity to which admission charges these messages. */
@@ -62,14 +62,14 @@ export interface Lane {
 
 export class RelayedClients implements SessionWatcher {
   /** The queues by session id: one per session that a gateway requested in this term, and one per gateway. */
-  readonly lanes = new Map<number, Lane>();
+  readonly relayQueues = new Map<number, RelayQueue>();
   /** The non-empty queues. */
-  readonly busyLanes = new Set<Lane>();
+  readonly busyQueues = new Set<RelayQueue>();
   readonly #dependencies: SessionDependencies;
   readonly #open: OpenClients;
   readonly #admission: Admission;
   readonly #gateways = new Map<number, Gateway>();
-  readonly #laneCounts = new Map<string, number>();
+  readonly #queueCounts = new Map<string, number>();
   #waitingLength = 0;
 
   constructor(dependencies: SessionDependencies, open: OpenClients, admission: Admission) {
@@ -107,42 +107,42 @@ export class RelayedClients implements SessionWatcher {
     if (relayedSessionId === undefined) {
       return false;
     }
-    this.#addLane(relayedSessionId, gateway, caller);
+    this.#addQueue(relayedSessionId, gateway, caller);
     // The response need not wait for the commit, because the gateway retries after a leader change.
     this.#send(gateway, { code: RelayCode.OPENED, connectionId, relayedSessionId });
     return true;
   }
 
   /** Offers a relayed message to admission, or queues it. @returns false if it must be redelivered. */
-  onMessage(lane: Lane, received: IngressMessage, isQuery: boolean): boolean {
-    const incoming = { ...received, relayedFor: lane.identity };
-    if (lane.waiting.length === 0 && this.#offer(incoming, isQuery)) {
+  onMessage(relayQueue: RelayQueue, received: IngressMessage, isQuery: boolean): boolean {
+    const incoming = { ...received, relayedFor: relayQueue.identity };
+    if (relayQueue.waiting.length === 0 && this.#offer(incoming, isQuery)) {
       return true;
     }
     if (this.#waitingLength > MAX_WAITING_LENGTH) {
       return false;
     }
     const buffer = new AtomicBuffer(cloneMessage(incoming.buffer.bytes, incoming.offset, incoming.length));
-    lane.waiting.push({ incoming: { ...incoming, buffer, offset: 0 }, isQuery });
-    this.busyLanes.add(lane);
-    if (this.#count(lane, WAITING_OVERHEAD_LENGTH + incoming.length) > MAX_CALLER_LENGTH) {
+    relayQueue.waiting.push({ incoming: { ...incoming, buffer, offset: 0 }, isQuery });
+    this.busyQueues.add(relayQueue);
+    if (this.#count(relayQueue, WAITING_OVERHEAD_LENGTH + incoming.length) > MAX_CALLER_LENGTH) {
       this.#dependencies.state.sessions.close(incoming.clusterSessionId, 'SERVICE_ACTION');
     }
     return true;
   }
 
   /** Offers the waiting messages. Call it in each pass over the ingress. @returns how many were admitted. */
-  pollLanes(): number {
-    let takenCount = 0;
-    for (const lane of this.#dependencies.view.isAppending ? this.busyLanes : []) {
-      const heldIndex = lane.waiting.findIndex(({ incoming, isQuery }) => !this.#offer(incoming, isQuery));
-      const count = heldIndex < 0 ? lane.waiting.length : heldIndex;
+  pollQueues(): number {
+    let admittedCount = 0;
+    for (const relayQueue of this.#dependencies.view.isAppending ? this.busyQueues : []) {
+      const throttledIndex = relayQueue.waiting.findIndex(({ incoming, isQuery }) => !this.#offer(incoming, isQuery));
+      const count = throttledIndex < 0 ? relayQueue.waiting.length : throttledIndex;
       if (count > 0) {
-        this.#dequeue(lane, count);
-        takenCount += count;
+        this.#dequeue(relayQueue, count);
+        admittedCount += count;
       }
     }
-    return takenCount;
+    return admittedCount;
   }
 
   /** Sends the events that could not be sent because of back pressure. */
@@ -157,14 +157,14 @@ export class RelayedClients implements SessionWatcher {
    * other relayed session does, because the gateway may have closed it with a request that was lost.
    */
   isKeptAlive(clusterSessionId: number): boolean {
-    return this.lanes.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);
+    return this.relayQueues.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);
   }
 
   onClosed(session: SessionRecord): void {
     const { clusterSessionId, closeReason = 'TIMEOUT' } = session;
     const { sessions } = this.#dependencies.state;
     const gatewayId = gatewayIdOf(session);
-    this.#removeLane(clusterSessionId);
+    this.#removeQueue(clusterSessionId);
     if (gatewayId === undefined) {
       for (const relayedId of this.#gateways.get(clusterSessionId)?.sessionIds.values() ?? []) {
         sessions.close(relayedId, closeReason);
@@ -184,10 +184,10 @@ export class RelayedClients implements SessionWatcher {
 
   /** Drops all queues at the end of a term. The clients resend their pending messages to the next leader. */
   clear(): void {
-    this.lanes.clear();
-    this.busyLanes.clear();
+    this.relayQueues.clear();
+    this.busyQueues.clear();
     this.#gateways.clear();
-    this.#laneCounts.clear();
+    this.#queueCounts.clear();
     this.#waitingLength = 0;
   }
 
@@ -208,7 +208,7 @@ export class RelayedClients implements SessionWatcher {
       gateway.sessionIds.set(Number(session.correlationId), session.clusterSessionId);
     }
     this.#gateways.set(clusterSessionId, gateway);
-    this.#addLane(clusterSessionId, gateway, '');
+    this.#addQueue(clusterSessionId, gateway, '');
     return gateway;
   }
 
@@ -244,7 +244,7 @@ export class RelayedClients implements SessionWatcher {
 
   #limitRejection(caller: string): Notice | undefined {
     const { relayedCount } = this.#dependencies.state.sessions;
-    const ownCount = this.#laneCounts.get(caller) ?? 0;
+    const ownCount = this.#queueCounts.get(caller) ?? 0;
     if (relayedCount < MAX_SESSION_COUNT && ownCount < MAX_CALLER_SESSION_COUNT) {
       return undefined;
     }
@@ -275,26 +275,26 @@ export class RelayedClients implements SessionWatcher {
     return session.clusterSessionId;
   }
 
-  #addLane(clusterSessionId: number, gateway: Gateway, caller: string): void {
-    if (!this.lanes.has(clusterSessionId)) {
+  #addQueue(clusterSessionId: number, gateway: Gateway, caller: string): void {
+    if (!this.relayQueues.has(clusterSessionId)) {
       const identity = relayedOwnerOf(caller) ?? gateway.image.identity;
-      this.lanes.set(clusterSessionId, { gateway, caller, identity, waiting: [] });
-      this.#laneCounts.set(caller, (this.#laneCounts.get(caller) ?? 0) + 1);
+      this.relayQueues.set(clusterSessionId, { gateway, caller, identity, waiting: [] });
+      this.#queueCounts.set(caller, (this.#queueCounts.get(caller) ?? 0) + 1);
     }
   }
 
-  #removeLane(clusterSessionId: number): void {
-    const lane = this.lanes.get(clusterSessionId);
-    if (lane === undefined) {
+  #removeQueue(clusterSessionId: number): void {
+    const relayQueue = this.relayQueues.get(clusterSessionId);
+    if (relayQueue === undefined) {
       return;
     }
-    this.lanes.delete(clusterSessionId);
-    this.#dequeue(lane, lane.waiting.length);
-    const count = (this.#laneCounts.get(lane.caller) ?? 0) - 1;
+    this.relayQueues.delete(clusterSessionId);
+    this.#dequeue(relayQueue, relayQueue.waiting.length);
+    const count = (this.#queueCounts.get(relayQueue.caller) ?? 0) - 1;
     if (count > 0) {
-      this.#laneCounts.set(lane.caller, count);
+      this.#queueCounts.set(relayQueue.caller, count);
     } else {
-      this.#laneCounts.delete(lane.caller);
+      this.#queueCounts.delete(relayQueue.caller);
     }
   }
 
@@ -303,16 +303,16 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /** Removes the first `count` messages of a queue. */
-  #dequeue(lane: Lane, count: number): void {
-    const removed = lane.waiting.splice(0, count);
-    this.#count(lane, -removed.reduce((sum, { incoming }) => sum + WAITING_OVERHEAD_LENGTH + incoming.length, 0));
-    if (lane.waiting.length === 0) {
-      this.busyLanes.delete(lane);
+  #dequeue(relayQueue: RelayQueue, count: number): void {
+    const removed = relayQueue.waiting.splice(0, count);
+    this.#count(relayQueue, -removed.reduce((sum, { incoming }) => sum + WAITING_OVERHEAD_LENGTH + incoming.length, 0));
+    if (relayQueue.waiting.length === 0) {
+      this.busyQueues.delete(relayQueue);
     }
   }
 
   /** Adds to the caller's queued bytes, and tells the gateway to throttle or resume it. @returns the new total. */
-  #count({ gateway, caller }: Lane, changeLength: number): number {
+  #count({ gateway, caller }: RelayQueue, changeLength: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
     queue.length += changeLength;
     this.#waitingLength += changeLength;

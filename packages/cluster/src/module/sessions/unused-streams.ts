@@ -31,8 +31,8 @@ export class UnusedStreams {
   readonly #open: OpenClients;
   readonly #connecting: ConnectingClients;
   readonly #readers: Readers;
-  readonly #uses = new WeakMap<Image, StreamUsage>();
-  readonly #requesting = new WeakSet<Image>();
+  readonly #usageByImage = new WeakMap<Image, StreamUsage>();
+  readonly #requestingImages = new WeakSet<Image>();
   #reviewAtNs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: ClientDependencies, open: OpenClients, connecting: ConnectingClients, readers: Readers) {
@@ -44,7 +44,7 @@ export class UnusedStreams {
 
   /** Restarts the timeout of an image that requested a session, or asked to join the cluster. */
   onRequest(image: Image): void {
-    this.#requesting.add(image);
+    this.#requestingImages.add(image);
   }
 
   review(nowNs: number, ingress: { readonly images: readonly Image[] }): void {
@@ -53,23 +53,23 @@ export class UnusedStreams {
     }
     this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
     const readers = this.#readers;
-    const holders = [this.#open, this.#connecting, readers.open, readers.connecting];
-    const usedIds = new Set(holders.flatMap(({ imageIds }) => imageIds));
+    const sessionSets = [this.#open, this.#connecting, readers.open, readers.connecting];
+    const usedIds = new Set(sessionSets.flatMap(({ imageIds }) => imageIds));
     // A follower has no sessions, but clients send it keep-alives, or all messages on a multi-destination channel.
     const countsMessages = this.#dependencies.view.role !== 'LEADER' && !readers.isServing;
     const unbound = this.#open.unboundSessions;
     for (const image of ingress.images) {
-      const use = this.#uses.get(image) ?? { deadlineNs: nowNs + TIMEOUT_NS, position: image.position };
-      this.#uses.set(image, use);
-      if (use.deadlineNs === Number.POSITIVE_INFINITY || isTrusted(image.identity)) {
+      const usage = this.#usageByImage.get(image) ?? { deadlineNs: nowNs + TIMEOUT_NS, position: image.position };
+      this.#usageByImage.set(image, usage);
+      if (usage.deadlineNs === Number.POSITIVE_INFINITY || isTrusted(image.identity)) {
         continue;
       }
-      const hasMessages = countsMessages && image.position !== use.position;
-      use.position = image.position;
-      if (this.#requesting.delete(image) || hasMessages || usedIds.has(image.correlationId)) {
-        use.deadlineNs = nowNs + TIMEOUT_NS;
-      } else if (nowNs >= use.deadlineNs && !unbound.some((session) => mayBeOwner(session, image.identity))) {
-        this.#closeIfRead(image, use);
+      const hasMessages = countsMessages && image.position !== usage.position;
+      usage.position = image.position;
+      if (this.#requestingImages.delete(image) || hasMessages || usedIds.has(image.correlationId)) {
+        usage.deadlineNs = nowNs + TIMEOUT_NS;
+      } else if (nowNs >= usage.deadlineNs && !unbound.some((session) => mayBeOwner(session, image.identity))) {
+        this.#closeIfRead(image, usage);
       }
     }
   }
@@ -78,9 +78,9 @@ export class UnusedStreams {
    * Rejects the image unless it has unread messages, which may include a connect request delayed by load or a full
    * disk.
    */
-  #closeIfRead(image: Image, use: StreamUsage): void {
+  #closeIfRead(image: Image, usage: StreamUsage): void {
     if (!image.isClosed && !image.hasUnread) {
-      use.deadlineNs = Number.POSITIVE_INFINITY;
+      usage.deadlineNs = Number.POSITIVE_INFINITY;
       image.reject(REASON).catch((error) => {
         if (!image.isClosed) {
           this.#dependencies.warn(image.identity, () => toError(error));

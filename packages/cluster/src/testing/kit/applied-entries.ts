@@ -6,7 +6,7 @@
 import { versionsDivergedError } from '../../divergence/divergence-error.ts';
 import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/service-observer.ts';
 
-const SHOWN_LENGTH = 160;
+const EXCERPT_LENGTH = 160;
 const CONTEXT_LENGTH = 60;
 
 /** A member's actions, as one string for each call or snapshot message. */
@@ -132,31 +132,31 @@ export class AppliedEntries {
 
   #onEntry(memberId: number, record: EntryActionLog): void {
     const previous = this.#appliedBy(memberId);
-    const known = previous.next.find(({ entry }) => entry === record.entry);
-    if (known === undefined) {
+    const existing = previous.next.find(({ entry }) => entry === record.entry);
+    if (existing === undefined) {
       this.#add(previous, record);
     } else if (this.#checksDeterminism) {
       const finding =
-        known.appVersion === record.appVersion
+        existing.appVersion === record.appVersion
           ? `service ${this.#serviceId} is not deterministic`
-          : `${versionsDivergedError(known.appVersion, record.appVersion)}: service ${this.#serviceId} acts differently`;
-      this.#compare(`${finding} in ${excerpt(known.entry, 0)}`, known, record);
+          : `${versionsDivergedError(existing.appVersion, record.appVersion)}: service ${this.#serviceId} acts differently`;
+      this.#compare(`${finding} in ${excerpt(existing.entry, 0)}`, existing, record);
     }
-    this.#applied.set(memberId, known ?? this.#last);
+    this.#applied.set(memberId, existing ?? this.#last);
   }
 
-  #onSnapshot(logPosition: number, after: EntryRecord, account: ActionLog): void {
-    const known = this.#snapshots.get(logPosition);
-    const sameVersion = known?.actionLogs.find(({ appVersion }) => appVersion === account.appVersion);
-    if (known === undefined || (this.permitsLoss && known.after !== after)) {
-      this.#snapshots.set(logPosition, { after, actionLogs: [account] });
+  #onSnapshot(logPosition: number, after: EntryRecord, actionLog: ActionLog): void {
+    const existing = this.#snapshots.get(logPosition);
+    const sameVersion = existing?.actionLogs.find(({ appVersion }) => appVersion === actionLog.appVersion);
+    if (existing === undefined || (this.permitsLoss && existing.after !== after)) {
+      this.#snapshots.set(logPosition, { after, actionLogs: [actionLog] });
     } else if (sameVersion === undefined) {
-      known.actionLogs.push(account);
+      existing.actionLogs.push(actionLog);
     } else if (this.#checksDeterminism) {
       this.#compare(
         `service ${this.#serviceId} is not deterministic: its snapshots differ: logPosition=${logPosition}`,
         sameVersion,
-        account,
+        actionLog,
       );
     }
   }
@@ -165,8 +165,8 @@ export class AppliedEntries {
     const index = firstDifference(a.lines, b.lines);
     if (index >= 0) {
       const column = firstDifference(a.lines[index] ?? '', b.lines[index] ?? '');
-      const shown = [a, b].map(({ author, lines }) => `  ${author}: ${excerpt(lines[index] ?? 'nothing', column)}`);
-      this.#fail(new Error([title, ...shown].join('\n')));
+      const excerpts = [a, b].map(({ author, lines }) => `  ${author}: ${excerpt(lines[index] ?? 'nothing', column)}`);
+      this.#fail(new Error([title, ...excerpts].join('\n')));
     }
   }
 }
@@ -183,8 +183,8 @@ function firstDifference(a: ArrayLike<string>, b: ArrayLike<string>): number {
 
 /** The part of a long string around a column. */
 function excerpt(text: string, column: number): string {
-  const start = text.length > SHOWN_LENGTH ? Math.max(0, column - CONTEXT_LENGTH) : 0;
-  const end = start + SHOWN_LENGTH;
+  const start = text.length > EXCERPT_LENGTH ? Math.max(0, column - CONTEXT_LENGTH) : 0;
+  const end = start + EXCERPT_LENGTH;
   return `${start > 0 ? '…' : ''}${text.slice(start, end)}${end < text.length ? '…' : ''}`;
 }
 

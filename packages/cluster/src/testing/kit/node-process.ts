@@ -102,10 +102,10 @@ export class NodeProcess {
 
   /** Finds a counter of the node. The result is cached, because scripts read counters in each step. */
   counter(name: ClusterCounterName): AtomicCounter | undefined {
-    const known = this.#counters.get(name);
+    const cached = this.#counters.get(name);
     const counters = this.countersReader;
-    if (counters === undefined || known?.isCurrent()) {
-      return known?.counter;
+    if (counters === undefined || cached?.isCurrent()) {
+      return cached?.counter;
     }
     const id = findClusterCounter(counters, name, Number(this.#plan.properties['aeron.cluster.id'] ?? 0))?.counterId;
     if (id === undefined) {
@@ -144,15 +144,17 @@ export class NodeProcess {
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
     rejectNewerNode(platform.files, { properties, environment: {} });
     const driver = await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' });
-    this.#add(flushBeforeClose(this.#invoked('driver', driver), driver.invoker));
+    this.#add(flushBeforeClose(this.#schedulePart('driver', driver), driver.invoker));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));
     this.countersReader = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.#traffic = new DriverTraffic(cnc);
-    this.#schedule('driver', behindItsDriver(aeron, platform), () => this.#notificationCount);
+    this.#schedule('driver', clientInvoker(aeron, platform), () => this.#notificationCount);
     const controlChannel = `aeron:udp?endpoint=${member.archiveEndpoint}`;
-    this.#add(this.#invoked('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })));
+    this.#add(
+      this.#schedulePart('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })),
+    );
     let startCount = 0;
     const planStart = (): (() => Promise<Part>)[] => {
       // A process that was killed during a restart must not replace the next process's services.
@@ -168,7 +170,7 @@ export class NodeProcess {
     return [
       async () => {
         const server = await assembleModule(await modulePlan);
-        const part = this.#invoked('module', invokeServer(server));
+        const part = this.#schedulePart('module', invokeServer(server));
         return { ...part, onServiceFailed: () => server.agent.onServiceFailed() };
       },
       ...services.slice(0, serviceCount).map(({ service, observer }, serviceId) => async () => {
@@ -184,7 +186,7 @@ export class NodeProcess {
         });
         const container = invokeServer(await assembleContainer({ ...plan, observer }));
         return ignoreCleanExit(
-          this.#invoked('service', container, {
+          this.#schedulePart('service', container, {
             invoke: () => thread.run(container.invoker),
             get isClosed() {
               return container.invoker.isClosed;
@@ -195,7 +197,11 @@ export class NodeProcess {
     ];
   }
 
-  #invoked(name: PartName, part: InvokedPart, invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> = part.invoker): Part {
+  #schedulePart(
+    name: PartName,
+    part: InvokedPart,
+    invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> = part.invoker,
+  ): Part {
     this.#platform.process.assertAlive();
     const unschedule = this.#schedule(name, invoker, this.#activityCounterOf(name));
     part.closed.then(unschedule, unschedule);
@@ -213,11 +219,11 @@ export class NodeProcess {
   #activityCounterOf(name: PartName): () => number {
     const busy = this.#busyCounts;
     const { files, process } = this.#platform;
-    const ofClients = (): number => busy.archive + busy.module + busy.service + this.#notificationCount;
+    const clientActivity = (): number => busy.archive + busy.module + busy.service + this.#notificationCount;
     if (name === 'driver') {
-      return () => ofClients() + process.host.receivedCount;
+      return () => clientActivity() + process.host.receivedCount;
     }
-    return name === 'service' ? ofClients : () => ofClients() + busy.driver - files.pendingSyncCount;
+    return name === 'service' ? clientActivity : () => clientActivity() + busy.driver - files.pendingSyncCount;
   }
 
   /** @returns a function that cancels the job. */
@@ -331,7 +337,7 @@ class DriverTraffic {
 }
 
 /** Invokes the kit's client. After a long pause it skips a step, so that the driver can send a heartbeat first. */
-function behindItsDriver(aeron: Aeron, { clock }: SimulatedPlatform): Pick<AgentInvoker, 'invoke' | 'isClosed'> {
+function clientInvoker(aeron: Aeron, { clock }: SimulatedPlatform): Pick<AgentInvoker, 'invoke' | 'isClosed'> {
   const longPauseNs = (aeron.settings.driverTimeoutMs / 2) * NS_PER_MS;
   let lastNs = clock.nanoTime();
   return {

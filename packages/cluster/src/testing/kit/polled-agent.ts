@@ -33,8 +33,8 @@ export class PolledAgent {
     this.#seenActivityCount = activityCount;
     this.#sleepMs = workCount > 0 ? 0 : SLEEP_FACTOR * Math.min(lastSleepMs, MAX_SLEEP_MS);
     // Aligns the wake-up times of all agents, so that an idle cluster needs few steps.
-    const longestMs = MAX_SLEEP_MS * Math.min(stepMs, 2);
-    this.#dueMs = Math.min(nowMs + this.#sleepMs, (Math.floor(nowMs / longestMs) + 1) * longestMs);
+    const alignmentMs = MAX_SLEEP_MS * Math.min(stepMs, 2);
+    this.#dueMs = Math.min(nowMs + this.#sleepMs, (Math.floor(nowMs / alignmentMs) + 1) * alignmentMs);
     return workCount;
   }
 }

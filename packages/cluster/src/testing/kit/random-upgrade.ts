@@ -14,20 +14,20 @@ const ROLLOUT_PAUSE_MS = 500;
 export async function runUpgrade(cluster: SimulatedCluster, release: Release, options: FaultOptions): Promise<void> {
   const { nodes, random } = cluster;
   const durationMs = toMilliseconds('durationMs', options.durationMs ?? DEFAULT_DURATION_MS);
-  const half = { ...options, durationMs: Math.ceil(durationMs / 2) };
+  const halfOptions = { ...options, durationMs: Math.ceil(durationMs / 2) };
   // The first half leaves a snapshot of the earlier release, for the new one to load.
-  await cluster.runFaults(half);
+  await cluster.runFaults(halfOptions);
   if (nodes.some(({ appVersion }) => appVersion >> 8 !== cluster.appVersionOf(release) >> 8)) {
     await cluster.shutdown();
     for (const node of nodes) {
       cluster.deploy(node, release);
     }
     await cluster.settle();
-    return cluster.runFaults(half);
+    return cluster.runFaults(halfOptions);
   }
-  await runFaults(cluster, half, async () => {
+  await runFaults(cluster, halfOptions, async () => {
     for (const node of random.shuffle([...nodes])) {
-      await cluster.advance(ROLLOUT_PAUSE_MS + random.nextInt(Math.ceil(half.durationMs / nodes.length) + 1));
+      await cluster.advance(ROLLOUT_PAUSE_MS + random.nextInt(Math.ceil(halfOptions.durationMs / nodes.length) + 1));
       cluster.deploy(node, release);
     }
   });

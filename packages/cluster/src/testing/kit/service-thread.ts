@@ -4,7 +4,7 @@
  */
 import { type Clock, checkArgument, Expect, NS_PER_MS } from '@aeron/core/internal';
 
-let running: ServiceThread | undefined;
+let currentThread: ServiceThread | undefined;
 
 /**
  * Makes the calling callback or handler take this much virtual time, during which the service does nothing else. Use it
@@ -12,7 +12,7 @@ let running: ServiceThread | undefined;
  */
 export function simulateWork(durationMs: number): void {
   checkArgument('durationMs', durationMs, Expect.number(0, Number.MAX_SAFE_INTEGER));
-  running?.spend(durationMs * NS_PER_MS);
+  currentThread?.spend(durationMs * NS_PER_MS);
 }
 
 /** A service's simulated thread. Work advances its clock, and it then waits for the world's clock to catch up. */
@@ -35,11 +35,11 @@ export class ServiceThread {
     if (this.#worldClock.nanoTime() < this.#busyUntilNs) {
       return 1;
     }
-    running = this;
+    currentThread = this;
     try {
       return invoker.invoke();
     } finally {
-      running = undefined;
+      currentThread = undefined;
     }
   }
 }

@@ -12,7 +12,7 @@ import { Timeline } from './timeline.ts';
 
 const MAX_NODES = 9;
 const DEFAULT_TIME_LIMIT_MS = 600_000;
-const SHOWN_TRACE_LINES = 12;
+const MAX_TRACE_LINES = 12;
 
 /** A summary of what happened in a simulation. The same seed gives the same report. */
 export interface SimulationReport {
@@ -35,8 +35,8 @@ export class SimulationFailure extends Error {
   /** @internal */
   constructor(cause: unknown, report: SimulationReport) {
     const { seed, virtualMs, trace } = report;
-    const repeat = `The same seed reproduces this run: seed=${seed} virtualMs=${virtualMs}. Its last events:`;
-    super([toError(cause).message, repeat, ...trace.slice(-SHOWN_TRACE_LINES)].join('\n'), { cause });
+    const reproduceHint = `The same seed reproduces this run: seed=${seed} virtualMs=${virtualMs}. Its last events:`;
+    super([toError(cause).message, reproduceHint, ...trace.slice(-MAX_TRACE_LINES)].join('\n'), { cause });
     this.report = report;
   }
 }

@@ -130,9 +130,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const services = [service].flat().map((_, serviceId) => ({
       appliedEntries: new AppliedEntries(serviceId, checksDeterminism, (error) => timeline.fail(error)),
     }));
-    const given = Object.entries({ ...SIMULATION_PROPERTIES, ...options.properties });
+    const settings = Object.entries({ ...SIMULATION_PROPERTIES, ...options.properties });
     const properties = {
-      ...Object.fromEntries(given.filter(([, value]) => value !== undefined)),
+      ...Object.fromEntries(settings.filter(([, value]) => value !== undefined)),
       'aeron.cluster.members': formatClusterMembers(members),
       'aeron.cluster.service.count': String(services.length),
     };
@@ -448,10 +448,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     checkArgument('delayMs', delayMs, DELAY_MS);
     this.note(`${node.host.name} has high latency: delayMs=${delayMs}`);
     const others = [CLIENT_HOST, ...this.nodes.filter((other) => other !== node)] as const;
-    for (const own of node.host.addresses) {
+    for (const address of node.host.addresses) {
       for (const other of others.flatMap((end) => this.#hostOf(end).addresses)) {
-        this.world.network.setLink(own, other, { delayNs: delayMs * NS_PER_MS });
-        this.world.network.setLink(other, own, { delayNs: delayMs * NS_PER_MS });
+        this.world.network.setLink(address, other, { delayNs: delayMs * NS_PER_MS });
+        this.world.network.setLink(other, address, { delayNs: delayMs * NS_PER_MS });
       }
     }
   }

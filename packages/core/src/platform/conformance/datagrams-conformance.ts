@@ -52,8 +52,8 @@ function addressOf(socket: DatagramSocket): SocketAddress {
 
 function collect(socket: DatagramSocket, into: Delivery[], context = 0, limit = DATAGRAM_COUNT): number {
   return socket.poll(
-    (buffer, offset, length, address, port, given) =>
-      into.push({ content: buffer.slice(offset, offset + length), address, port, context: given }),
+    (buffer, offset, length, address, port, pollContext) =>
+      into.push({ content: buffer.slice(offset, offset + length), address, port, context: pollContext }),
     context,
     limit,
   );
@@ -77,7 +77,7 @@ async function receive(subject: Subject, socket: DatagramSocket, count: number):
   return received;
 }
 
-function closing(sockets: readonly DatagramSocket[]): void {
+function closeAll(sockets: readonly DatagramSocket[]): void {
   for (const socket of sockets) {
     socket.close();
   }
@@ -93,7 +93,7 @@ function opening(make: MakeSubject): void {
     expect(addressOf(socket).port).toBeGreaterThan(0);
     expect(socket.receiveBufferLength).toBeGreaterThan(0);
     expect(socket.sendBufferLength).toBeGreaterThan(0);
-    closing([socket]);
+    closeAll([socket]);
     expect(socket.state).toBe('closed');
   });
 
@@ -103,7 +103,7 @@ function opening(make: MakeSubject): void {
     expect(small.receiveBufferLength).toBeGreaterThanOrEqual(32768);
     expect(large.receiveBufferLength).toBeGreaterThan(small.receiveBufferLength);
     expect(large.sendBufferLength).toBeGreaterThan(small.sendBufferLength);
-    closing([small, large]);
+    closeAll([small, large]);
   });
 
   test('opening a socket on a used port fails, and the first socket is unaffected', async (subject) => {
@@ -114,9 +114,9 @@ function opening(make: MakeSubject): void {
     expect((second.error as { code?: string } | undefined)?.code).toBe('EADDRINUSE');
     expect(first.state).toBe('open');
     expect(second.send(pattern(1), 0, 1, addressOf(first))).toBe(0);
-    closing([first, second]);
+    closeAll([first, second]);
     const third = await openSocket(subject, { bind: addressOf(first) });
-    closing([third]);
+    closeAll([third]);
   });
 
   test('opening a socket on an address of another machine fails', async (subject) => {
@@ -126,12 +126,12 @@ function opening(make: MakeSubject): void {
     const socket = subject.platform.datagrams.open({ bind: { ...LOOPBACK, address: '198.51.100.7' } });
     await eventually(subject, 'socket fails', () => socket.state !== 'opening');
     expect((socket.error as { code?: string } | undefined)?.code).toBe('EADDRNOTAVAIL');
-    closing([socket]);
+    closeAll([socket]);
   });
 
   test('a socket can be closed while opening, and twice, and is silent afterwards', async (subject) => {
     const socket = subject.platform.datagrams.open({ bind: LOOPBACK });
-    closing([socket, socket]);
+    closeAll([socket, socket]);
     await subject.pass();
     expect(socket.state).toBe('closed');
     expect(socket.send(pattern(1), 0, 1, { ...LOOPBACK, port: 9 })).toBe(0);
@@ -158,7 +158,7 @@ function exchanging(make: MakeSubject): void {
     expect(received).toEqual([
       { content: pattern(50, 10), address: '127.0.0.1', port: addressOf(sender).port, context: 17 },
     ]);
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 
   test('the memory of a datagram can be reused as soon as send returns', async (subject) => {
@@ -172,7 +172,7 @@ function exchanging(make: MakeSubject): void {
     scratch.fill(0);
     const received = await receive(subject, receiver, 5);
     expect(received.map(({ content }) => content[0])).toEqual([1, 2, 3, 4, 5]);
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 
   test('datagrams of any length up to the maximum arrive unchanged', async (subject) => {
@@ -183,7 +183,7 @@ function exchanging(make: MakeSubject): void {
       const [delivery] = await receive(subject, receiver, 1);
       expect(Buffer.compare(delivery?.content ?? pattern(7), pattern(length, length))).toBe(0);
     }
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 
   test('a datagram beyond the maximum length is rejected with a code', async (subject) => {
@@ -191,7 +191,7 @@ function exchanging(make: MakeSubject): void {
     const call = (): unknown => sender.send(pattern(65508), 0, 65508, { ...LOOPBACK, port: 9 });
     expect(thrownCode(call)).toBe('EMSGSIZE');
     expect(call).toThrow('65508');
-    closing([sender]);
+    closeAll([sender]);
   });
 
   test('a poll delivers up to its limit, and later polls the rest, in order', async (subject) => {
@@ -211,7 +211,7 @@ function exchanging(make: MakeSubject): void {
     });
     expect(polls).toBeGreaterThanOrEqual(4);
     expect(received.map(({ content }) => content[0])).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 
   test('a burst without polls uses limited memory, and the delivered datagrams are intact', async (subject) => {
@@ -231,7 +231,7 @@ function exchanging(make: MakeSubject): void {
     for (const { content } of received) {
       expect(content).toEqual(pattern(1000, content[0]));
     }
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 
   test('a waiting event loop is notified of a datagram', async (subject) => {
@@ -246,7 +246,7 @@ function exchanging(make: MakeSubject): void {
     await send(subject, sender, pattern(4), addressOf(receiver));
     await eventually(subject, 'the call comes', () => calls > 0);
     expect(collect(receiver, [])).toBe(4);
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 
   test('a blocking wait ends when a datagram arrives for a polled socket', async (subject) => {
@@ -269,9 +269,9 @@ function exchanging(make: MakeSubject): void {
     await send(subject, sender, pattern(4), addressOf(receiver));
     expect(waited(300e9)).toBeLessThan(290e9); // the datagram ends the wait, not the timeout
     expect(collect(receiver, [])).toBe(4);
-    closing([receiver]);
+    closeAll([receiver]);
     expect(waited(2_000_000)).toBeGreaterThanOrEqual(2_000_000);
-    closing([sender]);
+    closeAll([sender]);
   });
 
   test('IPv6 works like IPv4', async (subject) => {
@@ -283,7 +283,7 @@ function exchanging(make: MakeSubject): void {
     await send(subject, sender, pattern(10), addressOf(receiver));
     const [delivery] = await receive(subject, receiver, 1);
     expect(delivery).toMatchObject({ address: '::1', port: addressOf(sender).port });
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 }
 
@@ -316,9 +316,9 @@ function sendingBatches(make: MakeSubject): void {
         const sent = pattern(sum(lengths), 3);
         expect(Buffer.compare(Buffer.concat(received.map(({ content }) => content)), sent)).toBe(0);
       }
-      closing([receiver]);
+      closeAll([receiver]);
     }
-    closing([sender]);
+    closeAll([sender]);
   });
 
   test('a batch on a connected socket goes to its peer', async (subject) => {
@@ -326,7 +326,7 @@ function sendingBatches(make: MakeSubject): void {
     const socket = await openSocket(subject, { bind: LOOPBACK, connect: addressOf(peer) });
     const received = await exchangeBatch(subject, socket, peer, [320, 320, 64]);
     expect(received.map(({ content }) => content.length)).toEqual([320, 320, 64]);
-    closing([peer, socket]);
+    closeAll([peer, socket]);
   });
 
   test('a datagram beyond the maximum length ends a batch, or is rejected if it is the first', async (subject) => {
@@ -339,12 +339,12 @@ function sendingBatches(make: MakeSubject): void {
     });
     expect(thrownCode(() => sender.sendBatch(source, 0, Int32Array.of(65600, 64), 2, target))).toBe('EMSGSIZE');
     expect(await receive(subject, receiver, 1)).toHaveLength(1);
-    closing([sender, receiver]);
+    closeAll([sender, receiver]);
   });
 
   test('a closed socket rejects a batch', async (subject) => {
     const sender = await openSocket(subject, { bind: LOOPBACK });
-    closing([sender]);
+    closeAll([sender]);
     expect(sender.sendBatch(pattern(64), 0, Int32Array.of(32, 32), 2, { ...LOOPBACK, port: 9 })).toBe(0);
   });
 }
@@ -354,23 +354,23 @@ async function exchangeBatch(
   subject: Subject,
   sender: DatagramSocket,
   receiver: DatagramSocket,
-  run: readonly number[],
+  batch: readonly number[],
 ): Promise<Delivery[]> {
   const start = 40;
-  const source = new Uint8Array(start + sum(run));
-  source.set(pattern(sum(run), 3), start);
+  const source = new Uint8Array(start + sum(batch));
+  source.set(pattern(sum(batch), 3), start);
   const target = addressOf(receiver);
   const received: Delivery[] = [];
   let sentCount = 0;
   await eventually(subject, 'batch is accepted', () => {
-    const lengths = Int32Array.from(run.slice(sentCount));
-    sentCount += sender.sendBatch(source, start + sum(run.slice(0, sentCount)), lengths, lengths.length, target);
+    const lengths = Int32Array.from(batch.slice(sentCount));
+    sentCount += sender.sendBatch(source, start + sum(batch.slice(0, sentCount)), lengths, lengths.length, target);
     collect(receiver, received);
-    return sentCount === run.length;
+    return sentCount === batch.length;
   });
   await eventually(subject, 'batch arrives', () => {
     collect(receiver, received);
-    return received.length >= run.length;
+    return received.length >= batch.length;
   });
   return received;
 }
@@ -392,7 +392,7 @@ function connecting(make: MakeSubject): void {
     await send(subject, peer, pattern(4), addressOf(socket));
     const received = await receive(subject, socket, 1);
     expect(received.map(({ port }) => port)).toEqual([addressOf(peer).port]);
-    closing([peer, unknownPeer, socket]);
+    closeAll([peer, unknownPeer, socket]);
   });
 
   test('a reconnected socket has a new peer and keeps its port', async (subject) => {
@@ -405,7 +405,7 @@ function connecting(make: MakeSubject): void {
     const [delivery] = await receive(subject, second, 1);
     expect(delivery).toMatchObject({ port });
     expect(collect(first, [])).toBe(0);
-    closing([first, second, socket]);
+    closeAll([first, second, socket]);
   });
 
   test('a socket that cannot reach its new peer reports that once, and can be reconnected again', async (subject) => {
@@ -431,7 +431,7 @@ function connecting(make: MakeSubject): void {
       await send(subject, socket, pattern(3));
       expect(await receive(subject, peer, 1)).toMatchObject([{ port }]);
     }
-    closing([first, second, socket]);
+    closeAll([first, second, socket]);
   });
 
   test('the last of several reconnections takes effect', async (subject) => {
@@ -443,26 +443,26 @@ function connecting(make: MakeSubject): void {
     expect(socket.reconnectError).toBe(undefined);
     await send(subject, socket, pattern(3));
     expect(await receive(subject, peer, 1)).toHaveLength(1);
-    closing([peer, socket]);
+    closeAll([peer, socket]);
   });
 
   test('sending to a missing peer loses the datagrams and keeps the socket open', async (subject) => {
     const gone = await openSocket(subject, { bind: LOOPBACK });
     const address = addressOf(gone);
-    closing([gone]);
+    closeAll([gone]);
     const socket = await openSocket(subject, { bind: LOOPBACK, connect: address });
     for (let i = 0; i < 5; i++) {
       expect([0, 4]).toContain(socket.send(pattern(4), 0, 4));
       await subject.pass();
     }
     expect(socket.state).toBe('open');
-    const back = await openSocket(subject, { bind: address });
+    const restarted = await openSocket(subject, { bind: address });
     const received: Delivery[] = [];
     await eventually(subject, 'the restarted peer receives', () => {
       socket.send(pattern(4), 0, 4);
-      return collect(back, received) > 0;
+      return collect(restarted, received) > 0;
     });
-    closing([socket, back]);
+    closeAll([socket, restarted]);
   });
 }
 
@@ -491,7 +491,7 @@ function multicasting(make: MakeSubject): void {
       const [delivery] = await receive(subject, member, 1);
       expect(delivery).toMatchObject({ content: pattern(12), port: addressOf(sender).port });
     }
-    closing([first, second, sender]);
+    closeAll([first, second, sender]);
   });
 }
 

@@ -273,12 +273,12 @@ export function diagnosticsConformance(name: string, make: MakeSubject): void {
     test('reports whether a channel has subscribers', ({ platform: { diagnostics } }) => {
       const channel = diagnostics.channel('aeron:conformance:subscribers');
       expect(channel.hasSubscribers).toBe(false);
-      const ends = [1, 2].map(() => diagnostics.subscribe('aeron:conformance:subscribers', () => undefined));
+      const unsubscribes = [1, 2].map(() => diagnostics.subscribe('aeron:conformance:subscribers', () => undefined));
       expect(channel.hasSubscribers).toBe(true);
-      ends[0]?.();
-      ends[0]?.();
+      unsubscribes[0]?.();
+      unsubscribes[0]?.();
       expect(channel.hasSubscribers).toBe(true);
-      ends[1]?.();
+      unsubscribes[1]?.();
       expect(channel.hasSubscribers).toBe(false);
     });
 

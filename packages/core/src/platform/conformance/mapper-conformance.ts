@@ -212,9 +212,9 @@ function unmapping(make: MakeSubject): void {
     const other = mapper.map(pathOf(subject), { access: 'read-write' });
     mappedBytes(mapped).fill(7);
     expect(mapped.discard(2 * page, 2 * page)).toBe(false);
-    const left = mapped.discard(page, page) ? 0 : 7;
+    const expected = mapped.discard(page, page) ? 0 : 7;
     const bytes = mappedBytes(other);
-    expect([page - 1, page, 2 * page - 1, 2 * page].map((offset) => bytes[offset])).toEqual([7, left, left, 7]);
+    expect([page - 1, page, 2 * page - 1, 2 * page].map((offset) => bytes[offset])).toEqual([7, expected, expected, 7]);
     other.unmap();
     mapped.unmap();
     expect(mapped.discard(0, page)).toBe(false);

@@ -16,45 +16,45 @@ export function wakePipesConformance(name: string, make: MakeSubject): void {
 
     test('calls the listener after each wake-up, from the event loop', async (subject) => {
       const { wakePipes, path } = newPipe(subject);
-      const [wakePipe, push] = [wakePipes.claim(path), wakePipes.open(path)];
+      const [wakePipe, writer] = [wakePipes.claim(path), wakePipes.open(path)];
       let count = 0;
       wakePipe?.listen(() => count++);
       for (const expected of [1, 2]) {
-        push?.wake();
+        writer?.wake();
         expect(count).toBe(expected - 1);
         await eventually(subject, 'a call of the listener', () => count === expected);
       }
-      push?.close();
+      writer?.close();
       wakePipe?.close();
     });
 
     test('has one sleeper at a time, and wakes the next one', async (subject) => {
       const { wakePipes, path } = newPipe(subject);
-      const [first, push] = [wakePipes.claim(path), wakePipes.open(path)];
-      const heard: string[] = [];
-      first?.listen(() => heard.push('first'));
+      const [first, writer] = [wakePipes.claim(path), wakePipes.open(path)];
+      const wokenListeners: string[] = [];
+      first?.listen(() => wokenListeners.push('first'));
       expect(wakePipes.claim(path)).toBeUndefined();
       first?.close();
       const second = wakePipes.claim(path);
       first?.close();
-      second?.listen(() => heard.push('second'));
-      push?.wake();
-      await eventually(subject, 'a call of a listener', () => heard.length > 0);
-      expect(heard).toEqual(['second']);
-      push?.close();
+      second?.listen(() => wokenListeners.push('second'));
+      writer?.wake();
+      await eventually(subject, 'a call of a listener', () => wokenListeners.length > 0);
+      expect(wokenListeners).toEqual(['second']);
+      writer?.close();
       second?.close();
     });
 
     test('can be written to without limit when the sleeper is gone', (subject) => {
       const { wakePipes, path } = newPipe(subject);
-      const push = wakePipes.open(path);
+      const writer = wakePipes.open(path);
       wakePipes.claim(path)?.close();
       for (let i = 0; i < 70_000; i++) {
-        push?.wake(); // more bytes than a FIFO can buffer
+        writer?.wake(); // more bytes than a FIFO can buffer
       }
-      push?.close();
-      push?.wake();
-      expect(push).toBeDefined();
+      writer?.close();
+      writer?.wake();
+      expect(writer).toBeDefined();
     });
 
     test('rejects what is no wake pipe', ({ platform: { wakePipes, files }, directory }) => {

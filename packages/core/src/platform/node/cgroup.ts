@@ -38,12 +38,15 @@ export function cgroupMemory(): CgroupMemory | undefined {
  * @param readFile returns the content of a file, or an empty string if it can't be read.
  * @returns a function that reads the current values, because a limit can change while the process runs.
  */
-export function cgroupReader(textOf: (path: string) => string, machineBytes: number): CgroupReader {
-  const lines = textOf('/proc/self/cgroup');
+export function cgroupReader(readFile: (path: string) => string, machineBytes: number): CgroupReader {
+  const lines = readFile('/proc/self/cgroup');
   const version = VERSIONS.find(({ ownPath }) => ownPath.test(lines)) ?? VERSIONS[1];
   const names = (version.ownPath.exec(lines)?.[1] ?? '').replace(/\/$/, '').split('/');
   const limitOf = (directory: string): number =>
-    Math.min(machineBytes, ...version.limitFiles.map((name) => Number(textOf(`${directory}/${name}`)) || machineBytes));
+    Math.min(
+      machineBytes,
+      ...version.limitFiles.map((name) => Number(readFile(`${directory}/${name}`)) || machineBytes),
+    );
   const directory = names
     .map((_, index) => version.root + names.slice(0, index + 1).join('/'))
     .reduce((lowest, each) => (limitOf(each) < limitOf(lowest) ? each : lowest));
@@ -51,7 +54,7 @@ export function cgroupReader(textOf: (path: string) => string, machineBytes: num
     return () => undefined;
   }
   return () => {
-    const statistics = textOf(`${directory}/memory.stat`);
+    const statistics = readFile(`${directory}/memory.stat`);
     const readStatBytes = (line: RegExp): number => Number(line.exec(statistics)?.[1] ?? 0);
     return {
       limitBytes: limitOf(directory),

@@ -14,10 +14,10 @@ interface Koffi {
 
 type Lock = (descriptor: number) => 'locked' | 'busy' | 'unsupported';
 
-const loaded = boundOnce(load);
+const lockFunction = boundOnce(load);
 
 export function tryLock(descriptor: number): ReturnType<Lock> {
-  return loaded()(descriptor);
+  return lockFunction()(descriptor);
 }
 
 function load(): Lock {

@@ -239,8 +239,8 @@ function createDirectory(directory: string, access: FileAccess | undefined): voi
     fs.mkdirSync(directory, modes.directory);
   } catch (error) {
     rejectForeignLinks(directory); // another user may have just put a link at this path
-    const isThere = fs.statSync(directory, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false;
-    if (!isThere) {
+    const exists = fs.statSync(directory, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false;
+    if (!exists) {
       throw error;
     }
     return;

@@ -14,18 +14,18 @@ import { preferredAddress } from '../preferred-address.ts';
 export function resolveHost(host: string): Promise<string> {
   return new Promise((resolve, reject) => {
     lookup(host.replace(/^\[|\]$/g, ''), { all: true, verbatim: true }, (error, all = []) => {
-      const found = preferredAddress(
+      const resolved = preferredAddress(
         all.map(({ address, family }) => ({ address, family: family === 6 ? 'IPv6' : 'IPv4' })),
       );
-      if (found === undefined) {
+      if (resolved === undefined) {
         reject(error ?? new ConfigurationError(withFields`host name did not resolve to an address: host=${host}`));
-      } else if (isLoopback(host) && !isLoopback(found.address)) {
-        const details = withFields`host=${host} address=${found.address}`;
+      } else if (isLoopback(host) && !isLoopback(resolved.address)) {
+        const details = withFields`host=${host} address=${resolved.address}`;
         reject(
           new ConfigurationError(withFields`host name must resolve to a loopback address: ${details}. Fix /etc/hosts`),
         );
       } else {
-        resolve(found.address);
+        resolve(resolved.address);
       }
     });
   });

@@ -94,10 +94,10 @@ export class NodeHost implements Host {
     if (exitCallbacks.size === 0) {
       process.on('exit', runExitCallbacks);
     }
-    const once = (): void => callback(); // a wrapper, so that the same callback can be registered twice
-    exitCallbacks.add(once);
+    const wrapper = (): void => callback(); // a wrapper, so that the same callback can be registered twice
+    exitCallbacks.add(wrapper);
     return () => {
-      if (exitCallbacks.delete(once) && exitCallbacks.size === 0) {
+      if (exitCallbacks.delete(wrapper) && exitCallbacks.size === 0) {
         process.off('exit', runExitCallbacks);
       }
     };

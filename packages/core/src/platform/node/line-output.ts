@@ -154,12 +154,14 @@ export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
 function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingOutput {
   // On Linux, reopen a pipe or terminal, so that other processes that share it can't switch it back to blocking mode.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
-  const own = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
+  const reopenedFd = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
   // Otherwise this relies on Node, which makes a pipe or a socket non-blocking when it creates the stream for it.
   const isNonBlocking = (): boolean =>
     isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
   const output =
-    typeof own === 'number' ? new NonBlockingOutput(own, false) : new NonBlockingOutput(descriptor, !isNonBlocking());
+    typeof reopenedFd === 'number'
+      ? new NonBlockingOutput(reopenedFd, false)
+      : new NonBlockingOutput(descriptor, !isNonBlocking());
   process.once('exit', () => output.flushAtExit());
   return output;
 }

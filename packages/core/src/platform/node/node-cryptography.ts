@@ -36,13 +36,13 @@ export class NodeCryptography implements Cryptography {
   }
 
   keyPair(privateKey: Uint8Array): KeyPair {
-    const own = importPrivateKey(privateKey);
+    const keyObject = importPrivateKey(privateKey);
     return {
-      publicKey: Buffer.from(crypto.createPublicKey(own).export({ format: 'jwk' }).x ?? '', 'base64url'),
+      publicKey: Buffer.from(crypto.createPublicKey(keyObject).export({ format: 'jwk' }).x ?? '', 'base64url'),
       agree: (other) => {
         try {
           const publicKey = crypto.createPublicKey({ format: 'jwk', key: { ...X25519, x: base64Url(other) } });
-          return crypto.diffieHellman({ privateKey: own, publicKey });
+          return crypto.diffieHellman({ privateKey: keyObject, publicKey });
         } catch {
           return undefined; // OpenSSL rejects points of low order
         }
@@ -85,18 +85,18 @@ function usableOpenSsl(): OpenSsl | undefined {
  */
 function agreesWithNode(ssl: OpenSsl): boolean {
   const key = crypto.randomBytes(32);
-  const plain = crypto.randomBytes(100);
-  const encrypted = Buffer.alloc(plain.length + AEAD_TAG_LENGTH);
-  const decrypted = Buffer.alloc(plain.length);
+  const plaintext = crypto.randomBytes(100);
+  const encrypted = Buffer.alloc(plaintext.length + AEAD_TAG_LENGTH);
+  const decrypted = Buffer.alloc(plaintext.length);
   let aead: Aead | undefined;
   try {
     aead = new OpenSslAead(ssl, key);
-    aead.encrypt(1, plain, 0, plain.length, encrypted, 0);
+    aead.encrypt(1, plaintext, 0, plaintext.length, encrypted, 0);
     return (
-      encrypted.equals(encrypt(key, 1, new Uint8Array(0), plain)) &&
+      encrypted.equals(encrypt(key, 1, new Uint8Array(0), plaintext)) &&
       !aead.decrypt(2, encrypted, 0, encrypted.length, decrypted) &&
       aead.decrypt(1, encrypted, 0, encrypted.length, decrypted) &&
-      decrypted.equals(plain)
+      decrypted.equals(plaintext)
     );
   } catch {
     return false;

@@ -39,9 +39,9 @@ export class NodeDns implements Dns {
 
   lookup(host: string): NameLookup {
     const result = new NodeNameLookup();
-    const known = this.#knownAddresses(host);
-    if (known.length > 0) {
-      result.resolve(known);
+    const localAddresses = this.#knownAddresses(host);
+    if (localAddresses.length > 0) {
+      result.resolve(localAddresses);
       return result;
     }
     const pending = this.#pending.get(host);

@@ -36,14 +36,14 @@ class NodeWakePipes implements WakePipes {
   readonly #native: NativeCalls;
   readonly #sockets: PolledSockets | undefined;
   readonly #access: FileAccess | undefined;
-  readonly #polled: Int32Array;
+  readonly #pollFds: Int32Array;
   readonly #timespec = new Int32Array(4);
 
   constructor(native: NativeCalls, sockets: PolledSockets | undefined, access: FileAccess | undefined) {
     this.#native = native;
     this.#access = access;
     this.#sockets = sockets;
-    this.#polled = Int32Array.of(NO_DESCRIPTOR, POLLIN, NO_DESCRIPTOR, POLLIN, native.eventLoopDescriptor, POLLIN);
+    this.#pollFds = Int32Array.of(NO_DESCRIPTOR, POLLIN, NO_DESCRIPTOR, POLLIN, native.eventLoopDescriptor, POLLIN);
   }
 
   create(path: string): boolean {
@@ -76,22 +76,22 @@ class NodeWakePipes implements WakePipes {
 
   readonly wait = (wakePipe: WakePipe | undefined, timeoutNs: number): WaitResult => {
     const fifo = wakePipe as Fifo | undefined;
-    const polled = this.#polled;
-    polled[PIPE] = fifo?.descriptor ?? NO_DESCRIPTOR;
-    polled[SOCKETS] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
+    const pollFds = this.#pollFds;
+    pollFds[PIPE] = fifo?.descriptor ?? NO_DESCRIPTOR;
+    pollFds[SOCKETS] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
     this.#timespec[0] = timeoutNs / NS_PER_SECOND;
     this.#timespec[2] = timeoutNs % NS_PER_SECOND;
-    const count = this.#native.ppoll(polled, 3, this.#timespec, null);
+    const count = this.#native.ppoll(pollFds, 3, this.#timespec, null);
     if (this.#sockets !== undefined) {
-      this.#sockets.isIdle = count >= 0 && polled[SOCKETS + 1] === POLLIN;
+      this.#sockets.isIdle = count >= 0 && pollFds[SOCKETS + 1] === POLLIN;
     }
     if (count <= 0) {
       return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that interrupted the call
     }
-    if (polled[PIPE + 1] !== POLLIN) {
+    if (pollFds[PIPE + 1] !== POLLIN) {
       fifo?.drain();
     }
-    return polled[EVENT_LOOP + 1] === POLLIN ? 'woken' : 'event-loop';
+    return pollFds[EVENT_LOOP + 1] === POLLIN ? 'woken' : 'event-loop';
   };
 }
 
@@ -151,8 +151,8 @@ class Fifo implements WakePipe, WakePipeWriter {
     this.#socket = new Socket(options).resume().unref();
   }
 
-  setKeepAlive(isHeld: boolean): void {
-    if (isHeld) {
+  setKeepAlive(keepAlive: boolean): void {
+    if (keepAlive) {
       this.#socket?.ref();
     } else {
       this.#socket?.unref();

@@ -203,6 +203,6 @@ function seekInFile(descriptor: number, position: number, what: 'data' | 'hole')
   if (Number(stats.blocks) * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
     return undefined;
   }
-  const found = position >= size ? -1 : Number(seek(descriptor, position, whence[what]));
-  return found < 0 ? size : found;
+  const offset = position >= size ? -1 : Number(seek(descriptor, position, whence[what]));
+  return offset < 0 ? size : offset;
 }

@@ -5,11 +5,11 @@ import { AEAD_TAG_LENGTH, type Aead } from '../platform.ts';
 
 const ALGORITHM = 'aes-256-gcm';
 const OPTIONS = { authTagLength: AEAD_TAG_LENGTH } as const;
-const NOTHING = new Uint8Array(0);
+const EMPTY = new Uint8Array(0);
 
-export function encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plain: Uint8Array): Uint8Array {
+export function encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plaintext: Uint8Array): Uint8Array {
   const cipher = createCipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS).setAAD(associated);
-  return Buffer.concat([cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
+  return Buffer.concat([cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]);
 }
 
 export function decrypt(
@@ -23,13 +23,13 @@ export function decrypt(
     return undefined;
   }
   const decipher = createDecipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS);
-  const plain = decipher
+  const plaintext = decipher
     .setAAD(associated)
     .setAuthTag(encrypted.subarray(length))
     .update(encrypted.subarray(0, length));
   try {
     decipher.final();
-    return plain;
+    return plaintext;
   } catch {
     return undefined; // Node reports a wrong tag only by throwing
   }
@@ -43,13 +43,13 @@ export class PortableAead implements Aead {
   }
 
   encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
-    target.set(encrypt(this.#usableKey(), counter, NOTHING, rangeOf(source, offset, length)), at);
+    target.set(encrypt(this.#usableKey(), counter, EMPTY, rangeOf(source, offset, length)), at);
   }
 
   decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean {
-    const plain = decrypt(this.#usableKey(), counter, NOTHING, rangeOf(source, offset, length));
-    target.set(plain ?? NOTHING);
-    return plain !== undefined;
+    const plaintext = decrypt(this.#usableKey(), counter, EMPTY, rangeOf(source, offset, length));
+    target.set(plaintext ?? EMPTY);
+    return plaintext !== undefined;
   }
 
   close(): void {

@@ -58,8 +58,8 @@ class NodeThread implements ThreadHandle {
     }
   }
 
-  setKeepAlive(isHeld: boolean): void {
-    if (isHeld) {
+  setKeepAlive(keepAlive: boolean): void {
+    if (keepAlive) {
       this.#worker.ref();
     } else {
       this.#worker.unref();
@@ -94,15 +94,15 @@ const suspensions = new Set<object>();
  * @returns an idempotent function that turns the option on again.
  */
 function suspendHeapOption(): () => void {
-  const givenMiB = heapOptionMiB();
+  const optionMiB = heapOptionMiB();
   const suspension = {};
-  if (givenMiB !== undefined && !isBunOrDeno()) {
+  if (optionMiB !== undefined && !isBunOrDeno()) {
     suspensions.add(suspension);
     setFlagsFromString('--max-old-space-size=0');
   }
   return () => {
     if (suspensions.delete(suspension) && suspensions.size === 0) {
-      setFlagsFromString(`--max-old-space-size=${givenMiB}`);
+      setFlagsFromString(`--max-old-space-size=${optionMiB}`);
     }
   };
 }

@@ -42,11 +42,18 @@ interface Fault {
   failuresLeft: number;
 }
 
-const WRITING: ReadonlySet<DiskOperation> = new Set(['write', 'truncate', 'allocate', 'delete', 'rename', 'create']);
+const WRITE_OPERATIONS: ReadonlySet<DiskOperation> = new Set([
+  'write',
+  'truncate',
+  'allocate',
+  'delete',
+  'rename',
+  'create',
+]);
 
 /** Whether an operation of this kind can change the state of the disk after a crash. */
 export function changesDisk(operation: DiskOperation): boolean {
-  return operation === 'sync' || WRITING.has(operation);
+  return operation === 'sync' || WRITE_OPERATIONS.has(operation);
 }
 
 /** The failures of one disk, for all processes of its host. */
@@ -103,7 +110,7 @@ export class DiskFaults {
   }
 
   /** @throws SystemError EACCES if the permissions of the path or of a directory above it forbid the operation. */
-  checkPermission(operation: DiskOperation, path: string, writes = WRITING.has(operation)): void {
+  checkPermission(operation: DiskOperation, path: string, writes = WRITE_OPERATIONS.has(operation)): void {
     for (let prefix = path; ; prefix = prefix.slice(0, prefix.lastIndexOf('/'))) {
       const permission = this.#permissions.get(prefix === '' ? '/' : prefix);
       if (permission === 'none' || (permission === 'read-only' && writes)) {

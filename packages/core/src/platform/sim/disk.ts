@@ -111,7 +111,7 @@ export class SimulatedDisk {
     if (node !== 'directory') {
       throw systemError(node === undefined ? this.#missingCode(path) : 'ENOTDIR', 'scandir', path);
     }
-    return this.#below(path)
+    return this.#pathsBelow(path)
       .map((each) => each.slice(prefixOf(path).length))
       .filter((each) => !each.includes('/'))
       .sort();
@@ -130,7 +130,7 @@ export class SimulatedDisk {
       return;
     }
     this.faults.injectFault('delete', path);
-    const deepestFirst = [...this.#below(path), path].sort((a, b) => b.length - a.length);
+    const deepestFirst = [...this.#pathsBelow(path), path].sort((a, b) => b.length - a.length);
     for (const each of deepestFirst) {
       this.faults.checkPermission('delete', each);
       const node = this.#nodes.get(each);
@@ -152,7 +152,7 @@ export class SimulatedDisk {
     if (from === to) {
       return;
     }
-    const moved = [from, ...(node === 'directory' ? this.#below(from) : [])];
+    const moved = [from, ...(node === 'directory' ? this.#pathsBelow(from) : [])];
     const targets = moved.map((path): NameAndNode => [to + path.slice(from.length), this.#nodes.get(path)]);
     this.#setNames([...moved.map((path): NameAndNode => [path, undefined]), ...targets]);
     if (replaced instanceof Inode) {
@@ -176,7 +176,7 @@ export class SimulatedDisk {
 
   /** Returns the sorted paths of all files below a directory. Simulated disk faults do not affect this call. */
   filesBelow(path: string): string[] {
-    return this.#below(path)
+    return this.#pathsBelow(path)
       .filter((each) => this.#nodes.get(each) !== 'directory')
       .sort();
   }
@@ -349,7 +349,7 @@ export class SimulatedDisk {
     if (node !== 'directory' && replaced === 'directory') {
       fail('EISDIR');
     }
-    if (replaced === 'directory' && from !== to && this.#below(to).length > 0) {
+    if (replaced === 'directory' && from !== to && this.#pathsBelow(to).length > 0) {
       fail('ENOTEMPTY');
     }
   }
@@ -363,7 +363,7 @@ export class SimulatedDisk {
     return 'ENOENT';
   }
 
-  #below(path: string): string[] {
+  #pathsBelow(path: string): string[] {
     const prefix = prefixOf(path);
     return [...this.#nodes.keys()].filter((each) => each.startsWith(prefix) && each !== path);
   }

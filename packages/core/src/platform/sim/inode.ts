@@ -131,11 +131,11 @@ export class Inode {
   /** Writes to the file. @returns the bytes written, which are fewer than `source.length` if the volume is full. */
   write(position: number, source: Uint8Array, nowMs: number): number {
     const end = position + source.length;
-    const wanted = Math.max(this.allocated, Math.min(end, this.allocated + source.length));
-    const missing = Math.max(0, wanted - this.allocated - this.volume.free);
+    const targetSize = Math.max(this.allocated, Math.min(end, this.allocated + source.length));
+    const missing = Math.max(0, targetSize - this.allocated - this.volume.free);
     const length = Math.max(0, source.length - missing);
-    this.allocate(wanted - missing);
-    this.#saveDurableSector(position, length);
+    this.allocate(targetSize - missing);
+    this.#saveDurableRange(position, length);
     this.content.write(position, source.subarray(0, length));
     this.#markWritten(position, length);
     this.#clearBadSectors(position, position + length);
@@ -190,7 +190,7 @@ export class Inode {
   resize(length: number, nowMs: number): void {
     // The old content of holes need not be saved, because a hole reads as zeros both before and after the change.
     const dataEnd = Math.min(this.length, this.#writtenSectors.length * SECTOR_LENGTH);
-    this.#saveDurableSector(length, Math.max(0, dataEnd - length));
+    this.#saveDurableRange(length, Math.max(0, dataEnd - length));
     this.content.resize(length);
     this.#clearWritten(length);
     this.#clearBadSectors(length, Number.POSITIVE_INFINITY);
@@ -262,7 +262,7 @@ export class Inode {
     this.#durableLength = this.length;
     for (const range of this.#writableRanges) {
       // The simulation can't see stores to mapped memory, so it assumes that the whole range changes after this sync.
-      this.#saveDurableSector(range.offset, range.length);
+      this.#saveDurableRange(range.offset, range.length);
     }
   }
 
@@ -320,7 +320,7 @@ export class Inode {
     this.retain();
     const range = { offset, length };
     if (isWritable) {
-      this.#saveDurableSector(offset, length);
+      this.#saveDurableRange(offset, length);
       this.#markWritten(offset, length);
       this.#writableRanges.add(range);
     }
@@ -333,8 +333,8 @@ export class Inode {
   }
 
   /** Replaces the content by what is on the disk. Call it after all processes have exited. */
-  losePower(fate: UnsyncedOutcome, random: SeededRandom): void {
-    const keeps = (): boolean => fate === 'kept' || (fate === 'random' && random.chance(0.5));
+  losePower(outcome: UnsyncedOutcome, random: SeededRandom): void {
+    const keeps = (): boolean => outcome === 'kept' || (outcome === 'random' && random.chance(0.5));
     const length = this.length === this.#durableLength || keeps() ? this.length : this.#durableLength;
     this.#references = 0;
     this.detach();
@@ -359,7 +359,7 @@ export class Inode {
     return this.#writtenSectors[sector] === 1 || sector * SECTOR_LENGTH < this.#cachedEnd;
   }
 
-  #saveDurableSector(position: number, length: number): void {
+  #saveDurableRange(position: number, length: number): void {
     if (this.volume.isVolatile || length === 0) {
       return;
     }

@@ -146,16 +146,16 @@ export class SimulatedNetwork {
   }
 
   /** Sends a datagram. @returns the bytes sent, or 0 if there is one target host and the link to it is congested. */
-  send(socket: SimulatedSocket, content: Uint8Array, named: SocketAddress): number {
-    const sourceAddress = sourceFor(socket, named);
-    const isRouted = this.routers.length > 0 && !isLoopback(named.address) && !isMulticast(named.address);
-    const route = isRouted ? this.#route({ address: sourceAddress, port: socket.boundPort }, named) : undefined;
+  send(socket: SimulatedSocket, content: Uint8Array, destination: SocketAddress): number {
+    const sourceAddress = sourceFor(socket, destination);
+    const isRouted = this.routers.length > 0 && !isLoopback(destination.address) && !isMulticast(destination.address);
+    const route = isRouted ? this.#route({ address: sourceAddress, port: socket.boundPort }, destination) : undefined;
     if (route === 'dropped') {
       this.counts.sent++;
       this.counts.lost++;
       return content.length;
     }
-    const target = route === undefined ? named : { ...named, ...route.target };
+    const target = route === undefined ? destination : { ...destination, ...route.target };
     const hosts = this.#targetHosts(socket, target);
     if (hosts.length === 1 && this.#isCongested(socket, sourceAddress, hosts[0] as SimulatedHost, target)) {
       return 0;
@@ -193,11 +193,12 @@ export class SimulatedNetwork {
     to: RouterEndpoint,
   ): { readonly source: RouterEndpoint; readonly target: RouterEndpoint } | 'dropped' {
     const { nowNs } = this.#events;
-    const own = this.routers.find((router) => router.isInside(from.address));
-    const source = own === undefined || own.isInside(to.address) ? from : own.routeOutbound(from, to, nowNs);
+    const localRouter = this.routers.find((router) => router.isInside(from.address));
+    const source =
+      localRouter === undefined || localRouter.isInside(to.address) ? from : localRouter.routeOutbound(from, to, nowNs);
     let target: RouterEndpoint | undefined = to;
     for (const router of this.routers) {
-      target = router === own ? target : target && router.routeInbound(source, target, nowNs);
+      target = router === localRouter ? target : target && router.routeInbound(source, target, nowNs);
     }
     return target === undefined ? 'dropped' : { source, target };
   }
@@ -407,8 +408,8 @@ class SocketTable {
 
   /** Binds a socket. Port 0 selects a free port. @returns the bound port, or undefined if it is in use. */
   bind(socket: SimulatedSocket): number | undefined {
-    const wanted = socket.options.bind.port;
-    const port = wanted === 0 ? this.#freePort(socket) : wanted;
+    const requestedPort = socket.options.bind.port;
+    const port = requestedPort === 0 ? this.#freePort(socket) : requestedPort;
     if (port === undefined || this.#isTaken(socket, port)) {
       return undefined;
     }
@@ -435,8 +436,9 @@ class SocketTable {
     let bestRank = 0;
     for (const socket of this.#at(host, datagram.targetPort)) {
       const { address } = socket.options.bind;
-      const isOwnSocket = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
-      const rank = isOwnSocket && acceptsSource(socket, datagram) ? rankOf(socket) : 0;
+      const matchesAddress =
+        address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
+      const rank = matchesAddress && acceptsSource(socket, datagram) ? rankOf(socket) : 0;
       if (rank > 0 && rank >= bestRank) {
         best = socket;
         bestRank = rank;
@@ -521,6 +523,6 @@ function reaches(host: SimulatedHost, source: string, interfaceAddress: string):
   if (isWildcard(interfaceAddress) || interfaceAddress === '') {
     return true;
   }
-  const isOwn = host.addresses.includes(source);
-  return isLoopback(interfaceAddress) ? isLoopback(source) : !isLoopback(source) || isOwn;
+  const isLocalSource = host.addresses.includes(source);
+  return isLoopback(interfaceAddress) ? isLoopback(source) : !isLoopback(source) || isLocalSource;
 }

@@ -47,8 +47,8 @@ describe('SeededRandom', () => {
     const random = new SeededRandom(6);
     const [left, right] = [random.fork(), random.fork()];
     const lefts = Array.from({ length: 50 }, () => left.nextInt32());
-    const rights = Array.from({ length: 50 }, () => right.nextInt32());
-    expect(new Set([...lefts, ...rights]).size).toBeGreaterThan(98);
+    const permissions = Array.from({ length: 50 }, () => right.nextInt32());
+    expect(new Set([...lefts, ...permissions]).size).toBeGreaterThan(98);
   });
 
   it('shuffles and picks the given elements', () => {

@@ -79,11 +79,11 @@ export class SimulatedHost {
   }
 
   /** Power failure: all processes are killed, volatile volumes are emptied, and unsynced data may be lost. */
-  losePower(fate: UnsyncedOutcome = 'random'): void {
+  losePower(outcome: UnsyncedOutcome = 'random'): void {
     for (const each of [...this.#processes.values()]) {
       each.end();
     }
-    this.disk.losePower(fate);
+    this.disk.losePower(outcome);
     this.#bootCount++;
   }
 }
@@ -104,7 +104,7 @@ export class SimulatedProcess {
    */
   blockedUntilNs = 0;
   #isAlive = true;
-  readonly #owned = new Set<() => void>();
+  readonly #cleanups = new Set<() => void>();
   readonly #exitCallbacks = new Set<() => void>();
 
   constructor(host: SimulatedHost, pid: number, startedNs: number) {
@@ -131,11 +131,11 @@ export class SimulatedProcess {
    */
   own(release: () => void): () => void {
     const once = (): void => {
-      if (this.#owned.delete(once)) {
+      if (this.#cleanups.delete(once)) {
         release();
       }
     };
-    this.#owned.add(once);
+    this.#cleanups.add(once);
     return once;
   }
 
@@ -158,7 +158,7 @@ export class SimulatedProcess {
   end(): void {
     if (this.#isAlive) {
       this.#isAlive = false;
-      for (const release of [...this.#owned]) {
+      for (const release of [...this.#cleanups]) {
         release();
       }
     }

@@ -99,13 +99,13 @@ class SimulatedMappedFile implements MappedFile {
   constructor(
     path: string,
     length: number,
-    place: { readonly memory: ArrayBuffer; readonly memoryOffset: number },
+    region: { readonly memory: ArrayBuffer; readonly memoryOffset: number },
     calls: MappingCalls,
   ) {
     this.path = path;
     this.length = length;
-    this.#memory = place.memory;
-    this.#memoryOffset = place.memoryOffset;
+    this.#memory = region.memory;
+    this.#memoryOffset = region.memoryOffset;
     this.#calls = calls;
   }
 

@@ -191,7 +191,7 @@ describe('simulated multicast', () => {
     return open(world, host, { multicast: { interfaceAddress: world.host(host).addresses[0] ?? '', ...options } });
   }
 
-  function heard(world: SimulatedWorld, sockets: readonly DatagramSocket[]): boolean[] {
+  function received(world: SimulatedWorld, sockets: readonly DatagramSocket[]): boolean[] {
     world.step(MS);
     return sockets.map((socket) => socket.poll(() => {}, 0, 10) > 0);
   }
@@ -200,11 +200,11 @@ describe('simulated multicast', () => {
     const world = new SimulatedWorld(1);
     const members = ['a', 'b', 'c'].map((host) => member(world, host));
     publisher(world, 'a', {}).send(pattern(4), 0, 4, group);
-    expect(heard(world, members)).toEqual([true, true, true]);
+    expect(received(world, members)).toEqual([true, true, true]);
     publisher(world, 'a', { loopback: false }).send(pattern(4), 0, 4, group);
-    expect(heard(world, members)).toEqual([false, true, true]);
+    expect(received(world, members)).toEqual([false, true, true]);
     publisher(world, 'a', { ttl: 0 }).send(pattern(4), 0, 4, group);
-    expect(heard(world, members)).toEqual([true, false, false]);
+    expect(received(world, members)).toEqual([true, false, false]);
   });
 
   it('does not cross a partition', () => {
@@ -212,7 +212,7 @@ describe('simulated multicast', () => {
     const members = ['a', 'b', 'c'].map((host) => member(world, host));
     world.network.partition(A, [B]);
     publisher(world, 'a', {}).send(pattern(4), 0, 4, group);
-    expect(heard(world, members)).toEqual([true, false, true]);
+    expect(received(world, members)).toEqual([true, false, true]);
   });
 
   it('delivers other groups of a port to sockets on a host that has joined them, as Linux does', () => {
@@ -221,9 +221,9 @@ describe('simulated multicast', () => {
     const alone = member(world, 'b', '239.1.1.2');
     const joined = member(world, 'a');
     publisher(world, 'b', {}).send(pattern(4), 0, 4, group);
-    expect(heard(world, [other, alone, joined])).toEqual([true, false, true]);
+    expect(received(world, [other, alone, joined])).toEqual([true, false, true]);
     world.network.multicastAll = false;
     publisher(world, 'b', {}).send(pattern(4), 0, 4, group);
-    expect(heard(world, [other, alone, joined])).toEqual([false, false, true]);
+    expect(received(world, [other, alone, joined])).toEqual([false, false, true]);
   });
 });

@@ -95,7 +95,7 @@ export class SimulatedPlatform implements Platform {
     this.files = new SimulatedFiles(owner, new SimulatedScheduler(owner, shared, options.minTimerMs));
     this.wakePipes = new SimulatedWakePipes(owner, this.scheduler);
     this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions, shared.newLag);
-    const offered = new Map<string, SharedArrayBuffer>();
+    const sharedMemories = new Map<string, SharedArrayBuffer>();
     this.host = {
       pid: owner.pid,
       userName: options.userName ?? 'sim',
@@ -117,9 +117,9 @@ export class SimulatedPlatform implements Platform {
       onExit: (callback) => owner.onExit(callback),
       runWithTimeout,
       randomInt32: () => random.nextInt32(),
-      sharedMemory: (name) => offered.get(name),
+      sharedMemory: (name) => sharedMemories.get(name),
       publishSharedMemory: (name, memory) => {
-        offered.set(name, memory);
+        sharedMemories.set(name, memory);
       },
     };
   }
@@ -262,8 +262,8 @@ class SimulatedDiagnostics implements Diagnostics {
   }
 
   #channel(name: string): SimulatedChannel {
-    const found = this.#channels.get(name) ?? new SimulatedChannel();
-    this.#channels.set(name, found);
-    return found;
+    const channel = this.#channels.get(name) ?? new SimulatedChannel();
+    this.#channels.set(name, channel);
+    return channel;
   }
 }

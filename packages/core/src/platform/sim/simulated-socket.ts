@@ -59,7 +59,7 @@ export class SimulatedSocket implements DatagramSocket {
   readonly #network: SocketNetwork;
   readonly #waiting: Received[] = [];
   #waitingLength = 0;
-  #isRejected = false;
+  #isRefused = false;
   #release: () => void = () => {};
 
   get maxBatchSize(): number {
@@ -133,8 +133,8 @@ export class SimulatedSocket implements DatagramSocket {
     if (length > this.#network.datagramLengthMax) {
       throw systemError('EMSGSIZE', 'send', `length=${length}`);
     }
-    if (this.state !== 'open' || this.#isRejected) {
-      this.#isRejected = false;
+    if (this.state !== 'open' || this.#isRefused) {
+      this.#isRefused = false;
       return 0;
     }
     const to = this.peer ?? target;
@@ -155,7 +155,7 @@ export class SimulatedSocket implements DatagramSocket {
     }
     this.reconnectError = undefined;
     this.peer = target;
-    this.#isRejected = false;
+    this.#isRefused = false;
   }
 
   close(): void {
@@ -186,7 +186,7 @@ export class SimulatedSocket implements DatagramSocket {
    * Called when a sent datagram finds no socket at its target. Only a connected socket notices that, at its next send.
    */
   onRejected(address: string, port: number): void {
-    this.#isRejected ||= this.peer?.address === address && this.peer.port === port;
+    this.#isRefused ||= this.peer?.address === address && this.peer.port === port;
   }
 
   /**
@@ -219,12 +219,12 @@ export class SimulatedSocket implements DatagramSocket {
   }
 
   #addressProblem(address: string): string | undefined {
-    const isMine =
+    const isBindable =
       isWildcard(address) || isLoopback(address) || isMulticast(address) || this.host.addresses.includes(address);
-    return isMine ? undefined : 'EADDRNOTAVAIL';
+    return isBindable ? undefined : 'EADDRNOTAVAIL';
   }
 }
 
-function bufferLength(wanted: number | undefined, bounds: BufferBounds): number {
-  return wanted === undefined || wanted === 0 ? bounds.defaultLength : Math.min(wanted, bounds.lengthMax);
+function bufferLength(requested: number | undefined, bounds: BufferBounds): number {
+  return requested === undefined || requested === 0 ? bounds.defaultLength : Math.min(requested, bounds.lengthMax);
 }

@@ -62,7 +62,7 @@ export class SimulatedWorld {
   readonly nonces = new UsedNonces();
   readonly #events = new EventQueue();
   readonly #shared: SharedDependencies;
-  readonly #portRandom: SeededRandom;
+  readonly #platformRandom: SeededRandom;
   readonly #hosts = new Map<string, SimulatedHost>();
   readonly #threadFunctions = new Map<string, SimulatedThreadFunction>();
   readonly #startEpochMs: number;
@@ -73,9 +73,9 @@ export class SimulatedWorld {
     this.seed = seed;
     this.#memory = options.memory;
     this.random = new SeededRandom(seed);
-    this.#portRandom = this.random.fork();
+    this.#platformRandom = this.random.fork();
     this.#startEpochMs = options.epochMs ?? DEFAULT_EPOCH_MS;
-    this.network = new SimulatedNetwork(this.#events, this.#portRandom.fork());
+    this.network = new SimulatedNetwork(this.#events, this.#platformRandom.fork());
     this.names = new SimulatedDns(this.#events);
     // The simulated lags of agents have their own random generator, so that turning them off with `hasFixedOrder`
     // changes no other random decision.
@@ -106,7 +106,7 @@ export class SimulatedWorld {
   /** Starts a process on the host. @returns its platform. */
   platform(hostName: string, options: SimulatedProcessOptions = {}): SimulatedPlatform {
     const started = this.host(hostName).startProcess();
-    return new SimulatedPlatform(started, this.#shared, this.#portRandom.fork(), options);
+    return new SimulatedPlatform(started, this.#shared, this.#platformRandom.fork(), options);
   }
 
   /** Registers the function that replaces a module given to `threads.spawn`. */
@@ -115,8 +115,8 @@ export class SimulatedWorld {
   }
 
   /** Simulates a power failure of a host. */
-  losePower(hostName: string, fate: UnsyncedOutcome = 'random'): void {
-    this.host(hostName).losePower(fate);
+  losePower(hostName: string, outcome: UnsyncedOutcome = 'random'): void {
+    this.host(hostName).losePower(outcome);
   }
 
   /**
@@ -162,7 +162,7 @@ export class SimulatedWorld {
     const epochMs = (): number => this.#startEpochMs + clock.skewMs + Math.floor(this.#events.nowNs / NS_PER_MS);
     const host = new SimulatedHost({
       name,
-      disk: new SimulatedDisk(this.#portRandom.fork(), epochMs, options.volumes, this.#memory),
+      disk: new SimulatedDisk(this.#platformRandom.fork(), epochMs, options.volumes, this.#memory),
       interfaces: interfacesOf(addresses),
       nowNs: () => this.#events.nowNs,
       epochMs,

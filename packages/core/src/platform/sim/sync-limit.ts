@@ -33,16 +33,16 @@ export function outsideDutyCycle<Result>(act: () => Result): Result {
  */
 export function invokeWithSyncLimit(invoker: { invoke(): number; readonly isClosed?: boolean }): number {
   const outer = syncs;
-  const own: string[] = [];
-  syncs = own;
+  const cycleSyncs: string[] = [];
+  syncs = cycleSyncs;
   let workCount: number;
   try {
     workCount = invoker.invoke();
   } finally {
     syncs = outer;
   }
-  if (own.length > MAX_SYNC_COUNT && invoker.isClosed !== true) {
-    throw new Error(`one duty cycle waited for more than ${MAX_SYNC_COUNT} syncs, for these paths: ${own}`);
+  if (cycleSyncs.length > MAX_SYNC_COUNT && invoker.isClosed !== true) {
+    throw new Error(`one duty cycle waited for more than ${MAX_SYNC_COUNT} syncs, for these paths: ${cycleSyncs}`);
   }
   return workCount;
 }

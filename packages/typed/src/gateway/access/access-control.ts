@@ -33,7 +33,7 @@ export class AccessControl {
   readonly unauthenticated: Unauthenticated;
   readonly connections: GatewayQuotas;
   readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
-  readonly opens: OpenRateLimiter;
+  readonly openLimiter: OpenRateLimiter;
   /** Schedules the CPU time for encoding and writing JSON fairly among callers. */
   readonly slices: TimeSlices;
   readonly conversions = new SerialQueues();
@@ -50,7 +50,7 @@ export class AccessControl {
     this.sockets = new Sockets(config.maxConnections);
     this.connections = new GatewayQuotas('maxConnections', config.maxConnections);
     this.slices = new TimeSlices(threadHost(onError));
-    this.opens = new OpenRateLimiter(config.maxConnections);
+    this.openLimiter = new OpenRateLimiter(config.maxConnections);
     this.unauthenticated = new Unauthenticated(config.tls !== undefined, (network) =>
       this.warnIfFull(withFields`unauthenticatedBytes=${GATEWAY_LIMITS.unauthenticatedBytes} network=${network}`),
     );
@@ -61,7 +61,7 @@ export class AccessControl {
     this.tokens.check();
     this.rejectedTokens.report(performance.now());
     this.sockets.expire(performance.now());
-    this.opens.onSecond();
+    this.openLimiter.onSecond();
   }
 
   warnIfFull(details: MessageText): void {
@@ -107,10 +107,10 @@ export class AccessControl {
    * Returns the client's network. Behind a known proxy, it uses the last address in `X-Forwarded-For`, which the proxy
    * has added. The network is only used for fair scheduling, and never for permissions.
    */
-  networkOf({ headers, socket }: IncomingMessage, line: SocketState): string {
+  networkOf({ headers, socket }: IncomingMessage, socketState: SocketState): string {
     const addresses = String(headers['x-forwarded-for'] ?? '');
     const client = addresses.slice(addresses.lastIndexOf(',') + 1).trim();
-    return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
+    return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : socketState.network;
   }
 
   /** Whether a request has proxy headers. Any client can send them, so this must not grant any permission. */
@@ -134,20 +134,20 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
   /** Undefined until a token was accepted. */
   caller: string | undefined;
   protected readonly accessControl: AccessControl;
-  readonly #line: SocketState;
+  readonly #socketState: SocketState;
   /** Memory reserved for the trailers of a chunked body, which may be as large as the headers. */
   readonly #trailerBytes: number;
 
-  constructor(accessControl: AccessControl, line: SocketState, request: IncomingMessage) {
+  constructor(accessControl: AccessControl, socketState: SocketState, request: IncomingMessage) {
     this.accessControl = accessControl;
-    this.#line = line;
+    this.#socketState = socketState;
     this.address = request.socket.remoteAddress ?? '';
-    this.network = accessControl.networkOf(request, line);
-    line.requests.add(this);
+    this.network = accessControl.networkOf(request, socketState);
+    socketState.requests.add(this);
     accessControl.accesses.add(this);
     this.headBytes = headBytesOf(request);
     this.#trailerBytes = 'transfer-encoding' in request.headers ? GATEWAY_LIMITS.headBytes : 0;
-    accessControl.unauthenticated.onArrival(line);
+    accessControl.unauthenticated.onArrival(socketState);
     accessControl.unauthenticated.addRequest(this, request);
   }
 
@@ -167,17 +167,17 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
     }
     if (this.caller === undefined) {
       this.accessControl.connections.add(verified.caller, this, 1);
-      this.accessControl.sockets.use(this.#line);
+      this.accessControl.sockets.use(this.#socketState);
       this.caller = verified.caller;
       this.accessControl.unauthenticated.remove(this);
-      this.hold(Math.max(0, this.headBytes - FREE_HEAD_BYTES) + this.#trailerBytes);
+      this.chargeBytes(Math.max(0, this.headBytes - FREE_HEAD_BYTES) + this.#trailerBytes);
     }
     return verified;
   }
 
   /** Charges bytes to the caller's memory quota, or releases them if negative. @throws CallError LIMIT_REACHED. */
-  hold(length: number): void {
-    if (this.caller !== undefined && length !== 0 && this.#line.requests.has(this)) {
+  chargeBytes(length: number): void {
+    if (this.caller !== undefined && length !== 0 && this.#socketState.requests.has(this)) {
       this.accessControl.buffers.add(this.caller, this, length);
     }
   }
@@ -185,7 +185,7 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
   evict(reason: CallError): void {
     this.end(reason);
     // Only closing the socket frees its buffered data. The reason is sent first, unless the client reads nothing.
-    setImmediate(() => this.#line.socket.destroy());
+    setImmediate(() => this.#socketState.socket.destroy());
   }
 
   /** Releases all resources that this access holds. Idempotent. */
@@ -194,10 +194,10 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
     this.accessControl.tokens.release(this);
     this.accessControl.accesses.delete(this);
     this.accessControl.unauthenticated.remove(this);
-    if (this.#line.requests.delete(this) && this.caller !== undefined) {
+    if (this.#socketState.requests.delete(this) && this.caller !== undefined) {
       this.accessControl.connections.release(this.caller, this);
       this.accessControl.buffers.release(this.caller, this);
-      this.accessControl.sockets.release(this.#line);
+      this.accessControl.sockets.release(this.#socketState);
     }
   }
 }

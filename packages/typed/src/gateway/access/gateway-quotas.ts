@@ -24,7 +24,7 @@ export interface QuotaHolder {
 interface Account {
   readonly caller: string;
   readonly amounts: Map<QuotaHolder, number>;
-  held: number;
+  usedAmount: number;
 }
 
 export class GatewayQuotas {
@@ -44,18 +44,18 @@ export class GatewayQuotas {
    * @throws CallError LIMIT_REACHED, in which case nothing is added.
    */
   add(caller: string, holder: QuotaHolder, amount: number): void {
-    const account = this.#accounts.get(caller) ?? { caller, amounts: new Map<QuotaHolder, number>(), held: 0 };
+    const account = this.#accounts.get(caller) ?? { caller, amounts: new Map<QuotaHolder, number>(), usedAmount: 0 };
     if (amount > 0) {
       this.#evictForCapacity(account, amount);
     }
     const before = account.amounts.get(holder) ?? 0;
     const after = Math.max(0, before + amount);
-    account.held += after - before;
+    account.usedAmount += after - before;
     this.#freeAmount -= after - before;
     if (after > 0) {
       account.amounts.set(holder, after);
       this.#accounts.set(caller, account);
-    } else if (account.amounts.delete(holder) && account.held === 0) {
+    } else if (account.amounts.delete(holder) && account.usedAmount === 0) {
       this.#accounts.delete(caller);
     }
   }
@@ -66,10 +66,10 @@ export class GatewayQuotas {
   }
 
   #evictForCapacity(account: Account, amount: number): void {
-    const held = account.held + amount;
-    while (this.#freeAmount - amount < Math.max(held / USED_PER_FREE, FREE_FRACTION * this.#limit)) {
-      const largest = largestOf(this.#accounts.values(), (each) => each.held);
-      if (largest === undefined || largest.held <= held) {
+    const usedAmount = account.usedAmount + amount;
+    while (this.#freeAmount - amount < Math.max(usedAmount / USED_PER_FREE, FREE_FRACTION * this.#limit)) {
+      const largest = largestOf(this.#accounts.values(), (each) => each.usedAmount);
+      if (largest === undefined || largest.usedAmount <= usedAmount) {
         break;
       }
       const [holder] = largestOf(largest.amounts, ([, each]) => each) ?? fail('an account has no holder');
@@ -80,13 +80,13 @@ export class GatewayQuotas {
       this.release(largest.caller, holder);
       holder.evict(reason);
     }
-    if (held > USED_PER_FREE * (this.#freeAmount - amount)) {
+    if (usedAmount > USED_PER_FREE * (this.#freeAmount - amount)) {
       throw this.#rejection('the caller exceeded its quota on this gateway', account);
     }
   }
 
-  #rejection(text: string, { caller, held }: Account): CallError {
-    return rejection('LIMIT_REACHED', `${text}: caller=${caller} held=${held} ${this.#name}=${this.#limit}`);
+  #rejection(text: string, { caller, usedAmount }: Account): CallError {
+    return rejection('LIMIT_REACHED', `${text}: caller=${caller} held=${usedAmount} ${this.#name}=${this.#limit}`);
   }
 }
 

@@ -85,7 +85,7 @@ class FetchedKeys implements ProviderKeys {
   #fetchedMs = Number.NEGATIVE_INFINITY;
   #fetching: Promise<boolean> | undefined;
   /** The next fetch, which has not started yet. All waiting verifications share it. */
-  #next: Promise<boolean> | undefined;
+  #nextFetch: Promise<boolean> | undefined;
   #isDown = false;
   #checkedText: string | undefined;
 
@@ -105,8 +105,8 @@ class FetchedKeys implements ProviderKeys {
     if (!this.#keys.fresh && this.#fetching !== undefined) {
       return Promise.race([this.#fetching, timeout()]);
     }
-    this.#next ??= Promise.race([this.#fetchSerially(), timeout()]);
-    return this.#next;
+    this.#nextFetch ??= Promise.race([this.#fetchSerially(), timeout()]);
+    return this.#nextFetch;
   }
 
   check(): boolean {
@@ -121,7 +121,7 @@ class FetchedKeys implements ProviderKeys {
   async #fetchSerially(): Promise<boolean> {
     await this.#fetching;
     await sleep(Math.max(0, this.#fetchedMs + COOLDOWN_MS - performance.now()), undefined, { ref: false });
-    this.#next = undefined;
+    this.#nextFetch = undefined;
     this.#fetchedMs = performance.now();
     this.#fetching = this.#fetch();
     return this.#fetching;

@@ -23,9 +23,9 @@ export class RejectedTokens {
 
   add(network: string, reason: string): void {
     this.#count++;
-    const earlier = this.#byNetwork.get(network);
-    if (earlier !== undefined || this.#byNetwork.size < MAX_NETWORK_COUNT) {
-      this.#byNetwork.set(network, { count: (earlier?.count ?? 0) + 1, reason: reason.slice(0, MAX_REASON_LENGTH) });
+    const previous = this.#byNetwork.get(network);
+    if (previous !== undefined || this.#byNetwork.size < MAX_NETWORK_COUNT) {
+      this.#byNetwork.set(network, { count: (previous?.count ?? 0) + 1, reason: reason.slice(0, MAX_REASON_LENGTH) });
     }
   }
 

@@ -32,7 +32,7 @@ export function networkOf(address: string): string {
 
 export class Sockets {
   readonly #maxCount: number;
-  readonly #lines = new Map<string, SocketState>();
+  readonly #states = new Map<string, SocketState>();
   /** The unused connections of each network, oldest first. */
   readonly #unused = new Map<string, Set<SocketState>>();
 
@@ -49,25 +49,27 @@ export class Sockets {
     const key = socketKeyOf(socket);
     const network = networkOf(socket.remoteAddress);
     const socketState: SocketState = { key, socket, network, requests: new Set(), useCount: 0, deadlineMs: 0 };
-    this.#drop(this.#lines.get(key));
-    this.#lines.set(key, socketState);
+    this.#drop(this.#states.get(key));
+    this.#states.set(key, socketState);
     this.#addUnused(socketState, GATEWAY_LIMITS.arrivalMs);
     socket.on('close', () => {
       this.#drop(socketState);
       // Node does not tell a pipelined request that its socket has closed.
       socketState.requests.forEach((request) => void request.onClose());
     });
-    if (this.#lines.size <= this.#maxCount) {
+    if (this.#states.size <= this.#maxCount) {
       return true;
     }
-    const [oldest] = [...this.#unused.values()].reduce((most, lines) => (lines.size > most.size ? lines : most));
+    const [oldest] = [...this.#unused.values()].reduce((largest, states) =>
+      states.size > largest.size ? states : largest,
+    );
     this.#drop(oldest);
     return false;
   }
 
   /** @returns undefined if the connection is closed. */
   find(socket: Socket): SocketState | undefined {
-    return this.#lines.get(socketKeyOf(socket));
+    return this.#states.get(socketKeyOf(socket));
   }
 
   use(socketState: SocketState): void {
@@ -83,8 +85,8 @@ export class Sockets {
 
   /** Closes the unused connections whose deadline has passed. */
   expire(nowMs: number): void {
-    for (const lines of this.#unused.values()) {
-      for (const socketState of lines) {
+    for (const states of this.#unused.values()) {
+      for (const socketState of states) {
         if (socketState.deadlineMs <= nowMs) {
           this.#drop(socketState);
         }
@@ -93,12 +95,12 @@ export class Sockets {
   }
 
   close(): void {
-    this.#lines.forEach((socketState) => void this.#drop(socketState));
+    this.#states.forEach((socketState) => void this.#drop(socketState));
   }
 
   #drop(socketState: SocketState | undefined): void {
-    if (socketState !== undefined && this.#lines.get(socketState.key) === socketState) {
-      this.#lines.delete(socketState.key);
+    if (socketState !== undefined && this.#states.get(socketState.key) === socketState) {
+      this.#states.delete(socketState.key);
       this.#removeUnused(socketState);
       socketState.socket.destroy();
     }
@@ -113,8 +115,8 @@ export class Sockets {
   }
 
   #removeUnused(socketState: SocketState): void {
-    const lines = this.#unused.get(socketState.network);
-    if (lines?.delete(socketState) && lines.size === 0) {
+    const states = this.#unused.get(socketState.network);
+    if (states?.delete(socketState) && states.size === 0) {
       this.#unused.delete(socketState.network);
     }
   }

@@ -13,7 +13,7 @@ import type { GatewayConfig } from '../config/gateway-config.ts';
 import { Tokens } from './tokens.ts';
 
 const ISSUER = 'https://login.example.com';
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 const nowS = (): number => Math.floor(Date.now() / 1000);
 const partOf = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
@@ -45,7 +45,7 @@ function newBearer(address = '10.0.0.1') {
     reasons.push(message);
     events.emit('end', message);
   };
-  const nextEnd = () => once(events, 'end', { signal: AbortSignal.timeout(PATIENCE_MS) });
+  const nextEnd = () => once(events, 'end', { signal: AbortSignal.timeout(TIMEOUT_MS) });
   return { address, network: address, hasEnded: false, reasons, end, nextEnd };
 }
 
@@ -56,7 +56,7 @@ interface Gateway {
   /** Changes files, and lets the gateway read them. */
   change(files: Files): void;
   /** The caller, or the reason for the rejection. The gateway keeps reading its files meanwhile. */
-  verdictOn(token: string | undefined, bearer?: ReturnType<typeof newBearer>): Promise<string>;
+  outcomeOf(token: string | undefined, bearer?: ReturnType<typeof newBearer>): Promise<string>;
 }
 
 async function withGateway(
@@ -80,12 +80,12 @@ async function withGateway(
       write(changes);
       tokens.check();
     };
-    const verdictOn: Gateway['verdictOn'] = async (token, bearer = newBearer()) => {
+    const outcomeOf: Gateway['outcomeOf'] = async (token, bearer = newBearer()) => {
       const decision = tokens.admit(bearer, token).then(
         ({ caller }) => `caller ${caller}`,
         ({ message }: Error) => message,
       );
-      for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; tokens.check()) {
+      for (const endMs = performance.now() + TIMEOUT_MS; performance.now() < endMs; tokens.check()) {
         const result = await Promise.race([decision, sleep(1)]);
         if (result !== undefined) {
           return result;
@@ -93,7 +93,7 @@ async function withGateway(
       }
       throw new Error('the token gets no verdict');
     };
-    await test({ tokens, change, verdictOn });
+    await test({ tokens, change, outcomeOf });
   } finally {
     rmSync(directory, { recursive: true });
   }
@@ -114,7 +114,7 @@ describe('the token of a key', () => {
     ['a client, after its expiry', {}, { exp: 1 }, 'the token has expired'],
   ] as const)('of %s', (_, entry, claims, decision) => {
     const { line, token } = newPeer({ cluster: 'production', ...entry }, claims);
-    const test = async ({ verdictOn }: Gateway) => expect(await verdictOn(token)).toContain(decision);
+    const test = async ({ outcomeOf }: Gateway) => expect(await outcomeOf(token)).toContain(decision);
     return withGateway({ peers: line }, test, { cluster: 'production' });
   });
 
@@ -133,7 +133,7 @@ describe('the token of a key', () => {
     ['an unknown key', newPeer().token, "was never in the gateway's peers file"],
     ['an identity provider', newProvider().issue(), 'the gateway has no identity provider'],
   ])('is not replaced by %s', (_, token, decision) =>
-    withGateway({ peers: billing.line }, async ({ verdictOn }) => expect(await verdictOn(token)).toContain(decision)),
+    withGateway({ peers: billing.line }, async ({ outcomeOf }) => expect(await outcomeOf(token)).toContain(decision)),
   );
 
   it.each([
@@ -143,10 +143,10 @@ describe('the token of a key', () => {
     ['its key is removed', { peers: newPeer().line }],
     ['its key gets another name', { peers: billing.line.replace('billing', 'audit') }],
   ])('is invalidated when %s', (_, files) =>
-    withGateway({ peers: billing.line, revoked: 'audit\n\nid-2' }, async ({ tokens, change, verdictOn }) => {
+    withGateway({ peers: billing.line, revoked: 'audit\n\nid-2' }, async ({ tokens, change, outcomeOf }) => {
       const [open, released, ended] = [newBearer(), newBearer(), newBearer()];
       for (const bearer of [open, released]) {
-        expect(await verdictOn(billing.token, bearer)).toBe('caller billing');
+        expect(await outcomeOf(billing.token, bearer)).toBe('caller billing');
       }
       await tokens.admit(Object.assign(ended, { hasEnded: true }), billing.token);
       tokens.release(released);
@@ -154,7 +154,7 @@ describe('the token of a key', () => {
       expect(open.reasons).toEqual([]);
       change(files);
       expect([open.reasons, released.reasons, ended.reasons]).toEqual([[expect.stringContaining('revoked')], [], []]);
-      expect(await verdictOn(billing.token)).not.toBe('caller billing');
+      expect(await outcomeOf(billing.token)).not.toBe('caller billing');
     }),
   );
 
@@ -178,7 +178,7 @@ describe('the token of a key', () => {
   it('without an id is not revoked by an empty line, or by the word undefined', () => {
     const { line, token } = newPeer({}, { jti: undefined });
     const files = { peers: line, revoked: '\nundefined\n' };
-    return withGateway(files, async ({ verdictOn }) => expect(await verdictOn(token)).toBe('caller billing'));
+    return withGateway(files, async ({ outcomeOf }) => expect(await outcomeOf(token)).toBe('caller billing'));
   });
 
   it('is accepted as soon as its key is in the file, although the gateway has not read that yet', () =>
@@ -191,18 +191,18 @@ describe('the token of a key', () => {
 
   it('can be replaced only by a token of the same caller', () => {
     const audit = newPeer({ name: 'audit' });
-    return withGateway({ peers: `${billing.line}\n${audit.line}` }, async ({ verdictOn }) => {
+    return withGateway({ peers: `${billing.line}\n${audit.line}` }, async ({ outcomeOf }) => {
       const bearer = newBearer();
-      expect([await verdictOn(billing.token, bearer), await verdictOn(billing.token, bearer)]).toEqual(
+      expect([await outcomeOf(billing.token, bearer), await outcomeOf(billing.token, bearer)]).toEqual(
         Array(2).fill('caller billing'),
       );
-      expect(await verdictOn(audit.token, bearer)).toContain('is for a different caller');
+      expect(await outcomeOf(audit.token, bearer)).toContain('is for a different caller');
     });
   });
 
   it('admits no caller if the gateway has no keys at all', () =>
-    withGateway({}, async ({ verdictOn }) =>
-      expect(await verdictOn(billing.token)).toContain('no token issuer is configured'),
+    withGateway({}, async ({ outcomeOf }) =>
+      expect(await outcomeOf(billing.token)).toContain('no token issuer is configured'),
     ));
 
   it.each([
@@ -212,7 +212,7 @@ describe('the token of a key', () => {
     ['a token of an identity provider', newProvider().issue(), /^caller $/],
     ['a token of a named cluster', newPeer({ cluster: 'production' }).token, /for another cluster/],
   ])('is not needed by an open gateway, which gets %s', (_, token, decision) =>
-    withGateway({}, async ({ verdictOn }) => expect(await verdictOn(token)).toMatch(decision), { needsTokens: false }),
+    withGateway({}, async ({ outcomeOf }) => expect(await outcomeOf(token)).toMatch(decision), { needsTokens: false }),
   );
 });
 
@@ -236,23 +236,23 @@ describe('the token of an identity provider', () => {
     [email, 'email', 'email_verified'],
     [{ ...email, email_verified: true }, 'email', 'caller user:ann@example.com'],
   ] as const)('with %j and the claim %s', (claims, claim, decision) =>
-    withGateway({ jwks }, async ({ verdictOn }) => expect(await verdictOn(issue(claims))).toContain(decision), {
+    withGateway({ jwks }, async ({ outcomeOf }) => expect(await outcomeOf(issue(claims))).toContain(decision), {
       claim,
     }),
   );
 
   it('is invalidated when the provider withdraws its key, and is no longer admitted', () =>
-    withGateway({ jwks }, async ({ change, verdictOn }) => {
+    withGateway({ jwks }, async ({ change, outcomeOf }) => {
       const [bearer, token] = [newBearer(), issue()];
-      expect(await verdictOn(token, bearer)).toBe('caller user:ann');
+      expect(await outcomeOf(token, bearer)).toBe('caller user:ann');
       const ended = bearer.nextEnd();
       change({ jwks: newProvider().jwks });
-      expect(await verdictOn(token)).toContain("not signed by any of the identity provider's keys");
+      expect(await outcomeOf(token)).toContain("not signed by any of the identity provider's keys");
       expect(await ended).toEqual([expect.stringContaining("not signed by any of the identity provider's keys")]);
     }));
 
   it('does not end a connection that has released it while its key was checked again', () => {
-    return withGateway({ jwks }, async ({ tokens, change, verdictOn }) => {
+    return withGateway({ jwks }, async ({ tokens, change, outcomeOf }) => {
       const [released, kept] = [newBearer(), newBearer()];
       for (const bearer of [released, kept]) {
         await tokens.admit(bearer, issue());
@@ -261,14 +261,14 @@ describe('the token of an identity provider', () => {
       change({ jwks: newProvider().jwks });
       tokens.release(released);
       await ended;
-      await verdictOn(issue());
+      await outcomeOf(issue());
       expect(released.reasons).toEqual([]);
     });
   });
 
   it('is not admitted if its key is withdrawn during the check of its signature', () =>
-    withGateway({ jwks }, async ({ change, verdictOn }) => {
-      const decision = verdictOn(issue());
+    withGateway({ jwks }, async ({ change, outcomeOf }) => {
+      const decision = outcomeOf(issue());
       await Promise.resolve();
       change({ jwks: newProvider().jwks });
       expect(await decision).toContain("not signed by any of the identity provider's keys");

@@ -298,8 +298,8 @@ export class Tokens {
     const payload = await verifyWithAny(token, this.#providerKeys.find, expected);
     const audienceClaim = AUDIENCE_CLAIMS.find((each) => payload[each] !== undefined) ?? 'aud';
     if (![payload[audienceClaim]].flat().includes(audience)) {
-      const found = `${audienceClaim}=${JSON.stringify(payload[audienceClaim])}`.slice(0, 200);
-      throw unauthenticated(`the token is for a different audience: ${found} audience=${audience}`);
+      const claimText = `${audienceClaim}=${JSON.stringify(payload[audienceClaim])}`.slice(0, 200);
+      throw unauthenticated(`the token is for a different audience: ${claimText} audience=${audience}`);
     }
     const name = payload[claim];
     // The name must fit on one line of the revocation file or a log.
@@ -340,8 +340,8 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
 function rejectNamedCluster(token: string | undefined): void {
   let audience: unknown;
   try {
-    const isOwnCluster = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
-    audience = isOwnCluster ? decodeJwt(token).aud : undefined;
+    const isKeyToken = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
+    audience = isKeyToken ? decodeJwt(token).aud : undefined;
   } catch {
     return; // a string that is not a token names no cluster
   }

@@ -70,7 +70,7 @@ export class Unauthenticated {
   /** The first connection in this event loop iteration that sent more than the header limit. */
   #longArrival: { readonly network: string; readonly startMs: number } | undefined;
   #arrivalCount = 0;
-  #turn: NodeJS.Immediate | undefined;
+  #immediate: NodeJS.Immediate | undefined;
 
   constructor(hasTls: boolean, onFull: (network: string) => void) {
     this.#connectionBytes = CONNECTION_BYTES + (hasTls ? TLS_BYTES : 0);
@@ -137,16 +137,16 @@ export class Unauthenticated {
   /** Stops tracking a connection or request. @returns whether it was tracked. */
   remove(holder: PendingConnection): boolean {
     const network = this.#networks.get(holder.network);
-    const held = network?.holders.get(holder);
+    const charge = network?.holders.get(holder);
     this.#reading.delete(holder);
-    if (network === undefined || held === undefined) {
+    if (network === undefined || charge === undefined) {
       return false;
     }
     this.#paused.get(holder.network)?.get(holder)?.resume();
     this.#paused.get(holder.network)?.delete(holder);
     network.holders.delete(holder);
-    network.bytes -= held.bytes;
-    this.#bytes -= held.bytes;
+    network.bytes -= charge.bytes;
+    this.#bytes -= charge.bytes;
     if (network.holders.size === 0) {
       this.#networks.delete(holder.network);
     }
@@ -162,7 +162,9 @@ export class Unauthenticated {
     network.bytes += addedBytes;
     this.#bytes += addedBytes;
     while (this.#bytes > GATEWAY_LIMITS.unauthenticatedBytes) {
-      const { holders } = [...this.#networks.values()].reduce((most, each) => (each.bytes > most.bytes ? each : most));
+      const { holders } = [...this.#networks.values()].reduce((largest, each) =>
+        each.bytes > largest.bytes ? each : largest,
+      );
       const [oldest = holder] = holders.keys();
       holders.get(oldest)?.socket.destroy();
       this.remove(oldest);
@@ -192,7 +194,7 @@ export class Unauthenticated {
   }
 
   #scheduleIteration(): void {
-    this.#turn ??= setImmediate(() => this.#onIteration());
+    this.#immediate ??= setImmediate(() => this.#onIteration());
   }
 
   #onIteration(): void {
@@ -206,12 +208,12 @@ export class Unauthenticated {
     const next = [...this.#paused].find(([network]) => mayRead(network));
     this.#hasAccepted = false;
     this.#arrivalCount = 0;
-    this.#turn = undefined;
+    this.#immediate = undefined;
     if (isAccepting || next !== undefined || !this.#handshakes.isEmpty) {
       this.#scheduleIteration();
     }
     if (!isAccepting) {
-      const [, [begin]] = this.#handshakes.nextTurn();
+      const [, [begin]] = this.#handshakes.nextCaller();
       begin?.();
     }
     if (next === undefined) {

@@ -47,8 +47,8 @@ function responseOf(
   { version, name, input, hasKey }: InputCheckRequest,
 ): Omit<InputCheckResponse, 'durationMs'> {
   // Permissions were checked for this service version only, so use only this version's schema.
-  const running = versionsOf(rules).find((each) => each.version === version);
-  if (running === undefined) {
+  const runningRules = versionsOf(rules).find((each) => each.version === version);
+  if (runningRules === undefined) {
     return {
       failure: {
         code: 'UNAVAILABLE',
@@ -56,11 +56,11 @@ function responseOf(
       },
     };
   }
-  const schema = running.commands.get(name)?.schema;
+  const schema = runningRules.commands.get(name)?.schema;
   if (schema === undefined) {
     return { failure: { code: 'UNKNOWN_CALL', text: `the running version has no such command: version=${version}` } };
   }
-  const { maxInputValues } = running.limits;
+  const { maxInputValues } = runningRules.limits;
   const problem = inputSizeProblem(input, maxInputValues);
   if (problem !== undefined) {
     return { failure: { code: 'INVALID_INPUT', text: problem } };

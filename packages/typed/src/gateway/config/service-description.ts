@@ -20,7 +20,7 @@ export interface ServiceDescription {
 }
 
 /** The optional parts of Standard Schema. */
-interface Described {
+interface SchemaExtensions {
   readonly vendor?: string;
   readonly jsonSchema?: { input(options: { target: string }): JsonSchema };
 }
@@ -57,9 +57,9 @@ export function describeService(rules: Rules): ServiceDescription {
 
 /** Converts a schema to JSON Schema. The result is only documentation, so a failure must not prevent startup. */
 function jsonSchemaOf(schema: Schema): JsonSchema {
-  const { vendor, jsonSchema } = schema['~standard'] as Described;
+  const { vendor, jsonSchema } = schema['~standard'] as SchemaExtensions;
   try {
-    const described =
+    const converted =
       vendor === 'valibot'
         ? toJsonSchema(schema as Parameters<typeof toJsonSchema>[0], {
             target: TARGET,
@@ -70,7 +70,7 @@ function jsonSchemaOf(schema: Schema): JsonSchema {
         : (jsonSchema?.input({ target: TARGET }) ?? {
             description: `Its schema cannot be converted to JSON Schema: ${vendor}`,
           });
-    const text = JSON.stringify({ ...described, $schema: undefined }, (_, value) =>
+    const text = JSON.stringify({ ...converted, $schema: undefined }, (_, value) =>
       typeof value === 'bigint' ? { $bigint: String(value) } : value,
     );
     return JSON.parse(text);

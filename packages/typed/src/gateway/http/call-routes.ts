@@ -61,7 +61,7 @@ export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
   .filter(([name, { fields }]) => !WITHOUT_ROUTE.includes(name) && !('reader' in fields))
   .map(([name, row]) => builtInRoute(name as BuiltInName, row));
 
-function builtInRoute(name: BuiltInName, { kind, doc, fields, result, permission: right }: CallRow): Route {
+function builtInRoute(name: BuiltInName, { kind, doc, fields, result, permission }: CallRow): Route {
   const parameters = Object.entries<Field>(fields)
     .filter(([field]) => !(kind === 'request' && field === 'id'))
     .map(([field, kind]): [string, Parameter] => [
@@ -72,7 +72,7 @@ function builtInRoute(name: BuiltInName, { kind, doc, fields, result, permission
     id: name,
     method: 'POST',
     path: `/calls/${name}`,
-    doc: `${doc} Who may call it: ${REQUIRED_PERMISSIONS[right]}`,
+    doc: `${doc} Who may call it: ${REQUIRED_PERMISSIONS[permission]}`,
     isQuery: kind === 'query' || name === 'status',
     parameters: Object.fromEntries(parameters),
     result: { description: result.doc },
@@ -92,30 +92,30 @@ export function serviceRoutes(
   { commands, queries, maxInputValues }: ServiceDescription,
   checker: InputChecker,
 ): Route[] {
-  const commandRoute = (described: CallDescription) =>
+  const commandRoute = (description: CallDescription) =>
     route({
-      ...infoOf('commands', described),
+      ...infoOf('commands', description),
       parameters: KEY,
       maxInputValues,
       async run(call, { 'idempotency-key': idempotencyKey }) {
         const { link, signal, exchange } = call;
-        const { name } = described;
-        const version = await precheckCommand(call, described, idempotencyKey);
-        const ask = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
-        const stored = await checker.check(exchange, ask);
-        return toJson(await link.calls.command(name, undefined, stored, { signal, idempotencyKey }));
+        const { name } = description;
+        const version = await precheckCommand(call, description, idempotencyKey);
+        const createRequest = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
+        const storedInput = await checker.check(exchange, createRequest);
+        return toJson(await link.calls.command(name, undefined, storedInput, { signal, idempotencyKey }));
       },
     });
-  const queryRoute = (described: CallDescription) =>
+  const queryRoute = (description: CallDescription) =>
     route({
-      ...infoOf('queries', described),
+      ...infoOf('queries', description),
       parameters: {},
       maxInputValues,
       async run(call) {
         if (call.body.length >= MIN_PRECHECKED_LENGTH) {
-          await precheck(call, described.name);
+          await precheck(call, description.name);
         }
-        return toJson(await call.link.calls.query(described.name, ANY_VALUE, inputOf(call), { signal: call.signal }));
+        return toJson(await call.link.calls.query(description.name, ANY_VALUE, inputOf(call), { signal: call.signal }));
       },
     });
   return [...commands.map(commandRoute), ...queries.map(queryRoute)];
@@ -170,9 +170,9 @@ async function precheck({ link, signal, exchange }: RouteCall, name: string, key
 async function precheckCommand(call: RouteCall, command: CallDescription, key: string | undefined): Promise<number> {
   const { link } = call;
   const { name, isUnguarded } = command;
-  const known = knownVersions.get(link);
-  if (isUnguarded && known !== undefined && link.nowMs() < known.untilMs) {
-    return known.version;
+  const cachedVersion = knownVersions.get(link);
+  if (isUnguarded && cachedVersion !== undefined && link.nowMs() < cachedVersion.untilMs) {
+    return cachedVersion.version;
   }
   const version = await precheck(call, name, key);
   if (version > 0) {

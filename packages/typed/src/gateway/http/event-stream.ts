@@ -57,7 +57,7 @@ export class EventStream implements Peer, Task, EventUser {
   readonly #dependencies: StreamDependencies;
   readonly #exchange: Exchange;
   readonly #connection: Connection;
-  readonly #wanted: ReadSelection;
+  readonly #selection: ReadSelection;
   readonly #heartbeat: NodeJS.Timeout;
   /** Where the next read starts. Undefined until the first response. */
   #cursor: TopicCursor | undefined;
@@ -73,12 +73,12 @@ export class EventStream implements Peer, Task, EventUser {
   /** The memory of the events that the cache has dropped, for which the caller is charged. */
   #droppedLength = 0;
 
-  constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, wanted: ReadSelection) {
+  constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, selection: ReadSelection) {
     this.caller = caller;
-    this.topic = wanted.topic;
+    this.topic = selection.topic;
     this.#dependencies = dependencies;
     this.#exchange = exchange;
-    this.#wanted = wanted;
+    this.#selection = selection;
     this.#connection = dependencies.acceptor.accept(caller, this);
     this.#heartbeat = setInterval(() => this.#onHeartbeat(), HEARTBEAT_MS);
   }
@@ -119,7 +119,7 @@ export class EventStream implements Peer, Task, EventUser {
 
   onDropped(length: number): void {
     try {
-      this.#exchange.hold(length);
+      this.#exchange.chargeBytes(length);
       this.#droppedLength += length;
     } catch (error) {
       this.#exchange.fail(error);
@@ -176,7 +176,7 @@ export class EventStream implements Peer, Task, EventUser {
     for (const events of this.#events) {
       this.#dependencies.cache.release(events, this);
     }
-    this.#exchange.hold(-this.#droppedLength);
+    this.#exchange.chargeBytes(-this.#droppedLength);
     this.#events = [];
     this.#unsent = [];
     this.#encodedCount = 0;
@@ -205,7 +205,7 @@ export class EventStream implements Peer, Task, EventUser {
   }
 
   readonly #read = (): void => {
-    const { topic, from, only } = this.#wanted;
+    const { topic, from, only } = this.#selection;
     const cursor = this.#cursor;
     // The first read never waits, so that an error can still be sent as an HTTP status. It is also kept small, because
     // the gateway does not share it with other readers.
@@ -242,7 +242,7 @@ export class EventStream implements Peer, Task, EventUser {
     const text = result.batches.length === 0 ? `${head}id: ${formatCheckpoint(result.next)}\n\n` : head;
     const { cache, slices } = this.#dependencies;
     this.#unsent = text === '' ? [] : [Buffer.from(text)];
-    this.#events = result.batches.map((batch) => cache.acquire(this.#wanted.topic, batch, this));
+    this.#events = result.batches.map((batch) => cache.acquire(this.#selection.topic, batch, this));
     cache.trim();
     const length = result.batches.reduce((sum, { records }) => sum + records.length, 0);
     slices[length > INLINE_LENGTH ? 'queue' : 'run'](this);

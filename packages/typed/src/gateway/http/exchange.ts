@@ -26,7 +26,7 @@ export class Exchange extends ClientAccess {
   /** The writer of an event stream, if the response is one. It is closed when the response ends. */
   source: { close(): void } | undefined;
   /** Aborts `signal`. Node creates the signal lazily, which saves much memory for an event stream. */
-  readonly #ending = new AbortController();
+  readonly #abortController = new AbortController();
   #isRunning = true;
   #isClosed = false;
   #mayHaveApplied = false;
@@ -35,8 +35,13 @@ export class Exchange extends ClientAccess {
   /** The timer for the deadline by which the client must read the data that has been written. */
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(accessControl: AccessControl, line: SocketState, request: IncomingMessage, response: ServerResponse) {
-    super(accessControl, line, request);
+  constructor(
+    accessControl: AccessControl,
+    socketState: SocketState,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ) {
+    super(accessControl, socketState, request);
     this.request = request;
     this.response = response;
     response.on('close', () => this.onClose());
@@ -44,7 +49,7 @@ export class Exchange extends ClientAccess {
 
   /** Fires when the client disconnects, or is no longer served. */
   get signal(): AbortSignal {
-    return this.#ending.signal;
+    return this.#abortController.signal;
   }
 
   /** Runs the request, which counts against the caller's quotas until the work ends, even if the client disconnects. */
@@ -70,7 +75,7 @@ export class Exchange extends ClientAccess {
     this.fail(
       this.#mayHaveApplied ? new CallError(reason.code, rejectionMessage(reason), { outcome: 'unknown' }) : reason,
     );
-    this.#ending.abort(reason);
+    this.#abortController.abort(reason);
   }
 
   override onClose(): void {
@@ -79,7 +84,7 @@ export class Exchange extends ClientAccess {
     this.source?.close();
     clearTimeout(this.#timer);
     if (this.#isRunning) {
-      this.#ending.abort(CLIENT_DISCONNECTED);
+      this.#abortController.abort(CLIENT_DISCONNECTED);
     } else {
       super.onClose();
     }
@@ -98,7 +103,7 @@ export class Exchange extends ClientAccess {
         try {
           length += chunk.length;
           requireWithinLimit(length);
-          this.hold(CHUNK_OVERHEAD_LENGTH + chunk.length);
+          this.chargeBytes(CHUNK_OVERHEAD_LENGTH + chunk.length);
           chunks.push(chunk);
         } catch (error) {
           request.off('data', onData);
@@ -121,7 +126,7 @@ export class Exchange extends ClientAccess {
     }
     const length = Buffer.byteLength(json);
     try {
-      this.hold(length > FREE_LENGTH ? length : 0);
+      this.chargeBytes(length > FREE_LENGTH ? length : 0);
     } catch (error) {
       this.end(asCallError(error, this.accessControl.onError));
       return;
@@ -156,11 +161,11 @@ export class Exchange extends ClientAccess {
         return this.respond(200, await finish());
       }
       // A caller's large responses are built one after the other, because each takes much memory until it is complete.
-      this.hold(length);
+      this.chargeBytes(length);
       await accessControl.conversions.run(caller, async () => {
-        this.hold(this.hasEnded ? 0 : JSON_GROWTH * length);
+        this.chargeBytes(this.hasEnded ? 0 : JSON_GROWTH * length);
         const json = await finish();
-        this.hold(-(1 + JSON_GROWTH) * length);
+        this.chargeBytes(-(1 + JSON_GROWTH) * length);
         this.respond(200, json);
       });
     } catch (error) {
@@ -172,7 +177,7 @@ export class Exchange extends ClientAccess {
   stream(bytes: Uint8Array, isEndOfEvent: boolean, onSent: () => void): void {
     const { response } = this;
     const { length } = bytes;
-    this.hold(length);
+    this.chargeBytes(length);
     if (!response.headersSent) {
       response.writeHead(200, { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' }).flushHeaders();
     }
@@ -184,7 +189,7 @@ export class Exchange extends ClientAccess {
       if (!this.hasEnded) {
         clearTimeout(this.#timer);
         this.#timer = undefined;
-        this.hold(-length);
+        this.chargeBytes(-length);
         onSent();
       }
     });

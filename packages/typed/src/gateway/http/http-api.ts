@@ -40,8 +40,8 @@ export class HttpApi {
 
   constructor(accessControl: AccessControl, acceptor: RelayAcceptor) {
     this.#checker = new InputChecker(accessControl.config.checkChannel);
-    const ofService = serviceRoutes(accessControl.config.service, this.#checker);
-    const routes = [...ofService, ...TOPIC_ROUTES, ...WORK_ROUTES, ...BUILT_IN_ROUTES];
+    const serviceCallRoutes = serviceRoutes(accessControl.config.service, this.#checker);
+    const routes = [...serviceCallRoutes, ...TOPIC_ROUTES, ...WORK_ROUTES, ...BUILT_IN_ROUTES];
     this.clients = new Clients(acceptor, accessControl.onError);
     this.#accessControl = accessControl;
     this.#acceptor = acceptor;
@@ -58,12 +58,12 @@ export class HttpApi {
   }
 
   onRequest(request: IncomingMessage, response: ServerResponse): void {
-    const line = this.#accessControl.sockets.find(request.socket);
-    if (line === undefined || !hasCapacityFor(line, request)) {
+    const socketState = this.#accessControl.sockets.find(request.socket);
+    if (socketState === undefined || !hasCapacityFor(socketState, request)) {
       request.socket.destroy();
       return;
     }
-    const exchange = new Exchange(this.#accessControl, line, request, response);
+    const exchange = new Exchange(this.#accessControl, socketState, request, response);
     void exchange.run(() => this.#serve(exchange));
   }
 
@@ -92,59 +92,62 @@ export class HttpApi {
     if (path === '/openapi.json' && request.method === 'GET') {
       return exchange.respond(200, this.#openApi);
     }
-    exchange.hold(DECODED_GROWTH * (path.length + search.length));
-    const [found, headValues] = this.#route(exchange, path, search);
-    const body = found.method === 'POST' ? await exchange.body() : NO_BODY;
+    exchange.chargeBytes(DECODED_GROWTH * (path.length + search.length));
+    const [route, headValues] = this.#route(exchange, path, search);
+    const body = route.method === 'POST' ? await exchange.body() : NO_BODY;
     exchange.dropBody();
-    const mediaType = mediaTypeOf(found, request, body);
-    exchange.hold(
-      mediaType === JSON_TYPE ? DECODED_GROWTH * body.length + parsedBytesOf(body, found.maxInputValues) : 0,
+    const mediaType = mediaTypeOf(route, request, body);
+    exchange.chargeBytes(
+      mediaType === JSON_TYPE ? DECODED_GROWTH * body.length + parsedBytesOf(body, route.maxInputValues) : 0,
     );
     const input = {
       ...headValues,
       ...checkParameters(
-        found.parameters,
+        route.parameters,
         'body',
-        found.content === undefined && body.length > 0 ? parseJson(body) : {},
+        route.content === undefined && body.length > 0 ? parseJson(body) : {},
       ),
     };
     if (exchange.hasEnded) {
       return;
     }
-    const wanted = request.headers.accept?.includes(STREAM_TYPE) ? found.streamOf?.(input) : undefined;
-    if (wanted !== undefined) {
-      this.#accessControl.opens.count(caller);
-      exchange.source = new EventStream(exchange, this.#streams, caller, wanted);
+    const selection = request.headers.accept?.includes(STREAM_TYPE) ? route.streamOf?.(input) : undefined;
+    if (selection !== undefined) {
+      this.#accessControl.openLimiter.count(caller);
+      exchange.source = new EventStream(exchange, this.#streams, caller, selection);
       return;
     }
     const { signal } = exchange;
     return this.clients.use(caller, async (client) => {
-      if (!found.isQuery) {
+      if (!route.isQuery) {
         exchange.beginChange();
       }
-      const result = await found.run({ ...client, exchange, signal, body, mediaType }, input);
+      const result = await route.run({ ...client, exchange, signal, body, mediaType }, input);
       exchange.respond(200, JSON.stringify(result ?? null));
     });
   }
 
   /** @returns the route, and the checked values of its parameters in the path, the query and the headers. */
   #route(exchange: Exchange, path: string, search: string): [Route, object] {
-    const [found, names] = this.#find(exchange, path);
+    const [route, names] = this.#find(exchange, path);
     const values = {
-      ...checkParameters(found.parameters, 'path', names),
-      ...checkParameters(found.parameters, 'query', queryValuesOf(found, search)),
-      ...checkParameters(found.parameters, 'header', headerValuesOf(found, exchange.request)),
+      ...checkParameters(route.parameters, 'path', names),
+      ...checkParameters(route.parameters, 'query', queryValuesOf(route, search)),
+      ...checkParameters(route.parameters, 'header', headerValuesOf(route, exchange.request)),
     };
-    return [found, values];
+    return [route, values];
   }
 
   /** Finds the route for a request. @returns the route, and the values of its path parameters. */
   #find({ request: { method }, response }: Exchange, path: string): [Route, object] {
-    const parts = splitUrlPart(path, '/', 'path').map((part) => encodeSegment(decoded(part)));
+    const parts = splitUrlPart(path, '/', 'path').map((part) => encodeSegment(decodeSegment(part)));
     const [matches] = this.#router.match('ALL', parts.join('/'));
-    const [found, names = {}] = matches.find(([each]) => each.method === method) ?? [];
-    if (found !== undefined) {
-      return [found, Object.fromEntries(Object.entries(names).map(([name, part]) => [name, decoded(String(part))]))];
+    const [route, names = {}] = matches.find(([each]) => each.method === method) ?? [];
+    if (route !== undefined) {
+      return [
+        route,
+        Object.fromEntries(Object.entries(names).map(([name, part]) => [name, decodeSegment(String(part))])),
+      ];
     }
     if (matches.length === 0) {
       throw rejection('UNKNOWN_CALL', `route not found: path=${path.slice(0, 200)}. /openapi.json lists all routes`);
@@ -183,11 +186,11 @@ function tokenOf({ method, headers }: IncomingMessage, search: string): string |
 }
 
 /** Splits a part of the URL. The number of parts is limited, because each costs far more than its characters. */
-function splitUrlPart(text: string, separator: string, what: 'path' | 'query'): string[] {
+function splitUrlPart(text: string, separator: string, partName: 'path' | 'query'): string[] {
   const { urlPartCount } = GATEWAY_LIMITS;
   const parts = text.split(separator, urlPartCount + 1);
   if (parts.length > urlPartCount) {
-    throw new RequestError(414, `the ${what} has too many parts: maxCount=${urlPartCount}`);
+    throw new RequestError(414, `the ${partName} has too many parts: maxCount=${urlPartCount}`);
   }
   return parts;
 }
@@ -196,16 +199,16 @@ function splitUrlPart(text: string, separator: string, what: 'path' | 'query'): 
  * Decodes a query string. Avoids `URLSearchParams`, where a value with many `+` takes 16 times its length in memory.
  */
 function parseQuery(search: string): [name: string, value: string][] {
-  const rejectionMessage = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
+  const decodePart = (encoded: string): string => unescapeQuery(encoded.split('+').join(' '));
   return splitUrlPart(search, '&', 'query')
     .filter((part) => part !== '')
     .map((part) => {
       const [name = '', value = ''] = part.split(/=(.*)/s);
-      return [rejectionMessage(name), rejectionMessage(value)];
+      return [decodePart(name), decodePart(value)];
     });
 }
 
-function decoded(part: string): string {
+function decodeSegment(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
@@ -219,16 +222,16 @@ function decoded(part: string): string {
  * reject values from then on.
  */
 function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buffer): string {
-  const known = content === undefined ? [JSON_TYPE] : Object.keys(content);
-  const { 'content-type': given = '', 'content-encoding': encoding = 'identity' } = headers;
-  const mediaType = given.replace(/;.*/, '').trim().toLowerCase();
+  const acceptedTypes = content === undefined ? [JSON_TYPE] : Object.keys(content);
+  const { 'content-type': sent = '', 'content-encoding': encoding = 'identity' } = headers;
+  const mediaType = sent.replace(/;.*/, '').trim().toLowerCase();
   if (encoding !== 'identity') {
     throw new RequestError(415, `compressed bodies are not supported: content-encoding=${encoding}`);
   }
-  if (body.length > 0 && !known.includes(mediaType)) {
-    throw new RequestError(415, `expected ${known.join(' or ')}: content-type=${given}. With curl, use --json`);
+  if (body.length > 0 && !acceptedTypes.includes(mediaType)) {
+    throw new RequestError(415, `expected ${acceptedTypes.join(' or ')}: content-type=${sent}. With curl, use --json`);
   }
-  return known.includes(mediaType) ? mediaType : JSON_TYPE;
+  return acceptedTypes.includes(mediaType) ? mediaType : JSON_TYPE;
 }
 
 function queryValuesOf({ parameters }: Route, search: string): object {
@@ -249,8 +252,8 @@ function queryValuesOf({ parameters }: Route, search: string): object {
  */
 function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMessage): object {
   const names = Object.keys(parameters).filter((name) => parameters[name]?.in === 'header');
-  const given = [...names, ...(isQuery ? [] : ['idempotency-key'])].filter((name) => name in headers);
-  return Object.fromEntries(given.map((name) => [name, decodeUtf8Header(String(headers[name]))]));
+  const sent = [...names, ...(isQuery ? [] : ['idempotency-key'])].filter((name) => name in headers);
+  return Object.fromEntries(sent.map((name) => [name, decodeUtf8Header(String(headers[name]))]));
 }
 
 /** Decodes a header as UTF-8 if valid. Node uses Latin-1, but idempotency keys must match those of other clients. */

@@ -9,10 +9,10 @@ const HOUR_MS = 3_600_000;
 it('after a slow check, only its caller waits for long', async () => {
   const name = 'checks of two callers';
   const service = new BroadcastChannel(name);
-  const asked: unknown[] = [];
+  const requested: unknown[] = [];
   service.onmessage = (event) => {
     const [id, { input }] = (event as { data: [string, InputCheckRequest] }).data;
-    asked.push(input);
+    requested.push(input);
     service.postMessage([id, { stored: input, durationMs: input === 'eve' ? HOUR_MS : 0 }]);
   };
   const checker = new InputChecker(name);
@@ -24,7 +24,7 @@ it('after a slow check, only its caller waits for long', async () => {
     await check('eve');
     void check('eve');
     await check('ann');
-    expect(asked).toEqual(['eve', 'ann']);
+    expect(requested).toEqual(['eve', 'ann']);
   } finally {
     checker.close();
     service.close();

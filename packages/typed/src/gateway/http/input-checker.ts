@@ -22,8 +22,8 @@ const MAX_SHARED_PAUSE_MS = 250;
 export class InputChecker {
   readonly #channelName: string;
   #channel: BroadcastChannel | undefined;
-  readonly #ofCallers = new SerialQueues();
-  readonly #ofAll = new SerialQueues();
+  readonly #callerQueues = new SerialQueues();
+  readonly #sharedQueue = new SerialQueues();
   /** The callers that are throttled after a slow check. */
   readonly #throttled = new Map<string, Promise<unknown>>();
   #throttledUntilMs = 0;
@@ -56,12 +56,12 @@ export class InputChecker {
     const timer = setTimeout(onTimeout, DEFAULT_TIMEOUT_MS).unref();
     const enqueueCheck = async (): Promise<unknown> => {
       await this.#throttled.get(caller);
-      return this.#ofAll.run('', () => this.#ask(caller, createRequest, signal));
+      return this.#sharedQueue.run('', () => this.#requestCheck(caller, createRequest, signal));
     };
-    return this.#ofCallers.run(caller, enqueueCheck).finally(() => clearTimeout(timer));
+    return this.#callerQueues.run(caller, enqueueCheck).finally(() => clearTimeout(timer));
   }
 
-  async #ask(caller: string, createRequest: () => InputCheckRequest, signal: AbortSignal): Promise<unknown> {
+  async #requestCheck(caller: string, createRequest: () => InputCheckRequest, signal: AbortSignal): Promise<unknown> {
     const pauseMs = this.#throttledUntilMs - performance.now();
     if (pauseMs >= MIN_PAUSE_MS) {
       await pause(pauseMs);

@@ -85,7 +85,7 @@ export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): 
     } else if (byte === COLON) {
       addName(names.at(-1), digitsAt(bytes, textStart), count);
     }
-    requireFewValues(count, slotCount, names.length, maxInputValues);
+    checkValueLimits(count, slotCount, names.length, maxInputValues);
   }
   return VALUE_HEAP_BYTES * Math.ceil(count + slotCount / SLOTS_PER_VALUE);
 }
@@ -97,7 +97,7 @@ function addName(names: string[] | undefined, digits: string, valueCount: number
   }
 }
 
-function requireFewValues(count: number, slotCount: number, depth: number, maxInputValues: number): void {
+function checkValueLimits(count: number, slotCount: number, depth: number, maxInputValues: number): void {
   if (count > 2 * maxInputValues) {
     throw rejection('INVALID_INPUT', `the body has too many values: maxInputValues=${maxInputValues}`);
   }

@@ -23,13 +23,13 @@ export const text = (description: string): JsonSchema => ({ type: 'string', desc
 
 /** Returns the JSON schema for a list of messages, each with the additional fields in `more`. */
 export function messagesSchemaOf(more: Record<string, JsonSchema>): JsonSchema {
-  const always = {
+  const requiredFields = {
     offset: COUNT.schema,
     timeMs: COUNT.schema,
     headers: { type: 'object', additionalProperties: { type: 'string' } },
     ...more,
   };
-  const sometimes = {
+  const optionalFields = {
     key: text('Workers receive messages with the same key in order.'),
     id: text('The idempotency key with which the message was published.'),
     dueMs: COUNT.schema,
@@ -39,7 +39,7 @@ export function messagesSchemaOf(more: Record<string, JsonSchema>): JsonSchema {
     data: {},
     problem: text('Why the value could not be decoded. The value then holds the stored bytes.'),
   };
-  return { type: 'array', items: objectOf({ ...always, ...sometimes }, Object.keys(always)) };
+  return { type: 'array', items: objectOf({ ...requiredFields, ...optionalFields }, Object.keys(requiredFields)) };
 }
 
 export interface JsonMessage {

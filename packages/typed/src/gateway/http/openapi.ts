@@ -18,7 +18,7 @@ export function openApiOf(routes: readonly Route[], { service, needsTokens }: Ga
   const paths: Record<string, object> = {};
   const schemas: Record<string, JsonSchema> = { Error: errorSchemaOf(service.errors) };
   /** Moves a schema that refers to its own parts into `components/schemas`, so that its `$ref`s can be resolved. */
-  const placed = (schema: JsonSchema): JsonSchema => {
+  const hoistSchema = (schema: JsonSchema): JsonSchema => {
     const name = `Input${Object.keys(schemas).length}`;
     const $ref = `#/components/schemas/${name}`;
     const text = JSON.stringify(schema);
@@ -29,7 +29,7 @@ export function openApiOf(routes: readonly Route[], { service, needsTokens }: Ga
     return { $ref };
   };
   for (const each of routes) {
-    paths[each.path] = { ...paths[each.path], [each.method.toLowerCase()]: operationOf(each, placed) };
+    paths[each.path] = { ...paths[each.path], [each.method.toLowerCase()]: operationOf(each, hoistSchema) };
   }
   const content = { [JSON_TYPE]: { schema: { $ref: '#/components/schemas/Error' } } };
   return {
@@ -45,7 +45,7 @@ export function openApiOf(routes: readonly Route[], { service, needsTokens }: Ga
   };
 }
 
-function operationOf(route: Route, placed: (schema: JsonSchema) => JsonSchema): object {
+function operationOf(route: Route, hoistSchema: (schema: JsonSchema) => JsonSchema): object {
   const rows = Object.entries(route.parameters);
   const fields = rows.filter(([, row]) => row.in === 'body');
   const required = fields.filter(([, row]) => !('default' in row)).map(([name]) => name);
@@ -61,7 +61,7 @@ function operationOf(route: Route, placed: (schema: JsonSchema) => JsonSchema): 
     ...(route.method === 'POST' && {
       requestBody: {
         required: required.length > 0,
-        content: Object.fromEntries(content.map(([type, schema]) => [type, { schema: placed(schema) }])),
+        content: Object.fromEntries(content.map(([type, schema]) => [type, { schema: hoistSchema(schema) }])),
       },
     }),
     responses: {

@@ -28,7 +28,7 @@ export function* packedToJson(bytes: Uint8Array, depth = 0): Steps<string> {
   const isArray = (marker & 0xf0) === FIXED_ARRAY || (marker & 0xfe) === ARRAY_16;
   const isMap = (marker & 0xf0) === FIXED_MAP || (marker & 0xfe) === MAP_16;
   if (bytes.length <= STEP_LENGTH || !(isArray || isMap)) {
-    return JSON.stringify(toJson(decoded(bytes), depth));
+    return JSON.stringify(toJson(decodeOrThrow(bytes), depth));
   }
   requireDepth(depth);
   if (depth === 0 && endOf(bytes, 0) !== bytes.length) {
@@ -53,7 +53,7 @@ function* arrayToJson(items: Uint8Array, depth: number): Steps<string> {
       parts.push(yield* packedToJson(items.subarray(start, end), depth + 1));
     } else {
       const part = Buffer.concat([Uint8Array.of(ARRAY_16, count >> 8, count), items.subarray(start, end)]);
-      parts.push(JSON.stringify(toJson(decoded(part), depth)).slice(1, -1));
+      parts.push(JSON.stringify(toJson(decodeOrThrow(part), depth)).slice(1, -1));
     }
     yield;
   }
@@ -93,7 +93,7 @@ function endOf(bytes: Uint8Array, start: number): number {
   return skipPackedValues(bytes, start, bytes.length, 1);
 }
 
-function decoded(bytes: Uint8Array): unknown {
+function decodeOrThrow(bytes: Uint8Array): unknown {
   const value = decode(bytes);
   if (value === undefined) {
     throw new Error(MALFORMED);

@@ -73,8 +73,8 @@ export function route<const Named extends RouteParameters>(row: Route<Named>): R
   return row as unknown as Route;
 }
 
-export function optional<Kind extends Field>(cursor: Parameter['in'], kind: Kind, doc: string) {
-  return { in: cursor, kind, doc, default: undefined };
+export function optional<Kind extends Field>(location: Parameter['in'], kind: Kind, doc: string) {
+  return { in: location, kind, doc, default: undefined };
 }
 
 export function idempotencyKey(doc: string) {
@@ -87,8 +87,8 @@ export const objectOf = (properties: Record<string, JsonSchema>, required = Obje
   required,
 });
 
-export const parseMs = (given: number | string): number =>
-  typeof given === 'string' ? (parseDurationMs(given) ?? Number.NaN) : given;
+export const parseMs = (rawValue: number | string): number =>
+  typeof rawValue === 'string' ? (parseDurationMs(rawValue) ?? Number.NaN) : rawValue;
 
 export function duration(minMs: number, maxMs: number): Field<number | string> {
   const fits = (ms: unknown): boolean => COUNT.accepts(ms) && ms >= minMs && ms <= maxMs;
@@ -126,19 +126,19 @@ export function parsePosition(text: string): Start | undefined {
 }
 
 /** Validates the parameters from one part of a request, and adds the defaults. @throws CallError INVALID_INPUT. */
-export function checkParameters(parameters: RouteParameters, cursor: Parameter['in'], given: unknown): object {
-  const rows = Object.entries(parameters).filter(([, row]) => row.in === cursor);
-  const checked = rows.filter(([name, row]) => !('default' in row) || Object.hasOwn(Object(given), name));
-  const fields: Fields = Object.fromEntries(checked.map(([name, { kind }]) => [name, kind]));
-  const problem = fieldProblemOf(fields, given);
+export function checkParameters(parameters: RouteParameters, location: Parameter['in'], rawValue: unknown): object {
+  const rows = Object.entries(parameters).filter(([, row]) => row.in === location);
+  const rowsToCheck = rows.filter(([name, row]) => !('default' in row) || Object.hasOwn(Object(rawValue), name));
+  const fields: Fields = Object.fromEntries(rowsToCheck.map(([name, { kind }]) => [name, kind]));
+  const problem = fieldProblemOf(fields, rawValue);
   if (problem !== undefined) {
-    const known = rows.map(([name]) => name).join(', ') || 'no fields';
-    throw rejection('INVALID_INPUT', `${problem}. The ${cursor} accepts ${known}`);
+    const acceptedNames = rows.map(([name]) => name).join(', ') || 'no fields';
+    throw rejection('INVALID_INPUT', `${problem}. The ${location} accepts ${acceptedNames}`);
   }
-  return { ...Object.fromEntries(rows.map(([name, row]) => [name, row.default])), ...Object(given) };
+  return { ...Object.fromEntries(rows.map(([name, row]) => [name, row.default])), ...Object(rawValue) };
 }
 
-export interface Waiting {
+export interface LongPollOptions {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
   readonly isLongPoll: true;
@@ -148,18 +148,18 @@ export interface Waiting {
 export async function longPoll<Result>(
   { link, signal }: { readonly link: TopicLink; readonly signal: AbortSignal },
   waitMs: number,
-  poll: (reader: number, waiting: Waiting) => Promise<Result>,
+  poll: (reader: number, pollOptions: LongPollOptions) => Promise<Result>,
 ): Promise<Result | undefined> {
   signal.throwIfAborted();
   const reader = link.nextReader();
-  const ending = new AbortController();
-  const end = (): void => ending.abort();
+  const controller = new AbortController();
+  const end = (): void => controller.abort();
   const timer = setTimeout(end, waitMs);
   signal.addEventListener('abort', end);
   try {
-    return await poll(reader, { signal: ending.signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true });
+    return await poll(reader, { signal: controller.signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true });
   } catch (error) {
-    if (!ending.signal.aborted) {
+    if (!controller.signal.aborted) {
       throw error;
     }
     return undefined;

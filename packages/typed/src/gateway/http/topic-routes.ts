@@ -56,7 +56,7 @@ const TIME = field<string>(
   },
 );
 
-export const OF_TOPIC = {
+export const TOPIC_PARAMETERS = {
   topic: { in: 'path', kind: TOPIC_NAME, doc: 'A topic, $events, or TOPIC%2FCONSUMER%2Fdead for dead letters.' },
 } as const;
 
@@ -70,7 +70,7 @@ const publish = route({
   doc: 'Publishes the body, and creates the topic if it does not exist. JSON becomes a value, unless the topic accepts only bytes.',
   isQuery: false,
   parameters: {
-    ...OF_TOPIC,
+    ...TOPIC_PARAMETERS,
     ...idempotencyKey('The message id. The topic drops later messages with the same id.'),
     key: optional('query', NAME, 'Workers receive messages with the same key in order.'),
     headers: optional('query', LONG_STRING, 'The headers of the message, as a JSON object of strings.'),
@@ -111,8 +111,8 @@ const publish = route({
           `the topic accepts only values: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
         );
       }
-      const checked = build();
-      const records = encoding === 'bytes' && isJson ? encodeMessage(undefined, body, optionsOf()) : checked;
+      const validatedRecord = build();
+      const records = encoding === 'bytes' && isJson ? encodeMessage(undefined, body, optionsOf()) : validatedRecord;
       const { offset, duplicates } = await link.command('aeron.publish', { topic, records }, { signal });
       return { offset: duplicates[0]?.offset ?? offset, isDuplicate: duplicates.length > 0 };
     };
@@ -155,7 +155,7 @@ const read = route({
   doc: `Reads a page of messages. With "accept: ${STREAM_TYPE}", it follows the topic as server-sent events.`,
   isQuery: true,
   parameters: {
-    ...OF_TOPIC,
+    ...TOPIC_PARAMETERS,
     from: { in: 'query', kind: POSITION, default: 'start', doc: `Where to start: ${POSITION.doc}.` },
     'last-event-id': optional(
       'header',
@@ -215,9 +215,9 @@ async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<R
     }
   }
   if (result.batches.length === 0 && waitMs > 0) {
-    await longPoll(call, waitMs, async (reader, waiting) => {
+    await longPoll(call, waitMs, async (reader, pollOptions) => {
       while (result.batches.length === 0) {
-        result = await link.query('aeron.read', { ...readAt(result.next), reader }, waiting);
+        result = await link.query('aeron.read', { ...readAt(result.next), reader }, pollOptions);
       }
     });
   }
@@ -244,7 +244,7 @@ export const TOPIC_ROUTES = [
     path: '/topics/{topic}',
     doc: 'Returns the settings and the offsets of a topic.',
     isQuery: true,
-    parameters: OF_TOPIC,
+    parameters: TOPIC_PARAMETERS,
     result: { type: 'object' },
     run: async ({ link, signal }, input) => (await link.query('aeron.topic', input, { signal })).info,
   }),

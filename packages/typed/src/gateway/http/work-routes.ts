@@ -42,7 +42,7 @@ import {
   route,
   WAIT,
 } from './route.ts';
-import { OF_TOPIC } from './topic-routes.ts';
+import { TOPIC_PARAMETERS } from './topic-routes.ts';
 
 const MAX_COUNT = 1000;
 /** The maximum number of takes whose receipts one report may contain. Each take needs its own command. */
@@ -54,8 +54,11 @@ const MIN_WAIT_MS = 250;
 const PATH = '/topics/{topic}/consumers/{consumer}';
 const ANY_DURATION = duration(0, MAX_DURATION_MS);
 const RECEIPT = matching('the receipt of a message', /^([0-9]{1,16}-){3}[0-9]{1,10}$/);
-const OF_CONSUMER = { ...OF_TOPIC, consumer: { in: 'path', kind: PLAIN_NAME } } as const;
-const OF_RECEIPTS = { ...OF_CONSUMER, receipts: { in: 'body', kind: listOf(MAX_COUNT, RECEIPT) } } as const;
+const CONSUMER_PARAMETERS = { ...TOPIC_PARAMETERS, consumer: { in: 'path', kind: PLAIN_NAME } } as const;
+const RECEIPT_PARAMETERS = {
+  ...CONSUMER_PARAMETERS,
+  receipts: { in: 'body', kind: listOf(MAX_COUNT, RECEIPT) },
+} as const;
 const DEADLINE = {
   in: 'body',
   kind: duration(100, MAX_DURATION_MS),
@@ -79,8 +82,8 @@ const LAST_TAKE = {
   extended: [],
 };
 
-type Named = Pick<CallInput<'aeron.take'>, 'topic' | 'consumer'>;
-type Worker = Named & { readonly instance: number };
+type ConsumerRef = Pick<CallInput<'aeron.take'>, 'topic' | 'consumer'>;
+type Worker = ConsumerRef & { readonly instance: number };
 type LeasedReceipt = { readonly lease: number; readonly id: number };
 
 /**
@@ -88,7 +91,7 @@ type LeasedReceipt = { readonly lease: number; readonly id: number };
  * and incarnations. Without this hash, a receipt that is sent to the wrong consumer or incarnation could complete an
  * unrelated message.
  */
-function scopeOf({ transport }: RouteCall, { topic, consumer }: Named): number {
+function scopeOf({ transport }: RouteCall, { topic, consumer }: ConsumerRef): number {
   return mixHashString(0, `${transport.incarnationId()} ${topic} ${consumer}`) >>> 0;
 }
 
@@ -99,7 +102,7 @@ const take = route({
   doc: 'Fetches messages from a shared consumer, at most one per key, and creates the consumer if it does not exist.',
   isQuery: false,
   parameters: {
-    ...OF_CONSUMER,
+    ...CONSUMER_PARAMETERS,
     limit: { in: 'body', kind: between(1, MAX_COUNT), default: 1, doc: 'Maximum number of messages.' },
     wait: { in: 'body', kind: WAIT, default: '10s', doc: 'Maximum time to wait for the first message.' },
     deadline: DEADLINE,
@@ -124,7 +127,7 @@ const take = route({
     const { link, signal, exchange } = call;
     const worker = { topic, consumer, instance: randomInt(2 ** 48 - 1) };
     const leaseMs = parseMs(deadline);
-    const joining = {
+    const joinInput = {
       ...worker,
       host: `http ${exchange.address}`,
       pid: 0,
@@ -135,19 +138,19 @@ const take = route({
     // The commands get no abort signal. They continue after the client disconnects, because the messages that they
     // lease must be released.
     await link.withStart(topic, parsePosition(from) ?? fail('position was not validated'), signal, (start) =>
-      link.command('aeron.join', { ...joining, from: start }),
+      link.command('aeron.join', { ...joinInput, from: start }),
     );
     const scope = scopeOf(call, worker);
     const credit = { ...LAST_TAKE, isStopping: false, concurrency: limit, maxBytes: link.batchLength, leaseMs };
     let leased: Leased | undefined;
     try {
       await link.command('aeron.take', { ...worker, ...credit });
-      leased = await longPoll(call, Math.max(MIN_WAIT_MS, parseMs(wait)), async (reader, waiting) => {
+      leased = await longPoll(call, Math.max(MIN_WAIT_MS, parseMs(wait)), async (reader, pollOptions) => {
         for (;;) {
           const received = await link.query(
             'aeron.receive',
-            { ...worker, received: 0, knowsLimit: true, reader },
-            waiting,
+            { ...worker, received: 0, isLimitKnown: true, reader },
+            pollOptions,
           );
           if (received.leased !== null || received.isUnknown) {
             return received.leased ?? undefined;
@@ -176,8 +179,8 @@ function* takenToJson(messages: readonly Steps<string>[]): Steps<string> {
 /** Sends one take that confirms and extends the lease, and stops the worker. @returns the leased messages. */
 async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
   const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;
-  const repeats = new Map(leased.redeliveries.map((repeat) => [repeat.index, repeat]));
-  const shown = [...ids.entries()].filter(([index]) => !hidden.includes(index));
+  const redeliveries = new Map(leased.redeliveries.map((redelivery) => [redelivery.index, redelivery]));
+  const visibleIds = [...ids.entries()].filter(([index]) => !hidden.includes(index));
   const { lost } = await link.command('aeron.take', {
     ...worker,
     ...LAST_TAKE,
@@ -187,18 +190,18 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     // The response to the extension lists in `lost` the messages that went to other workers in the meantime.
     // `isIsolated` makes a lost worker count as a failure of a suspected poison message, so that it can become a dead
     // letter.
-    extended: shown.map(([index, id]) => ({
+    extended: visibleIds.map(([index, id]) => ({
       lease,
       id,
       durationMs: leaseMs,
-      isIsolated: !!repeats.get(index)?.isPossiblePoison,
+      isIsolated: !!redeliveries.get(index)?.isPossiblePoison,
     })),
   });
   const records = bufferOf(leased.records);
   let start = 0;
-  return shown.flatMap(([index, id]) => {
+  return visibleIds.flatMap(([index, id]) => {
     const record = decodeRecord(records, start);
-    const { deliveryCount = 1, isLast = maxDeliveries === 1, reason = null } = repeats.get(index) ?? {};
+    const { deliveryCount = 1, isLast = maxDeliveries === 1, reason = null } = redeliveries.get(index) ?? {};
     start = recordEndOf(records, start);
     const cursor = { offset: offsets[index] as number, timeMs: timesMs[index] as number };
     const more = {
@@ -219,8 +222,8 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
  */
 async function report(
   call: RouteCall,
-  { topic, consumer, receipts }: Named & { readonly receipts: readonly string[] },
-  reportOf: (held: LeasedReceipt[]) => Partial<WorkReport>,
+  { topic, consumer, receipts }: ConsumerRef & { readonly receipts: readonly string[] },
+  reportOf: (leases: LeasedReceipt[]) => Partial<WorkReport>,
 ): Promise<string[]> {
   const byWorker = new Map<number, Map<string, LeasedReceipt>>();
   const ownScope = scopeOf(call, { topic, consumer });
@@ -235,10 +238,10 @@ async function report(
     const details = `count=${byWorker.size} maxCount=${MAX_REPORTED_TAKES}`;
     throw rejection('INVALID_INPUT', `the receipts are from too many different take requests: ${details}`);
   }
-  const reports = Array.from(byWorker, async ([instance, held]) => {
-    const input = { topic, consumer, instance, ...LAST_TAKE, ...reportOf([...held.values()]) };
+  const reports = Array.from(byWorker, async ([instance, leases]) => {
+    const input = { topic, consumer, instance, ...LAST_TAKE, ...reportOf([...leases.values()]) };
     const { lost } = await call.link.command('aeron.take', input);
-    return [...held].filter(([, { id }]) => lost.includes(id)).map(([receipt]) => receipt);
+    return [...leases].filter(([, { id }]) => lost.includes(id)).map(([receipt]) => receipt);
   });
   const settled = await Promise.allSettled(reports);
   const mayHaveApplied = settled.some((each) => each.status === 'fulfilled' || each.reason.outcome === 'unknown');
@@ -259,10 +262,10 @@ export const WORK_ROUTES = [
     path: `${PATH}/ack`,
     doc: 'Acknowledges messages, even after their deadline. It is idempotent.',
     isQuery: false,
-    parameters: OF_RECEIPTS,
+    parameters: RECEIPT_PARAMETERS,
     result: objectOf({}),
     async run(call, input) {
-      await report(call, input, (held) => ({ done: held.map(({ lease, id }) => ({ lease, ids: [id] })) }));
+      await report(call, input, (leases) => ({ done: leases.map(({ lease, id }) => ({ lease, ids: [id] })) }));
       return {};
     },
   }),
@@ -273,7 +276,7 @@ export const WORK_ROUTES = [
     doc: 'Reports that messages failed. They are redelivered or become dead letters. It is idempotent.',
     isQuery: false,
     parameters: {
-      ...OF_RECEIPTS,
+      ...RECEIPT_PARAMETERS,
       error: { in: 'body', kind: stringUpTo(MAX_ERROR_LENGTH), default: 'the worker gave no reason' },
       retry: optional(
         'body',
@@ -284,8 +287,8 @@ export const WORK_ROUTES = [
     result: objectOf({}),
     async run(call, { error, retry = null, ...input }) {
       const next = retry === null || retry === 'never' ? retry : parseMs(retry);
-      await report(call, input, (held) => ({
-        failed: held.map((each) => ({ ...each, reason: 'failed', error, next })),
+      await report(call, input, (leases) => ({
+        failed: leases.map((each) => ({ ...each, reason: 'failed', error, next })),
       }));
       return {};
     },
@@ -296,12 +299,12 @@ export const WORK_ROUTES = [
     path: `${PATH}/extend`,
     doc: 'Extends the deadline of messages, counting from now. Stop processing those that are reported as lost.',
     isQuery: false,
-    parameters: { ...OF_RECEIPTS, deadline: DEADLINE },
+    parameters: { ...RECEIPT_PARAMETERS, deadline: DEADLINE },
     result: objectOf({ lost: { type: 'array', items: RECEIPT.schema } }),
     async run(call, { deadline, ...input }) {
       const extension = { durationMs: parseMs(deadline), isIsolated: false };
       return {
-        lost: await report(call, input, (held) => ({ extended: held.map((each) => ({ ...each, ...extension })) })),
+        lost: await report(call, input, (leases) => ({ extended: leases.map((each) => ({ ...each, ...extension })) })),
       };
     },
   }),

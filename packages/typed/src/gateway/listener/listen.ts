@@ -79,13 +79,13 @@ export async function listen(
   server.on('checkExpectation', (request, response) => api.onRequest(request, response));
   server.on('request', (request, response) => api.onRequest(request, response));
   server.on('clientError', ({ code, message }: NodeJS.ErrnoException, socket: Socket) => {
-    const line = accessControl.sockets.find(socket);
-    if (line !== undefined) {
-      accessControl.unauthenticated.onArrival(line);
+    const socketState = accessControl.sockets.find(socket);
+    if (socketState !== undefined) {
+      accessControl.unauthenticated.onArrival(socketState);
     }
     // Only errors of the HTTP parser get a response. No earlier request may be open, or the client would mistake it for
     // the response to that request.
-    if (code?.startsWith('HPE_') && socket.writable && line?.requests.size === 0) {
+    if (code?.startsWith('HPE_') && socket.writable && socketState?.requests.size === 0) {
       const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
       rejectOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
     } else {
@@ -93,19 +93,19 @@ export async function listen(
     }
   });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-    const line = accessControl.sockets.find(socket);
+    const socketState = accessControl.sockets.find(socket);
     const rejected = headRejectionOf(request) ?? accessControl.rejectionOf(request) ?? protocolRejectionOf(request);
-    if (line === undefined || socket.destroyed || line.requests.size > 0) {
+    if (socketState === undefined || socket.destroyed || socketState.requests.size > 0) {
       socket.destroy();
     } else if (rejected !== undefined) {
-      accessControl.unauthenticated.onArrival(line);
+      accessControl.unauthenticated.onArrival(socketState);
       rejectOnSocket(socket, rejected);
     } else {
       webSockets.handleUpgrade(
         request,
         socket,
         head,
-        (made) => new WebSocketPeer(accessControl, line, request, made, acceptor),
+        (webSocket) => new WebSocketPeer(accessControl, socketState, request, webSocket, acceptor),
       );
     }
   });
@@ -125,9 +125,9 @@ export async function listen(
       const reason = rejection('UNAVAILABLE', 'the gateway is shutting down');
       accessControl.accesses.forEach((access) => void access.end(reason));
       accessControl.sockets.expire(Number.POSITIVE_INFINITY);
-      const overdue = setTimeout(() => accessControl.sockets.close(), CLOSE_MS);
+      const closeTimer = setTimeout(() => accessControl.sockets.close(), CLOSE_MS);
       await closed;
-      clearTimeout(overdue);
+      clearTimeout(closeTimer);
       api.close();
     },
   };
@@ -146,15 +146,15 @@ function watchConnections(server: Server, accessControl: AccessControl): void {
     if (!sockets.add(socket)) {
       accessControl.warnIfFull(withFields`maxConnections=${config.maxConnections} address=${socket.remoteAddress}`);
     }
-    const line = sockets.find(socket);
-    if (line !== undefined) {
-      unauthenticated.addConnection(line, socket, beginHandshake?.bind(server, socket));
+    const socketState = sockets.find(socket);
+    if (socketState !== undefined) {
+      unauthenticated.addConnection(socketState, socket, beginHandshake?.bind(server, socket));
     }
   });
   server.on(config.tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
-    const line = sockets.find(socket);
-    if (line !== undefined) {
-      unauthenticated.awaitRequest(line, socket);
+    const socketState = sockets.find(socket);
+    if (socketState !== undefined) {
+      unauthenticated.awaitRequest(socketState, socket);
     }
   });
 }
@@ -202,8 +202,8 @@ async function bind(server: Server, config: GatewayConfig, onError: OnError): Pr
 /** The process's file descriptor limit, which the gateway shares with the member. Only Linux reports it cheaply. */
 function descriptorLimit(): number {
   const text = existsSync(PROCESS_LIMITS) ? readFileSync(PROCESS_LIMITS, 'latin1') : '';
-  const assumed = process.platform === 'darwin' ? 10_240 : Number.POSITIVE_INFINITY;
-  return Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? assumed);
+  const fallback = process.platform === 'darwin' ? 10_240 : Number.POSITIVE_INFINITY;
+  return Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? fallback);
 }
 
 function protocolRejectionOf({ headers }: IncomingMessage): CallError | undefined {

@@ -69,17 +69,17 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   /** Whether a chunk of a large frame has arrived since the last check, and nothing was sent after it. */
   #needsPong = false;
   readonly #liveness: Liveness;
-  #checks: NodeJS.Timeout | undefined;
+  #livenessTimer: NodeJS.Timeout | undefined;
   readonly #onSent = (): unknown => this.#unsentCount--;
 
   constructor(
     accessControl: AccessControl,
-    line: SocketState,
+    socketState: SocketState,
     request: IncomingMessage,
     webSocket: WebSocket,
     acceptor: RelayAcceptor,
   ) {
-    super(accessControl, line, request);
+    super(accessControl, socketState, request);
     this.#webSocket = webSocket;
     this.#socket = request.socket;
     this.#acceptor = acceptor;
@@ -152,7 +152,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
 
   override onClose(): void {
     super.onClose();
-    clearInterval(this.#checks);
+    clearInterval(this.#livenessTimer);
     this.#connection?.close();
   }
 
@@ -204,11 +204,11 @@ export class WebSocketPeer extends ClientAccess implements Peer {
 
   async #open(token: string | undefined): Promise<void> {
     const { caller, expiresMs } = await this.admit(token);
-    this.accessControl.opens.count(caller);
+    this.accessControl.openLimiter.count(caller);
     const expiresInMs = Number.isFinite(expiresMs) ? Math.max(0, expiresMs - Date.now()) : null;
     this.#webSocket.send(encodeControlFrame({ type: 'accepted', caller, expiresInMs }), () => this.#openCount--);
     this.#connection ??= this.#acceptor.accept(caller, this);
-    this.#checks ??= setInterval(() => this.#check(), LIVENESS_INTERVAL_MS);
+    this.#livenessTimer ??= setInterval(() => this.#check(), LIVENESS_INTERVAL_MS);
   }
 
   /** Responds to a ping unless data is waiting to be sent. That data also proves liveness, and pongs can't pile up. */
@@ -223,10 +223,10 @@ export class WebSocketPeer extends ClientAccess implements Peer {
    * Charges an incomplete frame to the caller's quota. `ws` limits only one frame, not the sum over all connections.
    */
   #afterChunk(length: number): void {
-    const leftLength = Math.max(0, this.#partLength + length - this.#completedLength);
+    const pendingLength = Math.max(0, this.#partLength + length - this.#completedLength);
     // `pendingLength` can be too high, because fragment headers are not subtracted. Cap it at the chunk length after
     // each complete message, so that the error does not accumulate.
-    const partLength = this.#completedLength > 0 ? Math.min(leftLength, length) : leftLength;
+    const partLength = this.#completedLength > 0 ? Math.min(pendingLength, length) : pendingLength;
     this.#completedLength = 0;
     this.#liveness.onData();
     this.#needsPong ||= partLength > 0 && length > MAX_PING_LENGTH;
@@ -247,7 +247,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       if (partLength > 2 * MAX_FRAME_LENGTH) {
         throw rejection('INVALID_MESSAGE', `the fragments of a frame are too large: length=${partLength}`);
       }
-      this.hold(partLength - this.#partLength);
+      this.chargeBytes(partLength - this.#partLength);
       this.#partLength = partLength;
     } catch (error) {
       this.#fail(error);

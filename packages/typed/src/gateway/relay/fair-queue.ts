@@ -33,7 +33,7 @@ export class FairQueue<Item> {
   }
 
   /** Returns the next caller and its items, which stay queued. That caller then moves to the back of the order. */
-  nextTurn(): readonly [caller: string, items: Iterable<Item>] {
+  nextCaller(): readonly [caller: string, items: Iterable<Item>] {
     for (const [caller, items] of this.#byCaller) {
       this.#byCaller.delete(caller);
       this.#byCaller.set(caller, items);

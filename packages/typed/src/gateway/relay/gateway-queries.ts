@@ -42,7 +42,7 @@ export class GatewayQueries {
   /** Sends a read. Requires `hasCapacity`. @returns a function that cancels the read. */
   read(input: CallInput<'aeron.read'>, onOutcome: (outcome: Outcome) => void): () => void {
     const count = this.#sentCount + 1;
-    const cancel = this.#sessions.sendQuery(this.#sessions.own, 'aeron.read', input, (outcome) => {
+    const cancel = this.#sessions.sendQuery(this.#sessions.ownSession, 'aeron.read', input, (outcome) => {
       onOutcome(outcome);
       this.#onConfirmed(count);
     });
@@ -53,7 +53,7 @@ export class GatewayQueries {
   /** Stops a reader. The stop is queued under the `caller` that started it, so that stops can't pile up. */
   stop(caller: string, reader: number): void {
     const step = (): boolean => {
-      this.#sessions.sendQuery(this.#sessions.own, 'aeron.stop', { reader });
+      this.#sessions.sendQuery(this.#sessions.ownSession, 'aeron.stop', { reader });
       this.#onSent();
       return false;
     };
@@ -73,14 +73,16 @@ export class GatewayQueries {
   #onSent(): void {
     const count = ++this.#sentCount;
     if (count % CONFIRM_COUNT === 0 && count - this.#confirmedCount >= CONFIRM_COUNT) {
-      this.#sessions.sendQuery(this.#sessions.own, 'aeron.stop', { reader: NO_READER }, () => this.#onConfirmed(count));
+      this.#sessions.sendQuery(this.#sessions.ownSession, 'aeron.stop', { reader: NO_READER }, () =>
+        this.#onConfirmed(count),
+      );
     }
   }
 
   #onConfirmed(count: number): void {
     this.#confirmedCount = Math.max(this.#confirmedCount, count);
     while (this.hasCapacity && !this.#waiting.isEmpty) {
-      const [caller, [task]] = this.#waiting.nextTurn();
+      const [caller, [task]] = this.#waiting.nextCaller();
       this.#waiting.delete(caller, task as Task);
       task?.step();
     }

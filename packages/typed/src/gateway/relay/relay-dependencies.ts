@@ -75,7 +75,7 @@ export interface UpstreamListener {
   onOpened(connectionId: number, sessionId: number): void;
   onClosed(connectionId: number, code: CallErrorCode, message: string): void;
   /** The leader asks the gateway to pause or resume sending this caller's messages. */
-  onThrottled(caller: string, isHeld: boolean): void;
+  onThrottled(caller: string, isThrottled: boolean): void;
   /** Receives a message from the service for one session. `message` is valid only during the call. */
   onResponse(sessionId: number, message: Uint8Array): void;
 }

@@ -36,17 +36,17 @@ function start() {
   expect(relay.unavailableReason).toBeUndefined();
   leader.onLeader(0, true);
   const connect = (caller: string) => {
-    const heard: string[] = [];
+    const received: string[] = [];
     const peer = {
       bufferedLength: 0,
       send(frame: Uint8Array) {
         const control = decodeControlFrame(frame);
         peer.bufferedLength += frame.length;
-        heard.push(control?.type === 'rejected' ? control.code : (control?.type ?? 'answer'));
+        received.push(control?.type === 'rejected' ? control.code : (control?.type ?? 'answer'));
       },
-      pause: () => heard.push('pause'),
-      resume: () => heard.push('resume'),
-      close: () => heard.push('close'),
+      pause: () => received.push('pause'),
+      resume: () => received.push('resume'),
+      close: () => received.push('close'),
     };
     const connection = relay.accept(caller, peer);
     const begin = (round: number) => connection.onFrame(encodeControlFrame({ type: 'begin', round }));
@@ -57,7 +57,7 @@ function start() {
     };
     leader.onOpened(++lastId, lastId);
     begin(1);
-    return { heard, begin, send };
+    return { heard: received, begin, send };
   };
   const runTimers = (): void => {
     for (const run of [...timers]) {
@@ -99,25 +99,25 @@ it('schedules callers fairly on a full stream, however many connections they hav
 
 it('tells a client once that the leader is unavailable, and then sends it to another gateway', () => {
   const { upstream, connect, runTimers } = start();
-  const { heard } = connect('ann');
+  const { heard: received } = connect('ann');
   upstream.unavailableReason = 'no leader';
   Array.from({ length: 20 }, runTimers);
-  expect(heard).toEqual(['ready', 'unavailable', 'UNAVAILABLE', 'close']);
+  expect(received).toEqual(['ready', 'unavailable', 'UNAVAILABLE', 'close']);
 });
 
 it('rejects a request that the log would not accept', () => {
   const { sent, connect } = start();
-  const { heard, send } = connect('ann');
+  const { heard: received, send } = connect('ann');
   send(1, 100_001);
   send(2);
-  expect([sent, heard]).toEqual([[], ['ready', 'INVALID_MESSAGE', 'close']]);
+  expect([sent, received]).toEqual([[], ['ready', 'INVALID_MESSAGE', 'close']]);
 });
 
 it('closes a connection whose unread responses keep growing', () => {
   const { leader, connect } = start();
-  const { heard } = connect('ann');
+  const { heard: received } = connect('ann');
   Array.from({ length: 40 }, () => leader.onResponse(1, new Uint8Array(1024 ** 2)));
-  expect(heard.filter((each) => each !== 'answer')).toEqual(['ready', 'pause', 'LIMIT_REACHED', 'close']);
+  expect(received.filter((each) => each !== 'answer')).toEqual(['ready', 'pause', 'LIMIT_REACHED', 'close']);
 });
 
 it('bounds the memory of empty requests that wait', () => {
@@ -127,7 +127,7 @@ it('bounds the memory of empty requests that wait', () => {
   for (const { send } of clients) {
     send(0, 0, 9000); // this many fit one read from a socket
   }
-  expect(clients.flatMap(({ heard }) => heard)).toContain('LIMIT_REACHED');
+  expect(clients.flatMap(({ heard: received }) => received)).toContain('LIMIT_REACHED');
 });
 
 it('evicts from the caller that holds most, although another has the largest connection', () => {

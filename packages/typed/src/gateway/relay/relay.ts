@@ -364,9 +364,10 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
       const isFollowing = reader !== null && consumer === null && from !== 'last';
       return isFollowing && reads.tryAdd(this, reader, id, { ...input, from });
     }
-    const stopped = name === 'aeron.stop' && STOP_INPUT.accepts(input) ? this.followers.get(input.reader) : undefined;
-    if (stopped !== undefined) {
-      reads.end(stopped);
+    const stoppedFollower =
+      name === 'aeron.stop' && STOP_INPUT.accepts(input) ? this.followers.get(input.reader) : undefined;
+    if (stoppedFollower !== undefined) {
+      reads.end(stoppedFollower);
     }
     return false;
   }

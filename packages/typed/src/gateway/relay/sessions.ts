@@ -49,7 +49,7 @@ export interface SessionListener {
 class CallerSessions {
   readonly caller: string;
   /** The sessions that have a queued message, in round-robin order. */
-  readonly busy = new Set<Session>();
+  readonly busySessions = new Set<Session>();
   sessionCount = 0;
   periodEndMs = 0;
   periodCount = 0;
@@ -67,7 +67,7 @@ interface Queued {
 }
 
 /** Copies a small view before it is queued, so that it does not retain its whole socket chunk. */
-function detached(bytes: Uint8Array): Uint8Array {
+function copyIfSmall(bytes: Uint8Array): Uint8Array {
   return 2 * bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes;
 }
 
@@ -92,14 +92,14 @@ export interface Session {
 
 export class Sessions implements UpstreamListener {
   /** The gateway's own session. It has a member's permissions, so it never carries anything that a client sent. */
-  readonly own: Session;
+  readonly ownSession: Session;
   readonly upstream: Upstream;
   /** Called when the leader is lost, after the listeners of all sessions. */
   onInterrupted: (() => void) | undefined;
   readonly #host: RelayHost;
   readonly #byConnection = new Map<number, Session>();
   readonly #byId = new Map<number, Session>();
-  readonly #lines = new Map<string, CallerSessions>();
+  readonly #byCaller = new Map<string, CallerSessions>();
   readonly #busyCallers = new Set<CallerSessions>();
   readonly #throttledCallers = new Set<string>();
   /** The connections for which the request to open or close a session has not been sent yet. */
@@ -110,7 +110,7 @@ export class Sessions implements UpstreamListener {
   /** @param connect must not call its listener before it returns. */
   constructor(host: RelayHost, connect: (listener: UpstreamListener) => Upstream) {
     this.#host = host;
-    this.own = this.#newSession('', undefined);
+    this.ownSession = this.#newSession('', undefined);
     this.upstream = connect(this);
   }
 
@@ -132,7 +132,7 @@ export class Sessions implements UpstreamListener {
         this.#unannounced.delete(connectionId);
       }
       if (--callerSessions.sessionCount === 0) {
-        this.#lines.delete(callerSessions.caller);
+        this.#byCaller.delete(callerSessions.caller);
       }
     }
   }
@@ -146,14 +146,14 @@ export class Sessions implements UpstreamListener {
     const { callerSessions } = session;
     if (
       session.id === undefined ||
-      (callerSessions.busy.size === 0 && this.#offer(session, message, isQuery, followId) === 'sent')
+      (callerSessions.busySessions.size === 0 && this.#offer(session, message, isQuery, followId) === 'sent')
     ) {
       return undefined;
     }
-    const queued = { message: detached(message), isQuery, followId };
+    const queued = { message: copyIfSmall(message), isQuery, followId };
     session.waiting.add(queued);
     session.waitingLength += WAITING_OVERHEAD_LENGTH + message.length;
-    callerSessions.busy.add(session);
+    callerSessions.busySessions.add(session);
     this.#busyCallers.add(callerSessions);
     this.#retrySoon();
     return queued;
@@ -190,15 +190,15 @@ export class Sessions implements UpstreamListener {
 
   /** Handles the loss of the leader: detaches all sessions, and sends nothing until `onLeader`. */
   interrupt(): void {
-    const opened = [...this.#byId.values()];
+    const openSessions = [...this.#byId.values()];
     this.#cancelRetry?.();
     this.#cancelRetry = undefined;
     this.#throttledCallers.clear();
     this.#unannounced.clear();
-    for (const session of opened) {
+    for (const session of openSessions) {
       this.#detach(session);
     }
-    for (const { listener } of opened) {
+    for (const { listener } of openSessions) {
       listener?.onInterrupted();
     }
     this.onInterrupted?.();
@@ -206,8 +206,8 @@ export class Sessions implements UpstreamListener {
 
   onLeader(ownSessionId: number, isNewSession: boolean): void {
     this.interrupt();
-    this.own.id = ownSessionId;
-    this.#byId.set(ownSessionId, this.own);
+    this.ownSession.id = ownSessionId;
+    this.#byId.set(ownSessionId, this.ownSession);
     for (const session of this.#byConnection.values()) {
       session.lastId = isNewSession ? undefined : session.lastId;
       this.#unannounced.add(session.connectionId);
@@ -217,7 +217,7 @@ export class Sessions implements UpstreamListener {
 
   onOpened(connectionId: number, sessionId: number): void {
     const session = this.#byConnection.get(connectionId);
-    if (session !== undefined && this.own.id !== undefined) {
+    if (session !== undefined && this.ownSession.id !== undefined) {
       const isNew = session.lastId !== sessionId;
       session.id = sessionId;
       session.lastId = sessionId;
@@ -230,8 +230,8 @@ export class Sessions implements UpstreamListener {
     this.#byConnection.get(connectionId)?.listener?.onClosed(code, message);
   }
 
-  onThrottled(caller: string, isHeld: boolean): void {
-    if (isHeld) {
+  onThrottled(caller: string, isThrottled: boolean): void {
+    if (isThrottled) {
       this.#throttledCallers.add(caller);
     } else {
       this.#throttledCallers.delete(caller);
@@ -258,15 +258,15 @@ export class Sessions implements UpstreamListener {
 
   #endFollows(callerSessions: CallerSessions, count: number): void {
     callerSessions.followCount -= count;
-    if (count > 0 && callerSessions.busy.size > 0) {
+    if (count > 0 && callerSessions.busySessions.size > 0) {
       this.#retrySoon();
     }
   }
 
   #newSession(caller: string, listener: SessionListener | undefined): Session {
-    const callerSessions = this.#lines.get(caller) ?? new CallerSessions(caller);
+    const callerSessions = this.#byCaller.get(caller) ?? new CallerSessions(caller);
     callerSessions.sessionCount++;
-    this.#lines.set(caller, callerSessions);
+    this.#byCaller.set(caller, callerSessions);
     const connectionId = this.#nextConnectionId++;
     return {
       connectionId,
@@ -305,8 +305,8 @@ export class Sessions implements UpstreamListener {
   }
 
   #markIdle(session: Session): void {
-    session.callerSessions.busy.delete(session);
-    if (session.callerSessions.busy.size === 0) {
+    session.callerSessions.busySessions.delete(session);
+    if (session.callerSessions.busySessions.size === 0) {
       this.#busyCallers.delete(session.callerSessions);
     }
   }
@@ -316,7 +316,7 @@ export class Sessions implements UpstreamListener {
    * That is safe, because a new leader closes all sessions that are not requested again.
    */
   #announce(connectionId: number): void {
-    if (this.own.id !== undefined) {
+    if (this.ownSession.id !== undefined) {
       this.#unannounced.add(connectionId);
       this.#sendAnnouncements();
     }
@@ -352,7 +352,7 @@ export class Sessions implements UpstreamListener {
       if (
         this.#sendQuantum(callerSessions) > 0 &&
         this.#busyCallers.delete(callerSessions) &&
-        callerSessions.busy.size > 0
+        callerSessions.busySessions.size > 0
       ) {
         this.#busyCallers.add(callerSessions);
       }
@@ -362,7 +362,7 @@ export class Sessions implements UpstreamListener {
   /** Sends up to one quantum of a caller's queued messages. @returns the number of bytes sent. */
   #sendQuantum(callerSessions: CallerSessions): number {
     let sentLength = 0;
-    for (const session of callerSessions.busy) {
+    for (const session of callerSessions.busySessions) {
       const [first] = session.waiting;
       if (first === undefined || sentLength >= QUANTUM_LENGTH) {
         break;
@@ -376,8 +376,8 @@ export class Sessions implements UpstreamListener {
       }
       sentLength += WAITING_OVERHEAD_LENGTH + first.message.length;
       this.#dequeue(session, first);
-      if (callerSessions.busy.delete(session)) {
-        callerSessions.busy.add(session);
+      if (callerSessions.busySessions.delete(session)) {
+        callerSessions.busySessions.add(session);
       }
     }
     return sentLength;

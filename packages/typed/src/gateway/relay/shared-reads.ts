@@ -100,7 +100,7 @@ export class SharedReads {
   readonly #host: RelayHost;
   readonly #reads = new Map<string, SharedRead>();
   readonly #slices: TimeSlices;
-  readonly #own: GatewayQueries;
+  readonly #ownQueries: GatewayQueries;
   readonly #cache: ReadCache;
   readonly #callerCounts = new WeakMap<Session['callerSessions'], number>();
   #followerCount = 0;
@@ -109,10 +109,10 @@ export class SharedReads {
     this.#sessions = sessions;
     this.#host = host;
     this.#slices = slices;
-    this.#own = new GatewayQueries(sessions);
+    this.#ownQueries = new GatewayQueries(sessions);
     this.#cache = new ReadCache(sessions, host);
     sessions.onInterrupted = () => {
-      this.#own.reset();
+      this.#ownQueries.reset();
       this.#cache.clear();
     };
   }
@@ -147,7 +147,7 @@ export class SharedReads {
     if (owner.followers.delete(follower.id)) {
       this.#count(owner, -weightOf(follower.input));
       this.#slices.cancel(follower);
-      this.#own.cancel(follower);
+      this.#ownQueries.cancel(follower);
       follower.cancelQuery?.();
       this.#leave(follower);
     }
@@ -309,8 +309,8 @@ export class SharedReads {
     if (shared.cancelQuery !== undefined) {
       return;
     }
-    if (shared.caller === undefined && !this.#own.hasCapacity) {
-      this.#own.wait(follower);
+    if (shared.caller === undefined && !this.#ownQueries.hasCapacity) {
+      this.#ownQueries.wait(follower);
       return;
     }
     if (from.offset > shared.tail.end.offset) {
@@ -322,7 +322,7 @@ export class SharedReads {
     const { topic, only } = follower.input;
     shared.reader ??= {
       id: sessions.newOwnId(),
-      session: caller === undefined ? sessions.own : follower.owner.session,
+      session: caller === undefined ? sessions.ownSession : follower.owner.session,
       startedBy: follower.caller,
     };
     const { id: reader, session } = shared.reader;
@@ -333,21 +333,21 @@ export class SharedReads {
       if (outcome.code === null) {
         this.#trim(shared);
         tail.add(READ_RESULT.unpack(outcome.result), this.#host.nowMs());
-        this.#wake(shared, { isLater: isCached });
+        this.#wake(shared, { isDeferred: isCached });
       } else {
         this.#onFailure(shared, outcome);
       }
     };
     shared.cancelQuery =
-      caller === undefined ? this.#own.read(input, onOutcome) : this.#cache.read(session, input, onOutcome);
+      caller === undefined ? this.#ownQueries.read(input, onOutcome) : this.#cache.read(session, input, onOutcome);
   }
 
   /** Handles a failed shared read. After a permission error, each follower retries in its own session instead. */
   #onFailure(shared: SharedRead, outcome: Failure): void {
     const isPermissionError =
       outcome.code === 'FENCED' || (outcome.code === 'FORBIDDEN' && shared.caller === undefined);
-    const failed = [...shared.waiting].filter(({ cursor }) => cursor?.offset === shared.tail.end.offset);
-    for (const follower of isPermissionError ? [] : failed) {
+    const failedFollowers = [...shared.waiting].filter(({ cursor }) => cursor?.offset === shared.tail.end.offset);
+    for (const follower of isPermissionError ? [] : failedFollowers) {
       this.end(follower, outcome);
     }
     this.#closeSharedRead(shared);
@@ -359,7 +359,7 @@ export class SharedReads {
     for (const follower of shared.followers) {
       follower.shared = undefined;
     }
-    this.#wake(shared, { isLater: true });
+    this.#wake(shared, { isDeferred: true });
   }
 
   #leave(follower: Follower): void {
@@ -372,7 +372,7 @@ export class SharedReads {
       this.#closeSharedRead(shared);
     } else if (shared?.reader?.session === owner.session) {
       this.#stopReader(shared);
-      this.#wake(shared, { isLater: true });
+      this.#wake(shared, { isDeferred: true });
     }
   }
 
@@ -382,14 +382,14 @@ export class SharedReads {
     shared.cancelQuery = undefined;
     shared.reader = undefined;
     if (reader !== undefined && shared.caller === undefined) {
-      this.#own.stop(reader.startedBy, reader.id);
+      this.#ownQueries.stop(reader.startedBy, reader.id);
     } else if (reader !== undefined) {
       this.#sessions.sendQuery(reader.session, 'aeron.stop', { reader: reader.id });
     }
   }
 
   /** Serves the followers that wait at the end of the tail. `isDeferred` queues them, to avoid re-entrancy. */
-  #wake(shared: SharedRead, { isLater = false } = {}): void {
+  #wake(shared: SharedRead, { isDeferred = false } = {}): void {
     const { waiting, due } = shared;
     const endMs = this.#host.nowMs() + ITERATION_MS;
     const woken = [...waiting];
@@ -398,7 +398,7 @@ export class SharedReads {
       if (follower.shared === shared) {
         due.add(follower); // serving an earlier follower can have ended this one
       }
-      if (isLater || this.#host.nowMs() >= endMs) {
+      if (isDeferred || this.#host.nowMs() >= endMs) {
         this.#slices.queue(follower);
       } else {
         this.#slices.run(follower);

@@ -29,7 +29,7 @@ export interface Task {
 /** The `RelayHost` for a real thread. A delay of 0 uses `setImmediate`, because a timer would sleep. */
 export function threadHost(report: (error: Error) => void): RelayHost {
   const host = portableHost(report);
-  const soon = (run: () => void) => {
+  const runImmediate = (run: () => void) => {
     const immediate = setImmediate(run);
     return () => clearImmediate(immediate);
   };
@@ -39,7 +39,11 @@ export function threadHost(report: (error: Error) => void): RelayHost {
     randoms = randoms.length > 0 ? randoms : [...crypto.getRandomValues(new Int32Array(RANDOM_COUNT))];
     return randoms.pop() as number;
   };
-  return { ...host, randomInt32, after: (delayMs, run) => (delayMs === 0 ? soon(run) : host.after(delayMs, run)) };
+  return {
+    ...host,
+    randomInt32,
+    after: (delayMs, run) => (delayMs === 0 ? runImmediate(run) : host.after(delayMs, run)),
+  };
 }
 
 export class TimeSlices {
@@ -111,7 +115,7 @@ export class TimeSlices {
   #runSlice(): void {
     const endMs = this.#host.nowMs() + SLICE_MS;
     this.#isTopicNext = !this.#isTopicNext && this.#byTopic.callerCount > 1;
-    const [, tasks] = (this.#isTopicNext ? this.#byTopic : this.#queue).nextTurn();
+    const [, tasks] = (this.#isTopicNext ? this.#byTopic : this.#queue).nextCaller();
     // Finish each task before starting the next, because partly done tasks hold much memory.
     for (const task of tasks) {
       while (task.step()) {

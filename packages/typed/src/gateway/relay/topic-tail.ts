@@ -69,7 +69,7 @@ export class TopicTail {
         capacity -= BATCH_OVERHEAD_LENGTH + part.run.records.length;
         next = { offset: part.nextOffset, fingerprint: batch.fingerprint };
       }
-      if (part.isCut) {
+      if (part.isPartial) {
         return { batches, start, next };
       }
     }
@@ -97,5 +97,9 @@ function sliceBatch(batch: RecordBatch, firstOffset: number, capacity: number, n
     end = recordEndOf(records, end);
     nextOffset++;
   }
-  return { run: { ...batch, offset, records: records.subarray(start, end) }, nextOffset, isCut: end < records.length };
+  return {
+    run: { ...batch, offset, records: records.subarray(start, end) },
+    nextOffset,
+    isPartial: end < records.length,
+  };
 }

@@ -25,24 +25,24 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     },
 
     'aeron.grant'({ topics: { grants }, requireCapacity }, grant) {
-      const earlier = grants.permissionsOf(grant.caller, grant.topics);
+      const existing = grants.permissionsOf(grant.caller, grant.topics);
       if (grant.permissions.length === 0) {
         reject('INVALID_INPUT', `a grant needs at least one permission: known=${TOPIC_PERMISSIONS}`);
       }
-      if (earlier.length === 0) {
+      if (existing.length === 0) {
         requireCapacity('grants', { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit });
       }
       const permissions = TOPIC_PERMISSIONS.filter(
-        (permission) => earlier.includes(permission) || grant.permissions.includes(permission),
+        (permission) => existing.includes(permission) || grant.permissions.includes(permission),
       );
       return () => grants.set({ ...grant, permissions });
     },
 
     'aeron.revoke'({ topics }, grant) {
-      const earlier = topics.grants.permissionsOf(grant.caller, grant.topics);
-      const permissions = earlier.filter((permission) => !grant.permissions.includes(permission));
+      const existing = topics.grants.permissionsOf(grant.caller, grant.topics);
+      const permissions = existing.filter((permission) => !grant.permissions.includes(permission));
       // Revoking nothing is an error, so that a mistyped name does not look like a successful revocation.
-      if (permissions.length === earlier.length) {
+      if (permissions.length === existing.length) {
         const details = `caller=${grant.caller} permissions=${grant.permissions} topics=${grant.topics}`;
         reject('INVALID_INPUT', `grant not found: ${details}. Specify it as aeron-topics grants shows it`);
       }
@@ -64,14 +64,14 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         reject('INVALID_INPUT', `${rule}: caller=${caller} newOwner=${newOwner} ownName=${guard.caller}`);
       }
       const all = [...topics.all.values()];
-      const owned = all.filter(({ owner }) => owner === caller);
+      const ownedTopics = all.filter(({ owner }) => owner === caller);
       if (newOwner === null && !isForced) {
         requireUnusedByOthers(topics, caller);
       }
       return () => {
         const consumerCount = topics.ownerUsage.consumerNames.amountOf(caller);
         const grantCount = revokeAllPermissions(topics, caller);
-        const removed = newOwner === null ? owned.slice(0, DELETED_TOPICS_PER_COMMAND) : owned;
+        const removed = newOwner === null ? ownedTopics.slice(0, DELETED_TOPICS_PER_COMMAND) : ownedTopics;
         if (newOwner === null) {
           deleteOwned(topics, caller, removed, nowMs);
         } else {
@@ -82,7 +82,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         state.keys.delete({ owner: caller });
         state.clients.remove(caller);
         const topicCount = removed.filter(({ kind }) => kind === 'messages').length;
-        return { topicCount, consumerCount, grantCount, hasMore: removed.length < owned.length };
+        return { topicCount, consumerCount, grantCount, hasMore: removed.length < ownedTopics.length };
       };
     },
 
@@ -159,7 +159,7 @@ function revokeAllPermissions(topics: Topics, caller: string): number {
   return grants.length;
 }
 
-function deleteOwned(topics: Topics, caller: string, owned: readonly Topic[], nowMs: number): void {
+function deleteOwned(topics: Topics, caller: string, ownedTopics: readonly Topic[], nowMs: number): void {
   for (const topic of topics.all.values()) {
     for (const consumer of topic.consumers.values()) {
       if (consumer.owner === caller) {
@@ -167,7 +167,7 @@ function deleteOwned(topics: Topics, caller: string, owned: readonly Topic[], no
       }
     }
   }
-  for (const topic of owned) {
+  for (const topic of ownedTopics) {
     // A topic of dead letters is already deleted if its parent topic came earlier in the list.
     if (topics.all.has(topic.name)) {
       topics.delete(topic, nowMs);

@@ -32,7 +32,7 @@ const HANDLERS: CommandHandlers<BuiltInCommand> = {
 };
 export const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
 
-type Sent = Pick<Command, 'input' | 'idempotencyKey' | 'step'>;
+type CommandFields = Pick<Command, 'input' | 'idempotencyKey' | 'step'>;
 
 export function applyBuiltIn(
   dependencies: TopicDependencies,
@@ -55,7 +55,7 @@ export function checkBuiltIn(
   dependencies: TopicDependencies,
   session: ClientSession,
   name: BuiltInCommand,
-  command: Sent,
+  command: CommandFields,
 ): Outcome {
   return dependencies.executor.runBuiltIn(false, () => {
     prepare(dependencies, session, name, command, false);
@@ -81,7 +81,7 @@ export function prepare<Name extends BuiltInCommand>(
   dependencies: TopicDependencies,
   session: ClientSession,
   name: Name,
-  { input, idempotencyKey, step }: Sent,
+  { input, idempotencyKey, step }: CommandFields,
   isInLog: boolean,
 ): () => CallResult<Name> {
   const { executor, state } = dependencies;
@@ -90,7 +90,7 @@ export function prepare<Name extends BuiltInCommand>(
     reject('INVALID_INPUT', `a built-in command accepts no idempotency key, and cannot be run by a sink: name=${name}`);
   }
   const guard = new Guard(dependencies, session, isInLog);
-  const valid = guard.admit(name, input);
+  const validInput = guard.admit(name, input);
   state.work.total += BUILT_IN_CALLS[name].work;
   return HANDLERS[name](
     {
@@ -102,6 +102,6 @@ export function prepare<Name extends BuiltInCommand>(
       entryContext,
       requireCapacity,
     },
-    valid,
+    validInput,
   );
 }

@@ -79,12 +79,12 @@ const HANDLERS: QueryHandlers = {
     return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxBytes });
   },
 
-  'aeron.locate'({ dependencies, topics, origin }, { topic: name, from: given }) {
+  'aeron.locate'({ dependencies, topics, origin }, { topic: name, from: requested }) {
     const topic = topics.get(name);
     const from =
-      typeof given === 'object' && 'ageMs' in given
-        ? { timeMs: Math.max(0, dependencies.time.nowMs - given.ageMs) }
-        : given;
+      typeof requested === 'object' && 'ageMs' in requested
+        ? { timeMs: Math.max(0, dependencies.time.nowMs - requested.ageMs) }
+        : requested;
     const isAhead = (cursorOf(from)?.offset ?? 0) > topic.log.nextOffset;
     return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
   },
@@ -134,11 +134,14 @@ const HANDLERS: QueryHandlers = {
     return WAITS;
   },
 
-  'aeron.receive'({ topics, guard: { caller }, origin }, { topic, consumer, reader, instance, received, knowsLimit }) {
+  'aeron.receive'(
+    { topics, guard: { caller }, origin },
+    { topic, consumer, reader, instance, received, isLimitKnown },
+  ) {
     if (origin.at === 'standby') {
       return rejectConsumer();
     }
-    const wait = { call: 'aeron.receive', consumer, caller, instance, received, knowsLimit } as const;
+    const wait = { call: 'aeron.receive', consumer, caller, instance, received, isLimitKnown } as const;
     origin.readers.add({ ...origin, readerId: reader, topic: topics.get(topic) }, () => wait);
     return WAITS;
   },

@@ -81,10 +81,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     { topic: topicName, consumer: name, epoch, offset, isLast, error },
   ) {
     const topic = topics.get(topicName);
-    const fenced = consumerOf(topic, name);
-    if (isLast && fenced.kind === 'single' && fenced.isReset && fenced.epoch === epoch) {
+    const current = consumerOf(topic, name);
+    if (isLast && current.kind === 'single' && current.isReset && current.epoch === epoch) {
       return () => {
-        topics.sessions.assign(fenced, null);
+        topics.sessions.assign(current, null);
         topics.changed.add(topic);
         return 0;
       };
@@ -118,7 +118,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     };
   },
 
-  'aeron.join'(call, { topic: topicName, consumer: name, from, instance: id, host, pid, ...given }) {
+  'aeron.join'(call, { topic: topicName, consumer: name, from, instance: id, host, pid, ...retryOptions }) {
     const { topics, guard, sessionId } = call;
     const { ownerUsage } = topics;
     const topic = topics.get(topicName);
@@ -131,26 +131,26 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     rejectEvicted(topic, name, id);
     const existing = topic.consumers.has(name) ? sharedConsumerOf(topic, name) : undefined;
     const info = existing ?? checkNewConsumer(call, topic, name, from);
-    const known = existing?.deliveries.workers.instances.get(id);
+    const knownWorker = existing?.deliveries.workers.instances.get(id);
     if (!topic.deadLetters.has(name)) {
       call.requireCapacity('topicNames', ownerUsage.topicNames.usageOf(info.owner, RESOURCES.topicNames.limit));
     }
-    if (known === undefined) {
+    if (knownWorker === undefined) {
       call.requireCapacity('workers', ownerUsage.workers.usageOf(info.owner, RESOURCES.workers.limit));
-    } else if (known.caller !== guard.caller) {
+    } else if (knownWorker.caller !== guard.caller) {
       reject('INVALID_INPUT', `this instance id belongs to another caller's worker: consumer=${name} instance=${id}`);
     }
     return () => {
       const consumer = existing ?? addSharedConsumer(call, topic, info);
       const { workers } = consumer.deliveries;
       // A worker that omits a retry option keeps the value that another worker has set.
-      const kept = workers.instances.size > 0 ? consumer.policy : NO_POLICY;
+      const previousPolicy = workers.instances.size > 0 ? consumer.policy : NO_POLICY;
       consumer.policy = {
-        maxDeliveries: given.maxDeliveries ?? kept.maxDeliveries,
-        backoffMs: given.backoffMs ?? kept.backoffMs,
-        maxBackoffMs: given.maxBackoffMs ?? kept.maxBackoffMs,
+        maxDeliveries: retryOptions.maxDeliveries ?? previousPolicy.maxDeliveries,
+        backoffMs: retryOptions.backoffMs ?? previousPolicy.backoffMs,
+        maxBackoffMs: retryOptions.maxBackoffMs ?? previousPolicy.maxBackoffMs,
       };
-      if (known === undefined) {
+      if (knownWorker === undefined) {
         workers.join({ id, caller: guard.caller, sessionId, ...originOf(host, pid) });
         ownerUsage.recountConsumer(consumer);
       }

@@ -74,9 +74,9 @@ export class Guard {
     if (problem !== undefined) {
       reject('INVALID_INPUT', problem);
     }
-    const valid = input as CallInput<Name> & Subject;
-    this.requirePermission(name, valid);
-    return valid;
+    const validInput = input as CallInput<Name> & Subject;
+    this.requirePermission(name, validInput);
+    return validInput;
   }
 
   /** Requires the permission that `BUILT_IN_CALLS` lists for the call. The input must already be validated. */
@@ -89,18 +89,18 @@ export class Guard {
       return;
     }
     const topicName = topic ?? fail(`a topic call has no topic name: name=${name}`);
-    if (!this.#may(permission, parseTopicName(topicName), consumer)) {
+    if (!this.#isAllowed(permission, parseTopicName(topicName), consumer)) {
       this.#reject(permission, topicName, consumer);
     }
   }
 
   /** Whether the caller may describe the topic: list it, and read its settings. */
   mayDescribe(topic: Topic): boolean {
-    return this.#may('see', nameOf(topic), null);
+    return this.#isAllowed('see', nameOf(topic), null);
   }
 
   mayManage(topic: Topic): boolean {
-    return this.#may('manage', nameOf(topic), null);
+    return this.#isAllowed('manage', nameOf(topic), null);
   }
 
   /** Whether the caller may describe a consumer of a readable topic. An event consumer is visible only to its users. */
@@ -113,7 +113,8 @@ export class Guard {
     if (isOwnerMember || owner === this.caller) {
       return 'trusted';
     }
-    const isTrustedOwner = this.#isOpen() || TOPIC_ACTIONS.some((permission) => this.#isGranted(permission, name));
+    const isTrustedOwner =
+      this.#isServiceManaged() || TOPIC_ACTIONS.some((permission) => this.#isGranted(permission, name));
     return !isTrustedOwner && this.#has('create', name) ? 'contested' : 'foreign';
   }
 
@@ -149,7 +150,7 @@ export class Guard {
   hasSameVisibility(topic: Topic): boolean {
     const { events, permissions } = this.#host.rules;
     if (rootOf(topic).kind === 'messages') {
-      return !this.#isOpen() && !permissions.has('*');
+      return !this.#isServiceManaged() && !permissions.has('*');
     }
     return topic.kind !== 'deadLetters' && events.size > 0 && !this.#areEventsGuarded();
   }
@@ -165,7 +166,7 @@ export class Guard {
   }
 
   /** Whether the code of the service decides who uses topics, so that no grant is needed. */
-  #isOpen(): boolean {
+  #isServiceManaged(): boolean {
     return this.#host.rules.permissions.has('topics');
   }
 
@@ -180,12 +181,12 @@ export class Guard {
     }
   }
 
-  #may(permission: PermissionOnTopic, name: TopicName, consumer: string | null): boolean {
+  #isAllowed(permission: PermissionOnTopic, name: TopicName, consumer: string | null): boolean {
     if (name.rootName === EVENTS_TOPIC) {
       return this.#mayAccessEvents(permission, name, consumer);
     }
-    return this.#permissionSetsOf(permission, name, consumer).some((way) =>
-      way.every((each) => this.#has(each, name.rootName)),
+    return this.#permissionSetsOf(permission, name, consumer).some((permissionSet) =>
+      permissionSet.every((each) => this.#has(each, name.rootName)),
     );
   }
 
@@ -263,9 +264,9 @@ export class Guard {
     if ((this.#isReplica() && permission !== 'read') || (permission === 'create' && !this.#host.rules.hasTopics)) {
       return false;
     }
-    const isGiven =
+    const isPermitted =
       this.#isGranted(permission, name) || this.#isAllowedByService(permission, this.#topics.all.get(name));
-    return isGiven && this.#allows('topics', { action: permission, topic: name }, true);
+    return isPermitted && this.#allows('topics', { action: permission, topic: name }, true);
   }
 
   #isGranted(permission: TopicPermission, name: string): boolean {
@@ -273,14 +274,14 @@ export class Guard {
   }
 
   #isAllowedByService(permission: TopicPermission, topic: Topic | undefined): boolean {
-    const isOpened = this.#isOpen() && SERVICE_GRANTED_PERMISSIONS.includes(permission);
+    const isServiceGranted = this.#isServiceManaged() && SERVICE_GRANTED_PERMISSIONS.includes(permission);
     if (topic === undefined || permission === 'create') {
-      return isOpened;
+      return isServiceGranted;
     }
     const list = topic.settings.access[permission];
     // A topic that a member created belongs to the members, even if a client has the same name or no name.
     const isOwner = topic.owner === this.caller && !rootOf(topic).isOwnerMember;
-    return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isOpened);
+    return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isServiceGranted);
   }
 
   /** Whether the caller owns the consumer. An unused consumer name counts as the caller's own. */
@@ -306,11 +307,11 @@ export class Guard {
   /** Returns the advice for a rejection, without revealing topics or consumers that the caller may not see. */
   #adviceFor(permission: PermissionOnTopic, name: TopicName, consumer: string | null): string {
     const { rootName } = name;
-    const [way] = this.#permissionSetsOf(permission, name, consumer);
-    if (way === undefined || (rootName === EVENTS_TOPIC && permission === 'publish')) {
+    const [permissionSet] = this.#permissionSetsOf(permission, name, consumer);
+    if (permissionSet === undefined || (rootName === EVENTS_TOPIC && permission === 'publish')) {
       return 'Only the cluster writes events and dead letters';
     }
-    if (this.#isReplica() && way.some((each) => each !== 'read')) {
+    if (this.#isReplica() && permissionSet.some((each) => each !== 'read')) {
       return 'A replica key is read-only. Use a key with the role client';
     }
     if (rootName === EVENTS_TOPIC) {
@@ -320,7 +321,7 @@ export class Guard {
       return 'This service has no topics besides its events';
     }
     const mayRead = this.#has('read', rootName);
-    const missing = way.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
+    const missing = permissionSet.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
     if (missing.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
       return "A permission function in the service's code denies it";
     }

@@ -19,7 +19,7 @@ import type { Topics } from '../store/topics.ts';
 import { MAX_READ_LENGTH } from './read-messages.ts';
 import { isStored, storingTopicOf } from './shared-work.ts';
 
-type Listed = Omit<WaitingMessage, 'timeMs' | 'key'>;
+type ListedMessage = Omit<WaitingMessage, 'timeMs' | 'key'>;
 
 const NOT_ATTEMPTED = { isRedriven: false, deliveryCount: 0, lastError: null, nextAttemptMs: null, instance: null };
 const STATES: Readonly<Record<number, WaitingMessage['state']>> = {
@@ -40,11 +40,11 @@ export function inspectConsumer(
     consumer.kind === 'single'
       ? nextOfSingle(topic, consumer)
       : oldestOfShared(consumer, nowMs, topics.scalars.timeAheadMs);
-  const ofMessages = topics.readerOf(topic);
-  const ofDeadLetters = consumer.kind === 'single' ? ofMessages : topics.readerOf(consumer.dead);
+  const messageReader = topics.readerOf(topic);
+  const deadLetterReader = consumer.kind === 'single' ? messageReader : topics.readerOf(consumer.dead);
   const described = listed
     .slice(0, MAX_INSPECTED_MESSAGES)
-    .map((each) => ({ ...each, ...infoAt(each.isRedriven ? ofDeadLetters : ofMessages, each.offset) }));
+    .map((each) => ({ ...each, ...infoAt(each.isRedriven ? deadLetterReader : messageReader, each.offset) }));
   const messages = rowsThatFit(described, (3 * maxBytes) / 4);
   const isHolder = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
   const instances = instancesOf(consumer).sort((a, b) => isHolder(b) - isHolder(a));
@@ -72,7 +72,7 @@ function instancesOf(consumer: Consumer): InstanceInfo[] {
     : [{ id, host: origin.host, pid: origin.pid, inFlightCount: null, isConnected: true }];
 }
 
-function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
+function nextOfSingle(topic: Topic, consumer: SingleConsumer): ListedMessage[] {
   const { offset: first, sessionId, instance, origin, isReset } = consumer;
   const isLost = sessionId === null && origin !== null && !isReset;
   const lastError = consumer.lastError ?? (isLost ? 'its last instance was lost or evicted' : null);
@@ -89,31 +89,31 @@ function nextOfSingle(topic: Topic, consumer: SingleConsumer): Listed[] {
  * Lists the oldest messages of a shared consumer. It prefers the first undelayed message of each key, so that one key's
  * backlog does not hide the others.
  */
-function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number): Listed[] {
+function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number): ListedMessage[] {
   const { dead, deadOffset, messageIndex } = consumer;
   const { table } = consumer.deliveries;
   const { state } = table.columns;
-  const [firsts, others]: [number[], number[]] = [[], []];
-  for (let row = 0; row < table.end && firsts.length < MAX_INSPECTED_MESSAGES; row++) {
-    const rows = state[row] === BEHIND || state[row] === DELAYED ? others : firsts;
+  const [headRows, others]: [number[], number[]] = [[], []];
+  for (let row = 0; row < table.end && headRows.length < MAX_INSPECTED_MESSAGES; row++) {
+    const rows = state[row] === BEHIND || state[row] === DELAYED ? others : headRows;
     if (state[row] !== ENDED && rows.length < MAX_INSPECTED_MESSAGES) {
       rows.push(row);
     }
   }
-  const unseen = (isRedriven: boolean, first: number, end: number): Listed[] =>
+  const unseen = (isRedriven: boolean, first: number, end: number): ListedMessage[] =>
     offsetsFrom(storingTopicOf(consumer, { isRedriven }), first, end).map((offset) => {
       const dueMs = isRedriven ? 0 : messageIndex.dueMsAt(offset, aheadMs);
       const wait = dueMs > nowMs ? { state: 'delayed' as const, nextAttemptMs: dueMs } : { state: 'ready' as const };
       return { ...NOT_ATTEMPTED, isRedriven, offset, ...wait };
     });
   return [
-    ...[...firsts, ...others].map((row) => listedOf(consumer, row, nowMs)),
+    ...[...headRows, ...others].map((row) => listedOf(consumer, row, nowMs)),
     ...unseen(true, deadOffset, dead.redriveOffset),
     ...unseen(false, consumer.offset, dead.root.log.nextOffset),
   ];
 }
 
-function listedOf({ deliveries }: SharedConsumer, row: number, nowMs: number): Listed {
+function listedOf({ deliveries }: SharedConsumer, row: number, nowMs: number): ListedMessage {
   const { id, offset, state, mark, flags, deliveryCount } = deliveries.table.columns;
   const isWaiting = deliveries.table.queueOf(row) !== undefined && mark[row] > nowMs;
   const isLost = deliveries.reasonOf(row) === 'lost';

@@ -99,13 +99,13 @@ export function offerLeaderEntries({ cluster, executor, state: { topics }, time 
           ? [retentionOf(topics, subject, verifiedTimeMsOf(topics.scalars, executor.entryContext.nowMs, time.ownClock))]
           : readForWork(topics, consumer, leadingCount, capacity);
     });
-    const stored = leaderReads.map(LEADER_READS.encode);
+    const encodedReads = leaderReads.map(LEADER_READS.encode);
     for (let index = 0; index <= leadingCount; index++) {
       cluster.offerFromLeader(
         encode([
           LEADER_ENTRY,
           SUBJECT.encode(subject),
-          stored[index] ?? null,
+          encodedReads[index] ?? null,
           index < leadingCount,
         ] satisfies LeaderEntry),
       );
@@ -124,12 +124,12 @@ export function onLeaderEntry(
   const { retention, messageIndex = null, deadLetters = [] } = LEADER_READS.decode(leaderReads ?? {});
   if (consumer !== undefined) {
     const work = new SharedWork({ state, entryContext, rules }, consumer);
-    const mayReadOn = work.onLeaderEntry({ messageIndex, deadLetters });
+    const mayReadMore = work.onLeaderEntry({ messageIndex, deadLetters });
     if (!isLeading) {
       // A large dead letter arrives over several leader entries. Its consumer keeps its queue position until the last
       // part, so that only a few consumers hold partial dead letters in memory.
       topics.leaderEntries.onLeaderEntry(subject, consumer.deadLetter !== null && consumer.owner === subject.owner);
-      work.serve(mayReadOn);
+      work.serve(mayReadMore);
     }
   }
   if (consumer !== undefined || isLeading) {

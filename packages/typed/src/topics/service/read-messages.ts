@@ -81,8 +81,8 @@ export function readFrom(
     for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
       const end = filter === undefined ? endWithin(batch, first, capacity - BATCH_OVERHEAD_LENGTH) : first + 1;
       const records = batch.records.subarray(batch.startOf(first), batch.startOf(end));
-      const isLong = BATCH_OVERHEAD_LENGTH + records.length > capacity && batches.length > 0;
-      if (isLong || skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
+      const isOverCapacity = BATCH_OVERHEAD_LENGTH + records.length > capacity && batches.length > 0;
+      if (isOverCapacity || skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
         return { batches, start, next };
       }
       if (filter?.(records) === false) {
@@ -151,7 +151,7 @@ export function originOf(batch: Batch, { offset, isRedriven }: Pick<MessageLocat
 export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
   const { log } = reader.topic;
   if (firstOffset === null) {
-    reader.askAgain(); // an operator may have repaired another member's copy in the meantime
+    reader.retryRepairs(); // an operator may have repaired another member's copy in the meantime
     return { corruption: [], nextOffset: 0, firstOffset: log.firstOffset, endOffset: log.nextOffset };
   }
   const corruption: CorruptionReport[] = [];

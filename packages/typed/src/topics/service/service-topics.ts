@@ -18,8 +18,8 @@ import { declaredEncodingOf, setEncoding } from './topic-settings.ts';
 export function createServiceTopics(topics: Topics, { rules, entryContext }: TopicHost): void {
   for (const name of rules.publishes.keys()) {
     if (!topics.all.has(name)) {
-      const owned = { owner: '', isOwnerMember: true, settings: DEFAULT_SETTINGS };
-      setEncoding(topics.create({ kind: 'messages', name, ...owned }, entryContext), encodingOf(rules, name));
+      const ownership = { owner: '', isOwnerMember: true, settings: DEFAULT_SETTINGS };
+      setEncoding(topics.create({ kind: 'messages', name, ...ownership }, entryContext), encodingOf(rules, name));
     }
   }
 }

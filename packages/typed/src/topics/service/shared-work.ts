@@ -160,7 +160,7 @@ export class SharedWork implements MessageSource {
       workers.onTake(instance, input, sessionId, this.nowMs);
       if (instance.isStopping && instance.unreceived !== undefined) {
         // Use `idsOf`, which is deterministic. `lease.ids` may hold stale ids, depending on when a snapshot was loaded.
-        deliveries.giveBack(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
+        deliveries.releaseUnread(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
       }
       workers.refresh(instance);
     }
@@ -180,23 +180,23 @@ export class SharedWork implements MessageSource {
    * Applies the leader's reads for this consumer, and ignores those that are outdated.
    * @returns false if the next message is corrupt, so that the read is retried only at the next take.
    */
-  onLeaderEntry({ messageIndex: described, deadLetters }: WorkReads): boolean {
+  onLeaderEntry({ messageIndex: indexPart, deadLetters }: WorkReads): boolean {
     const consumer = this.#consumer;
     const { ownerUsage } = this.#topics;
     const { topic, messageIndex, endOffset } = this.#source;
-    const fits = described?.topicId === topic.log.scalars.topicId && described.offset === messageIndex.nextOffset;
-    if (fits) {
+    const isCurrent = indexPart?.topicId === topic.log.scalars.topicId && indexPart.offset === messageIndex.nextOffset;
+    if (isCurrent) {
       const count = Math.min(
         ownerUsage.indexLimitOf(consumer) - messageIndex.count,
         endOffset - messageIndex.nextOffset,
       );
-      messageIndex.add(described.rows.subarray(0, INDEX_ROW_LENGTH * Math.max(0, count)));
+      messageIndex.add(indexPart.rows.subarray(0, INDEX_ROW_LENGTH * Math.max(0, count)));
       ownerUsage.recountConsumer(consumer);
     }
     for (const part of deadLetters) {
       this.#onDeadLetterPart(part);
     }
-    return !fits || described.rows.length > 0;
+    return !isCurrent || indexPart.rows.length > 0;
   }
 
   evictWorkers(isTargeted: (instance: Instance) => boolean): void {
@@ -225,7 +225,7 @@ export class SharedWork implements MessageSource {
   }
 
   /** Dispatches as many messages as possible, and updates everything that depends on the consumer's state. */
-  serve(mayReadOn = true): void {
+  serve(mayReadMore = true): void {
     const consumer = this.#consumer;
     const topics = this.#topics;
     const { deliveries } = consumer;
@@ -254,12 +254,12 @@ export class SharedWork implements MessageSource {
     const { messageIndex, endOffset } = sourceOf(consumer);
     consumer.isAtLimit = messageIndex.offset < endOffset && topics.ownerUsage.freeLengthOf(consumer) < ROW_LENGTH;
     topics.onProgress(this.#topic, this.nowMs);
-    if (deliveries.pendingDeadLetters.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
-      topics.leaderEntries.ask(subjectOf(consumer));
+    if (deliveries.pendingDeadLetters.size > 0 || (mayReadMore && wantedCountOf(topics, consumer) > 0)) {
+      topics.leaderEntries.request(subjectOf(consumer));
     }
   }
 
-  loadMessages(): number {
+  loadMessage(): number {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
     const { topic, messageIndex } = this.#source;

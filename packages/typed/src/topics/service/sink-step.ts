@@ -28,7 +28,7 @@ export function applyStep(
   runCommand: () => Execution,
 ): Execution {
   let advance = undefined as (() => void) | undefined;
-  const checked = dependencies.executor.runBuiltIn(true, () => {
+  const stepCheck = dependencies.executor.runBuiltIn(true, () => {
     const commit = prepare(dependencies, session, COMMIT, commitOf(step), true);
     const { offset } = consumerOf(dependencies.state.topics.get(step.topic), step.consumer);
     if (offset !== step.from) {
@@ -38,7 +38,7 @@ export function applyStep(
     return PASSED;
   });
   if (advance === undefined) {
-    return checked;
+    return stepCheck;
   }
   const execution = runCommand();
   const { code } = execution.outcome;

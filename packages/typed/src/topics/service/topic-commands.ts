@@ -26,7 +26,7 @@ import type { TopicDependencies } from './topic-host.ts';
 import {
   declaredChangesOf,
   declaredEncodingOf,
-  merged,
+  mergeSettings,
   openedOf,
   requireEncoding,
   setEncoding,
@@ -37,7 +37,7 @@ import {
 const MAX_PUBLISH_COUNT = 10_000;
 
 export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'declare' | 'delete' | 'publish'}`> = {
-  'aeron.create'(call, { topic: name, settings: given }) {
+  'aeron.create'(call, { topic: name, settings: supplied }) {
     const { guard, topics, entryContext } = call;
     const existing = topics.all.get(name);
     if (existing !== undefined) {
@@ -45,11 +45,11 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
       return () => openedOf(guard, existing);
     }
     const { caller: owner, isMember: isOwnerMember } = guard;
-    const settings = merged(DEFAULT_SETTINGS, given);
+    const settings = mergeSettings(DEFAULT_SETTINGS, supplied);
     call.requireCapacity('topicNames', topics.ownerUsage.topicNames.usageOf(owner, RESOURCES.topicNames.limit));
     return () => {
       const topic = topics.create({ kind: 'messages', name, owner, isOwnerMember, settings }, entryContext);
-      topic.setBy = withOrigin({}, given, 'application');
+      topic.setBy = withOrigin({}, supplied, 'application');
       return { info: topicInfo(topic), ownership: guard.ownershipOf(topic) };
     };
   },
@@ -81,18 +81,18 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
     const { guard, topics, rules, entryContext } = call;
     const topic = topics.get(name);
     assert(topic.kind === 'messages', 'the guard admitted a publish of events or dead letters');
-    const given = bufferOf(bytes);
-    const count = countRecords(given);
+    const supplied = bufferOf(bytes);
+    const count = countRecords(supplied);
     if (count === undefined || count === 0 || count > MAX_PUBLISH_COUNT) {
       const expected = `1 to ${MAX_PUBLISH_COUNT} valid records, without headers that start with ${RESERVED_HEADER_PREFIX}`;
       reject('INVALID_INPUT', `expected ${expected}: length=${bytes.length} count=${count}`);
     }
-    const encoding = requireEncoding(topic, given);
+    const encoding = requireEncoding(topic, supplied);
     const publisher = guard.isMember && guard.caller === '' ? null : guard.caller;
     requireTopicCapacity(topics, topic, publisher, rules);
     return () => {
       const offset = topic.log.nextOffset;
-      const { records, duplicates } = withoutDuplicates(call, topic, given);
+      const { records, duplicates } = withoutDuplicates(call, topic, supplied);
       call.state.work.total += workOfBytes(bytes.length);
       topic.hasOtherPublishers ||= guard.caller !== topic.owner && !(guard.isMember && topic.isOwnerMember);
       if (records.length > 0) {
@@ -136,7 +136,7 @@ function changeSettings(
   if (declared !== undefined && ![undefined, declared, 'any'].includes(encoding ?? undefined)) {
     reject('INVALID_INPUT', `the service publishes ${declared} to the topic: topic=${topic.name} encoding=${encoding}`);
   }
-  const settings = merged(topic.settings, changes);
+  const settings = mergeSettings(topic.settings, changes);
   return () => {
     topic.setBy = withOrigin(topic.setBy, changes, origin);
     topics.configure(topic, settings, entryContext.nowMs);
@@ -163,7 +163,7 @@ export function configureEvents({ executor: { entryContext, rules }, state: { to
 /**
  * Removes records with known message ids, and stores the new ids. @throws Rejection LIMIT_REACHED, before any change.
  */
-function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, given: Buffer) {
+function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, supplied: Buffer) {
   const { guard, state, rules, entryContext } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
   // Keys expire `keyTtlMs` after their time, so shift the time to make ids expire after `duplicateWindowMs`.
@@ -172,8 +172,8 @@ function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, giv
   const parts: Buffer[] = [];
   let partStart = 0;
   let hasCapacity = false;
-  for (let start = 0, index = 0; start < given.length; start = recordEndOf(given, start), index++) {
-    const id = rawIdOf(given, start);
+  for (let start = 0, index = 0; start < supplied.length; start = recordEndOf(supplied, start), index++) {
+    const id = rawIdOf(supplied, start);
     if (id === undefined) {
       continue;
     }
@@ -181,15 +181,15 @@ function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, giv
       call.requireCapacity('keyMemoryBytes', state.keys.evictForCapacity(scope, entryContext.nowMs, rules.limits));
       hasCapacity = true;
     }
-    const first = state.keys.get(scope, id)?.outcome;
-    if (first !== undefined) {
-      duplicates.push({ index, offset: Number(decode(first)) });
-      parts.push(given.subarray(partStart, start));
-      partStart = recordEndOf(given, start);
+    const firstOutcome = state.keys.get(scope, id)?.outcome;
+    if (firstOutcome !== undefined) {
+      duplicates.push({ index, offset: Number(decode(firstOutcome)) });
+      parts.push(supplied.subarray(partStart, start));
+      partStart = recordEndOf(supplied, start);
     } else {
       const offset = topic.log.nextOffset + index - duplicates.length;
       state.keys.add(scope, id, { outcome: encode(offset), callHash: 0, timeMs });
     }
   }
-  return { records: partStart === 0 ? given : Buffer.concat([...parts, given.subarray(partStart)]), duplicates };
+  return { records: partStart === 0 ? supplied : Buffer.concat([...parts, supplied.subarray(partStart)]), duplicates };
 }

@@ -15,7 +15,7 @@ import { decodeResponse, SET_LIMIT } from '@aeron/service-protocol/wire/envelope
 import { encodeRecord } from '@aeron/service-protocol/wire/records';
 import { RESOURCE_NAMES } from '@aeron/service-protocol/wire/resources';
 import * as v from 'valibot';
-import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
+import { QUEUE_OVERHEAD } from '../../machine/record-queue.ts';
 import { TestWorker } from '../../service/fixtures/test-worker.ts';
 import { emptyLossOf, valid } from '../../service/fixtures/valid-inputs.ts';
 import { Requests } from '../../service/requests.ts';
@@ -211,8 +211,8 @@ it('ACLs and the files of a topic are bounded', () => {
 });
 
 it('waits that get no response cost an entry nothing, and a change of access ends them', () => {
-  let askedCount = 0;
-  const { callerOf, ask, responses } = start(server.allow('topics', () => ++askedCount > 0));
+  let requestCount = 0;
+  const { callerOf, ask, responses } = start(server.allow('topics', () => ++requestCount > 0));
   const { codeOf } = callerOf('ann');
   codeOf('aeron.create', { topic: 't', settings: { access: { share: ['eve'] } } });
   codeOf('aeron.acquire', { ...OF, from: 'start', hasOwnCheckpoint: false, ...ORIGIN });
@@ -223,9 +223,9 @@ it('waits that get no response cost an entry nothing, and a change of access end
   const change = () =>
     codeOf('aeron.acquire', { topic: 't', consumer: 'other', from: 'start', hasOwnCheckpoint: false, ...ORIGIN });
   change();
-  askedCount = 0;
+  requestCount = 0;
   change();
-  expect([askedCount, responses.length]).toEqual([2, 0]);
+  expect([requestCount, responses.length]).toEqual([2, 0]);
   codeOf('aeron.configure', { topic: 't', settings: { access: { read: [] } } });
   expect(responses.map(([, code]) => code)).toEqual(Array(200).fill('FORBIDDEN'));
 });
@@ -316,7 +316,7 @@ it('the ids of another publisher leave the owner space, and each gets its own ba
   );
   range(5).forEach((step) => void loaded.keys.expire(cluster.time + 61_000 + step, requests.rules.limits));
   expect(['eve', 'ann'].map((name) => loaded.keys.quotas.amountOf(name))).toEqual([
-    QUEUE_LENGTH,
+    QUEUE_OVERHEAD,
     state.keys.quotas.amountOf('ann'),
   ]);
 });
@@ -417,7 +417,7 @@ it('the messages that the workers of one caller hold leave space for those of an
   eve.codeOf('aeron.publish', { topic: 'other', records: Buffer.concat(Array(200).fill(recordOf(0))) });
   eve.codeOf('aeron.join', { ...other, ...JOIN });
   eve.holdAll(other);
-  ask('eve', ...valid('aeron.receive', { ...other, instance: eve.worker.instance, knowsLimit: true }));
+  ask('eve', ...valid('aeron.receive', { ...other, instance: eve.worker.instance, isLimitKnown: true }));
   expect([responses.length, eve.codeOf('aeron.delete', { topic: 't' }), responses.length]).toEqual([0, null, 1]);
 });
 
@@ -520,8 +520,8 @@ describe('the timer', () => {
     aging(stage, 'ann', ['latest'], { maxAgeMs: 1002 });
     stage.cluster.time += 2000;
     stage.requests.onTimer(TOPICS_TIMER_ID);
-    const asked = stage.state.topics.leaderEntries.all().map(({ topic }) => topic);
-    expect(['earliest', 'latest', 'g599'].map((name) => asked.includes(name))).toEqual([true, true, false]);
+    const requested = stage.state.topics.leaderEntries.all().map(({ topic }) => topic);
+    expect(['earliest', 'latest', 'g599'].map((name) => requested.includes(name))).toEqual([true, true, false]);
   });
 });
 
@@ -672,14 +672,14 @@ it('a command makes only those resources grow that its row names', () => {
 });
 
 it('the loops of a caller that sees no event cost the entry of another little', () => {
-  let askedCount = 0;
+  let requestCount = 0;
   const service = defineService({ version: 1, events: { placed: v.void() } })
     .command('place', v.null(), ({ emit }) => range(1000).forEach(() => void emit('placed')))
-    .allow('placed', () => ++askedCount < 0);
+    .allow('placed', () => ++requestCount < 0);
   const { callerOf, ask, responses } = start(service);
   range(256).forEach((reader) => void ask('eve', 'aeron.read', { ...READ, topic: '$events', reader }));
   callerOf('ann').codeOf('place', null);
-  expect([askedCount, responses.length]).toEqual([4000, 256]);
+  expect([requestCount, responses.length]).toEqual([4000, 256]);
 });
 
 it('what callers can put into a snapshot fits a small disk', () => {

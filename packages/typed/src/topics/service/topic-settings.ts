@@ -33,7 +33,7 @@ export function openedOf(guard: Guard, topic: Topic): OpenedTopic {
 }
 
 /** Applies changes to a topic's settings. @throws Rejection INVALID_INPUT if the ACLs become too large. */
-export function merged(settings: TopicSettings, changes: Changes): TopicSettings {
+export function mergeSettings(settings: TopicSettings, changes: Changes): TopicSettings {
   const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
   const { length } = encode(lists);
   if (length > MAX_ACCESS_LENGTH) {
@@ -51,22 +51,22 @@ export function withOrigin(
 }
 
 /** Filters an application's declared settings. A limit that would delete messages immediately is ignored. */
-export function declaredChangesOf({ settings, setBy, log }: Topic, given: Changes, nowMs: number): Changes {
-  const { access, ...others } = given;
+export function declaredChangesOf({ settings, setBy, log }: Topic, declared: Changes, nowMs: number): Changes {
+  const { access, ...others } = declared;
   const amountOf = (value: unknown): number => (value === null ? Number.POSITIVE_INFINITY : Number(value));
-  const reached: Partial<Record<string, number>> = {
+  const currentValues: Partial<Record<string, number>> = {
     maxAgeMs: log.isEmpty ? 0 : nowMs - log.scalars.firstTimeMs,
     maxBytes: log.length,
   };
-  const isTaken = ([name, value]: [string, unknown]): boolean =>
+  const isAccepted = ([name, value]: [string, unknown]): boolean =>
     setBy[name] === undefined
-      ? !(amountOf(value) < (reached[name] ?? 0))
+      ? !(amountOf(value) < (currentValues[name] ?? 0))
       : setBy[name] === 'application' &&
         RETENTION_NAMES.includes(name) &&
         amountOf(value) > amountOf(settings[name as keyof TopicSettings]);
   const lists = Object.entries(access ?? {}).filter(([action]) => setBy[`access.${action}`] === undefined);
   return {
-    ...Object.fromEntries(Object.entries(others).filter(isTaken)),
+    ...Object.fromEntries(Object.entries(others).filter(isAccepted)),
     ...(access !== undefined && { access: Object.fromEntries(lists) }),
   };
 }

@@ -24,12 +24,12 @@ export function onTopicsTimer({ executor: { entryContext, rules }, state }: Topi
   topics.wakeAt(topics.scalars.timeAheadUntilMs);
   const jobs = jobsOf(topics);
   const due = jobs.filter((job) => dueOf(job) <= entryContext.nowMs).sort((a, b) => dueOf(a) - dueOf(b));
-  const served = pickRoundRobin(due, JOBS_PER_ENTRY);
+  const selectedJobs = pickRoundRobin(due, JOBS_PER_ENTRY);
   topics.scalars.topicTimerMs = null;
   topics.ownerUsage.expireDeleted(({ untilMs }) => untilMs <= entryContext.nowMs);
-  for (const job of served) {
+  for (const job of selectedJobs) {
     if (job.kind === 'shared') {
-      new SharedWork({ state, entryContext, rules }, job, 1 / served.length).expire();
+      new SharedWork({ state, entryContext, rules }, job, 1 / selectedJobs.length).expire();
     } else {
       topics.expire(job, entryContext.nowMs);
     }

@@ -17,15 +17,15 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
   const { ownerUsage, grants } = topics;
   const { limits, anonymousDiskBytes } = rules;
   const all = [...topics.all.values()];
-  const named = ownerUsage.topicBytes.usage(limits.topicDiskBytes);
+  const namedUsage = ownerUsage.topicBytes.usage(limits.topicDiskBytes);
   const anonymous =
     anonymousDiskBytes < Number.MAX_SAFE_INTEGER ? [ownerUsage.anonymousBytes.usage(anonymousDiskBytes)] : [];
   const fullest = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
-  const notable = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
+  const lagging = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
   return {
     keyMemoryBytes: keys.quotas.usage(limits.keyMemoryBytes),
     eventDiskBytes: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskBytes),
-    topicDiskBytes: highestUsageOf(named, anonymous),
+    topicDiskBytes: highestUsageOf(namedUsage, anonymous),
     deadLetterDiskBytes: ownerUsage.deadLetterBytes.usage(limits.deadLetterDiskBytes),
     inFlightMemoryBytes: ownerUsage.inFlightMemory.usage(ownerUsage.inFlightLimit),
     workers: ownerUsage.workers.usage(RESOURCES.workers.limit),
@@ -38,8 +38,8 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
     // The owner with the most lagging consumers is the owner of the last item in round-robin order.
     consumerMetrics: {
-      identity: pickRoundRobin(notable, notable.length).at(-1)?.owner,
-      used: notable.length,
+      identity: pickRoundRobin(lagging, lagging.length).at(-1)?.owner,
+      used: lagging.length,
       limit: MAX_REPORTED_COUNT,
     },
   } satisfies Partial<Record<Resource, Usage>>;

@@ -23,19 +23,19 @@ const MAX_EVICTED_COUNT = 16;
 const MAX_SKIPPED_COUNT = 16;
 
 type Call = Pick<CommandCall<'aeron.skip'>, 'state'>;
-type Named = CallInput<'aeron.skip'>;
+type MessageRef = CallInput<'aeron.skip'>;
 
 export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'evict'}`> = {
-  'aeron.retryNow'(call, { offset, fromId, ...named }) {
+  'aeron.retryNow'(call, { offset, fromId, ...target }) {
     const { topics, entryContext } = call;
-    const consumer = sharedConsumerOf(topics.get(named.topic), named.consumer);
+    const consumer = sharedConsumerOf(topics.get(target.topic), target.consumer);
     const { deliveries } = consumer;
-    const one = offset === null ? NONE : rowOf(call, consumer, { ...named, offset });
-    if (offset !== null && (one === NONE || deliveries.table.queueOf(one) === undefined)) {
-      fail('this message is neither delayed nor waiting for a retry', { ...named, offset });
+    const targetRow = offset === null ? NONE : rowOf(call, consumer, { ...target, offset });
+    if (offset !== null && (targetRow === NONE || deliveries.table.queueOf(targetRow) === undefined)) {
+      fail('this message is neither delayed nor waiting for a retry', { ...target, offset });
     }
     return () => {
-      const rows = offset === null ? retriesFrom(call, consumer, fromId, entryContext.nowMs) : [one];
+      const rows = offset === null ? retriesFrom(call, consumer, fromId, entryContext.nowMs) : [targetRow];
       const nextId = rows.length === MAX_RETRY_COUNT ? deliveries.table.columns.id[rows.at(-1) ?? 0] + 1 : null;
       for (const row of rows) {
         deliveries.retryNow(row, entryContext.nowMs);
@@ -118,12 +118,12 @@ function withOffset(ranges: Acquired['skipped'], offset: number): Acquired['skip
     : [...ranges.slice(1 - MAX_SKIPPED_COUNT), [offset, offset + 1]];
 }
 
-function rowOf({ state: { work } }: Call, { deliveries: { table } }: SharedConsumer, wanted: Named): number {
+function rowOf({ state: { work } }: Call, { deliveries: { table } }: SharedConsumer, target: MessageRef): number {
   const { state, flags, offset } = table.columns;
-  const flag = wanted.isRedriven ? IS_REDRIVEN : 0;
+  const flag = target.isRedriven ? IS_REDRIVEN : 0;
   work.total += Math.ceil(table.count / ROWS_PER_WORK);
   for (let row = 0; row < table.end; row++) {
-    if (offset[row] === wanted.offset && state[row] !== ENDED && (flags[row] & IS_REDRIVEN) === flag) {
+    if (offset[row] === target.offset && state[row] !== ENDED && (flags[row] & IS_REDRIVEN) === flag) {
       return row;
     }
   }
@@ -143,6 +143,6 @@ function retriesFrom({ state: { work } }: Call, consumer: SharedConsumer, id: nu
   return rows;
 }
 
-function fail(problem: string, { topic, consumer, offset }: Named): never {
+function fail(problem: string, { topic, consumer, offset }: MessageRef): never {
   return reject('INVALID_INPUT', `${problem}: topic=${topic} consumer=${consumer} offset=${offset}`);
 }

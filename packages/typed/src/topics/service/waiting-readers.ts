@@ -98,7 +98,7 @@ interface Group {
   /** The wait of the group's first reader. */
   readonly wait: Reader['wait'];
   /** The state when the group was last checked. */
-  seen: WaitInfo;
+  lastInfo: WaitInfo;
   readonly readers: Set<Reader>;
   /** The consumer that the group waits on. */
   consumer: Consumer | undefined;
@@ -128,11 +128,11 @@ interface Audience
 export function attemptQuery(
   dependencies: TopicDependencies,
   session: ClientSession,
-  batch: (guard: Guard) => Outcome | undefined,
+  runQuery: (guard: Guard) => Outcome | undefined,
 ): Outcome | undefined {
   let hasResponded = true;
   const execution = dependencies.executor.runBuiltIn(false, () => {
-    const outcome = batch(new Guard(dependencies, session, false));
+    const outcome = runQuery(new Guard(dependencies, session, false));
     hasResponded = outcome !== undefined;
     return { outcome: outcome ?? DONE, length: 0 };
   });
@@ -185,14 +185,14 @@ export class WaitingReaders {
     const { permissionChangeCount } = this.#dependencies.state.topics;
     const { settings, owner } = rootOf(topic);
     const { access } = settings;
-    const known = this.#audiences.get(topic);
+    const audience = this.#audiences.get(topic);
     if (
-      known?.access === access &&
-      known.owner === owner &&
-      known.hasSameVisibility === hasSameVisibility &&
-      known.permissionChangeCount === permissionChangeCount
+      audience?.access === access &&
+      audience.owner === owner &&
+      audience.hasSameVisibility === hasSameVisibility &&
+      audience.permissionChangeCount === permissionChangeCount
     ) {
-      return known.id;
+      return audience.id;
     }
     this.#audiences.set(topic, { id: ++this.#lastAudienceId, access, owner, hasSameVisibility, permissionChangeCount });
     return this.#lastAudienceId;
@@ -259,8 +259,8 @@ export class WaitingReaders {
 
   #newGroup({ topic, wait }: Reader): Group {
     const consumer = wait.call === 'aeron.read' ? undefined : topic.consumers.get(wait.consumer);
-    const seen = waitInfoOf(this.#dependencies.state.topics, topic, wait.consumer);
-    const group: Group = { wait, seen, readers: new Set(), consumer: undefined };
+    const lastInfo = waitInfoOf(this.#dependencies.state.topics, topic, wait.consumer);
+    const group: Group = { wait, lastInfo, readers: new Set(), consumer: undefined };
     this.#index(group, consumer);
     return group;
   }
@@ -295,18 +295,18 @@ export class WaitingReaders {
     const { nowMs } = this.#dependencies.executor.entryContext;
     const isDeleted = topics.all.get(topic.name) !== topic;
     for (const group of this.#waiting.get(topic)?.values() ?? []) {
-      const { seen, wait } = group;
+      const { lastInfo, wait } = group;
       const consumer = wait.consumer === null ? undefined : topic.consumers.get(wait.consumer);
       const info = waitInfoOf(topics, topic, wait.consumer);
       const hasResponse =
         wait.call === 'aeron.read'
-          ? info.nextOffset !== seen.nextOffset || info.epoch !== seen.epoch
+          ? info.nextOffset !== lastInfo.nextOffset || info.epoch !== lastInfo.epoch
           : wait.call === 'aeron.await'
             ? consumer?.kind !== 'single' || consumer.sessionId === null
             : consumer?.kind !== 'shared' || mayHaveResponse(topics, consumer, wait, nowMs);
       const hasPermissionChange =
-        info.settings !== seen.settings || info.permissionChangeCount !== seen.permissionChangeCount;
-      group.seen = info;
+        info.settings !== lastInfo.settings || info.permissionChangeCount !== lastInfo.permissionChangeCount;
+      group.lastInfo = info;
       this.#index(group, consumer); // one entry can drop a consumer, and create another with its name
       if (isDeleted || hasResponse || hasPermissionChange) {
         this.#serveGroup(group, sent);
@@ -321,8 +321,8 @@ export class WaitingReaders {
       if (sent.isFull(identity, SERVED_LENGTH)) {
         // The caller has used its byte budget for this entry, so end the wait with an empty response. The client
         // retries.
-        const woken = wait.call === 'aeron.await' ? DONE : RETRY_TAKE;
-        this.#end(reader, wait.call === 'aeron.read' ? emptyReadAt(wait.from) : woken);
+        const wakeOutcome = wait.call === 'aeron.await' ? DONE : RETRY_TAKE;
+        this.#end(reader, wait.call === 'aeron.read' ? emptyReadAt(wait.from) : wakeOutcome);
       } else {
         this.#serve(reader);
         sent.add(identity, Math.max(SERVED_READ_LENGTH, reader.servedLength - servedLength));
@@ -364,7 +364,7 @@ export class WaitingReaders {
     if (wait.call === 'aeron.receive') {
       const filter = guard.filterOf(topic, null, wait.consumer);
       const { nowMs } = this.#dependencies.executor.entryContext;
-      const info = { nowMs, session: reader.session, filter: filter && charged(filter, reader) };
+      const info = { nowMs, session: reader.session, filter: filter && withCost(filter, reader) };
       const result = workerResponseOf(topics, sharedConsumerOf(topic, wait.consumer), wait, info);
       reader.isWoken = result !== undefined;
       reader.servedLength += result?.leased?.records.length ?? 0;
@@ -401,7 +401,7 @@ export class WaitingReaders {
     }
     const { topics } = this.#dependencies.state;
     const filter = guard.filterOf(topic, wait.only, wait.consumer);
-    const result = readFrom(topics.readerOf(topic), wait, session, filter && charged(filter, reader));
+    const result = readFrom(topics.readerOf(topic), wait, session, filter && withCost(filter, reader));
     const length = result.batches.reduce((sum, { records }) => sum + records.length, 0);
     wait.from = result.next;
     reader.servedLength += Math.max(SERVED_READ_LENGTH, length);
@@ -440,7 +440,7 @@ export class WaitingReaders {
   }
 }
 
-function charged(filter: RecordFilter, reader: Reader): RecordFilter {
+function withCost(filter: RecordFilter, reader: Reader): RecordFilter {
   return (record) => {
     reader.servedLength += FILTERED_EVENT_LENGTH + record.length;
     return filter(record);
@@ -449,7 +449,7 @@ function charged(filter: RecordFilter, reader: Reader): RecordFilter {
 
 function groupKeyOf({ wait }: Reader): string {
   const worker =
-    wait.call === 'aeron.receive' ? ` ${wait.instance} ${wait.received} ${wait.knowsLimit} ${wait.caller}` : '';
+    wait.call === 'aeron.receive' ? ` ${wait.instance} ${wait.received} ${wait.isLimitKnown} ${wait.caller}` : '';
   return `${wait.call} ${wait.consumer ?? ''}${worker}`;
 }
 

@@ -25,7 +25,7 @@ export interface WorkerWait {
   readonly caller: string;
   readonly instance: number;
   readonly received: number;
-  readonly knowsLimit: boolean;
+  readonly isLimitKnown: boolean;
 }
 
 /** A cheap precheck without file reads. It is true whenever `workerResponseOf` would return a response. */
@@ -84,11 +84,11 @@ function needsTake(
   { ownerUsage }: Topics,
   consumer: SharedConsumer,
   instance: Instance,
-  { knowsLimit }: WorkerWait,
+  { isLimitKnown }: WorkerWait,
   nowMs: number,
 ): boolean {
   const { deliveries } = consumer;
-  if (instance.takenMs === null || deliveries.scalars.unreported !== null || (consumer.isAtLimit && !knowsLimit)) {
+  if (instance.takenMs === null || deliveries.scalars.unreported !== null || (consumer.isAtLimit && !isLimitKnown)) {
     return true;
   }
   if (!deliveries.workers.open.has(instance) || deliveries.scalars.isReset || !ownerUsage.mayLease(consumer)) {
@@ -120,7 +120,7 @@ function withRecords(
   session: ClientSession,
   filter: RecordFilter | undefined,
 ): Leased {
-  const [ofMessages, ofDeadLetters] = [topics.readerOf(dead.root), topics.readerOf(dead)];
+  const [messageReader, deadLetterReader] = [topics.readerOf(dead.root), topics.readerOf(dead)];
   const { table } = deliveries;
   const { offset: storedOffset, length, next, flags, reason, deliveryCount, failureCount } = table.columns;
   const maxDeliveries = maxDeliveriesOf(policy);
@@ -131,35 +131,35 @@ function withRecords(
   const indexBefore = new Map<number, number>();
   let capacity = responseLengthOf(session);
   let batch: Batch | undefined;
-  let reader = ofMessages;
+  let reader = messageReader;
   // After a reset the per-key order is unknown, so send no records. The worker releases all messages as unread.
   const count = deliveries.scalars.isReset ? 0 : ids.length;
   for (let index = 0; index < count; index++) {
     const row = table.find(ids[index] as number);
     const offset = storedOffset[row];
     const isRedriven = (flags[row] & IS_REDRIVEN) !== 0;
-    const isNear = batch !== undefined && offset >= batch.firstOffset && offset < batch.nextOffset;
-    const wasRedriven = reader === ofDeadLetters;
-    reader = isRedriven ? ofDeadLetters : ofMessages;
+    const isInBatch = batch !== undefined && offset >= batch.firstOffset && offset < batch.nextOffset;
+    const wasRedriven = reader === deadLetterReader;
+    reader = isRedriven ? deadLetterReader : messageReader;
     capacity -= LEASED_LENGTH + length[row] + (reason[row] === 0 ? 0 : REDELIVERY_LENGTH);
     if (!isStored(reader.topic, offset) || (index > 0 && (capacity < 0 || reader.readLength > MAX_READ_LENGTH))) {
       break;
     }
-    if (!isNear || isRedriven !== wasRedriven) {
+    if (!isInBatch || isRedriven !== wasRedriven) {
       batch = index === 0 ? reader.requireBatchAt(offset) : reader.batchAt(offset);
     }
-    const isShown = batch && (filter === undefined || passes(filter, batch.recordAt(offset), index === 0));
-    if (batch === undefined || isShown === undefined) {
+    const isVisible = batch && (filter === undefined || applyFilter(filter, batch.recordAt(offset), index === 0));
+    if (batch === undefined || isVisible === undefined) {
       break;
     }
     const origin = isRedriven ? originOf(batch, { offset, isRedriven }) : undefined;
-    offsets.push(isShown ? (origin?.offset ?? offset) : 0);
-    timesMs.push(isShown ? (origin ?? batch).timeMs : 0);
+    offsets.push(isVisible ? (origin?.offset ?? offset) : 0);
+    timesMs.push(isVisible ? (origin ?? batch).timeMs : 0);
     follows.push(indexBefore.size === 0 ? NONE : (indexBefore.get(row) ?? NONE));
     if (next[row] !== NONE) {
       indexBefore.set(next[row], index);
     }
-    if (isShown) {
+    if (isVisible) {
       records.add(batch, batch.startOf(offset), length[row]);
     } else {
       hidden.push(index);
@@ -189,7 +189,7 @@ function withRecords(
 }
 
 /** Applies the filter to a record. If the filter throws, rethrows for the first record, and else returns undefined. */
-function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean | undefined {
+function applyFilter(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean | undefined {
   try {
     return filter(record);
   } catch (thrown) {

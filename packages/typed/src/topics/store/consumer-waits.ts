@@ -26,7 +26,7 @@ export function timedInfoOf(topics: Topics, topic: Topic, consumer: Consumer, no
 function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer, nowMs: number) {
   const { state, mark, flags, next, offset, failureCount } = table.columns;
   let dueMs = Number.POSITIVE_INFINITY;
-  let oldest = NONE;
+  let oldestRow = NONE;
   let retryingCount = 0;
   let delayedCount = 0;
   for (let row = 0; row < table.end; row++) {
@@ -39,14 +39,14 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
     if ((isQueued || state[row] === DELAYED) && mark[row] > 0) {
       dueMs = Math.min(dueMs, mark[row]);
     }
-    if (oldest === NONE && failureCount[row] === 0) {
+    if (oldestRow === NONE && failureCount[row] === 0) {
       // Also track the oldest waiting message. Due times alone can hide a backlog, because a key's next message becomes
       // due only when the previous one is done.
-      const waiting = state[row] === HELD ? next[row] : isQueued && mark[row] <= nowMs ? row : NONE;
-      oldest = waiting !== NONE && (flags[waiting] & (IS_REDRIVEN | WAS_DELAYED)) === 0 ? waiting : NONE;
+      const waitingRow = state[row] === HELD ? next[row] : isQueued && mark[row] <= nowMs ? row : NONE;
+      oldestRow = waitingRow !== NONE && (flags[waitingRow] & (IS_REDRIVEN | WAS_DELAYED)) === 0 ? waitingRow : NONE;
     }
   }
-  const oldestMs = oldest === NONE ? dueMs : topics.readerOf(dead.root).storedMsFrom(offset[oldest], table);
+  const oldestMs = oldestRow === NONE ? dueMs : topics.readerOf(dead.root).storedMsFrom(offset[oldestRow], table);
   return { retryingCount, delayedCount, dueMs: Math.min(dueMs, oldestMs) };
 }
 

@@ -28,7 +28,7 @@ describe('the order of a key', () => {
     first.done(0, 1);
     expect([first.ids, take(2, RUNS).ids]).toEqual([[0, 1, 2, 3, 5], []]);
     first.fail(2, { next: 0 });
-    first.giveBack(3);
+    first.release(3);
     const retry = take(2, RUNS);
     retry.done();
     expect([retry.ids, infoOf(3), take(2, RUNS).ids]).toEqual([[2], 'undefined 0 0', [3, 4, 6]]);
@@ -46,8 +46,8 @@ describe('the order of a key', () => {
 
   it('makes its next message due when the one before is done, so that it overtakes no other key', () => {
     const { take, pass } = start([A, A, B]);
-    const { done, giveBack } = take();
-    giveBack(2);
+    const { done, release } = take();
+    release(2);
     pass(1);
     done(0);
     expect(take().ids).toEqual([2, 1]);
@@ -274,9 +274,9 @@ describe('a lease', () => {
 
   it('discards the ids that it no longer holds', () => {
     const { take, instanceOf } = start(Array(8).fill(NO_KEY));
-    const { done, fail, giveBack } = take();
+    const { done, fail, release } = take();
     const idsAfter = (_: unknown) => [...(instanceOf(1).unreceived?.ids ?? [])];
-    expect([idsAfter(done(0, 1, 2, 3)), idsAfter(fail(4)), idsAfter(giveBack(5, 6))]).toEqual([
+    expect([idsAfter(done(0, 1, 2, 3)), idsAfter(fail(4)), idsAfter(release(5, 6))]).toEqual([
       range(8),
       [5, 6, 7],
       [7],
@@ -321,7 +321,7 @@ describe('a worker that is lost', () => {
     pass(LEASE_MS);
     const other = take(2, { concurrency: 1 });
     for (const id of [0, 3]) {
-      late.giveBack(id);
+      late.release(id);
       late.fail(id + 1);
     }
     late.fail(2, { reason: 'lost' });
@@ -330,7 +330,7 @@ describe('a worker that is lost', () => {
       [0],
       ...['lost 2 0 poison?', 'failed 1 1', 'lost 1 0 poison?', 'undefined 0 0', 'failed 1 1', 'ended'],
     ]);
-    other.giveBack();
+    other.release();
     expect(infoOf(0)).toBe('lost 1 0 poison?');
   });
 
@@ -343,7 +343,7 @@ describe('a worker that is lost', () => {
     late.fail(1);
     expect(infoOf(1)).toBe('order 1 0');
     expect(take(3).ids).toEqual([]);
-    other.giveBack();
+    other.release();
     expect(take(3).ids).toEqual([1]);
   });
 
@@ -364,7 +364,7 @@ describe('a worker that is lost', () => {
     expect(infoOf(0)).toBe('lost 1 0 poison?');
     const first = take();
     first.extend(0, 1, true);
-    first.giveBack();
+    first.release();
     take().fail(0, { reason: 'lost' });
     take().fail(0);
     expect(infoOf(0)).toBe('failed 3 1');
@@ -372,7 +372,7 @@ describe('a worker that is lost', () => {
 });
 
 describe('finished work', () => {
-  it.each(['done', 'giveBack', 'fail', 'pass'] as const)('counts late, whatever the next worker does: %s', (kind) => {
+  it.each(['done', 'release', 'fail', 'pass'] as const)('counts late, whatever the next worker does: %s', (kind) => {
     const fixture = start([A, A, A, A], { maxDeliveries: 1 });
     const late = fixture.take(1, RUNS);
     fixture.pass(LEASE_MS);
@@ -402,7 +402,7 @@ describe('finished work', () => {
 
   it('of an earlier consumer with the same name is ignored', () => {
     const { take, settle, deliveries, infoOf } = start([A]);
-    take().giveBack();
+    take().release();
     settle({ done: [{ lease: 1e6 - 1, ids: [0] }], released: [{ lease: 0, ids: [0] }] });
     expect([infoOf(0), deliveries.isOpen(1e6 - 1, 0), deliveries.isOpen(1e6, 0)]).toEqual([
       'undefined 0 0',
@@ -552,7 +552,7 @@ it('a reset keeps only what is leased or a pending dead letter, which then is no
   first.fail(5);
   deliveries.reset();
   expect([deliveries.table.count, deliveries.scalars.redrivenCount, infoOf(3)]).toEqual([4, 1, 'ended']);
-  first.giveBack(1);
+  first.release(1);
   first.fail(0);
   first.done(2, 4);
   expect([deliveries.memoryLength, deliveries.lowestOffset]).toEqual([768, NEVER]);
@@ -571,7 +571,7 @@ it('a worker cannot overflow the stack with a long queue of messages that are do
 });
 
 it('whatever workers report, a key has one holder, each message ends in its order, and a snapshot changes nothing', () => {
-  const kinds = ['add', 'add', 'take', 'take', 'done', 'done', 'fail', 'giveBack', 'try', 'pass', 'load'] as const;
+  const kinds = ['add', 'add', 'take', 'take', 'done', 'done', 'fail', 'release', 'try', 'pass', 'load'] as const;
   const actions = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(), fc.nat()), { maxLength: 150, size: 'max' });
   const play = (steps: readonly (readonly [(typeof kinds)[number], number, number])[], loads: boolean) => {
     const fixture = start([], { maxDeliveries: 3 });

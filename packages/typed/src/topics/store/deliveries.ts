@@ -55,7 +55,13 @@ import {
   WAS_DELAYED,
   wellFormed,
 } from './message-table.ts';
-import { backoffMsOf, DEFERRED_WAIT_MS, maxDeliveriesOf, REJECTION_POLICY, type Waits } from './retry-policy.ts';
+import {
+  type BackoffOptions,
+  backoffMsOf,
+  DEFERRED_WAIT_MS,
+  maxDeliveriesOf,
+  REJECTION_POLICY,
+} from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
 
 /** The error message of a pending dead letter is truncated to this length while memory is low. */
@@ -311,17 +317,17 @@ export class Deliveries {
       return;
     }
     const { next, mark, state, flags } = this.table.columns;
-    const isOwn = state[row] === HELD && mark[row] === lease;
+    const isHeldByLease = state[row] === HELD && mark[row] === lease;
     if ((flags[row] & IS_NEXT) === 0) {
-      if (isOwn) {
+      if (isHeldByLease) {
         this.#scheduleRedelivery(row, 'order', nowMs, nowMs);
       }
-    } else if (flags[row] & IS_FIRST && (isOwn || state[row] !== HELD)) {
+    } else if (flags[row] & IS_FIRST && (isHeldByLease || state[row] !== HELD)) {
       this.end(row, nowMs);
     } else {
       // Another worker still holds this message or an earlier one of its key, so the key stays blocked. Only mark the
       // message as done, which prevents its redelivery.
-      if (isOwn) {
+      if (isHeldByLease) {
         this.dequeue(row);
       }
       flags[row] |= IS_DONE;
@@ -335,13 +341,13 @@ export class Deliveries {
   settle({ done, failed, released, extended }: WorkReport, deliveryContext: DeliveryContext): number[] {
     const { nowMs } = deliveryContext;
     for (const { lease, ids } of done) {
-      this.#allDone(lease, ids, nowMs);
+      this.#ackAll(lease, ids, nowMs);
     }
     for (const failure of failed) {
       this.#onFailed(failure, deliveryContext);
     }
     for (const { lease, ids } of released) {
-      this.giveBack(lease, ids, nowMs);
+      this.releaseUnread(lease, ids, nowMs);
     }
     // Compact the leases' id lists, which could otherwise take far more memory than their messages.
     for (const { lease: number } of [...done, ...failed, ...released]) {
@@ -359,7 +365,7 @@ export class Deliveries {
   }
 
   /** Requeues messages that no handler has seen, and clears any poison suspicion caused by losing their worker. */
-  giveBack(lease: number, ids: readonly number[], nowMs: number): void {
+  releaseUnread(lease: number, ids: readonly number[], nowMs: number): void {
     const { mark, flags, deliveryCount } = this.table.columns;
     for (const id of ids) {
       const row = this.#lastDeliveredBy(lease, id);
@@ -388,7 +394,7 @@ export class Deliveries {
           dueMs = Math.min(dueMs, untilMs);
         } else {
           const row = this.table.find(id);
-          this.#lose(row, (this.table.columns.flags[row] & IS_FIRST) !== 0 && runningCount-- > 0, deliveryContext);
+          this.#markLost(row, (this.table.columns.flags[row] & IS_FIRST) !== 0 && runningCount-- > 0, deliveryContext);
           instance.takenMs = null;
         }
       }
@@ -468,12 +474,12 @@ export class Deliveries {
       if (state[row] === ENDED) {
         continue;
       }
-      const isOfTopic = (flags[row] & IS_REDRIVEN) === 0;
-      if (isOfTopic && offset[row] >= firstOffset) {
+      const isOriginal = (flags[row] & IS_REDRIVEN) === 0;
+      if (isOriginal && offset[row] >= firstOffset) {
         break;
       }
       scalars.sweptId = id[row] + 1;
-      if (isOfTopic && state[row] !== HELD && state[row] !== BEHIND) {
+      if (isOriginal && state[row] !== HELD && state[row] !== BEHIND) {
         this.drop(row, nowMs);
       }
       if (!mayContinue()) {
@@ -487,17 +493,17 @@ export class Deliveries {
   /** Discards all messages on a reset, except in-flight ones and pending dead letters, which are never redelivered. */
   reset(): void {
     const { columns } = this.table;
-    const held = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
-    const rows = [...held, ...this.pendingDeadLetters.keys()].sort((a, b) => a - b).map((id) => this.table.find(id));
+    const heldIds = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
+    const rows = [...heldIds, ...this.pendingDeadLetters.keys()].sort((a, b) => a - b).map((id) => this.table.find(id));
     this.table = new MessageTable(this.#seed, rows.length);
     this.#errors = new ErrorMessages();
     this.scalars.redrivenCount = 0;
     this.scalars.isReset = true;
     for (const row of rows) {
-      const cursor = [columns.id[row], columns.offset[row], 0, columns.length[row], columns.mark[row]] as const;
+      const rowFields = [columns.id[row], columns.offset[row], 0, columns.length[row], columns.mark[row]] as const;
       const counts = [columns.deliveryCount[row], columns.failureCount[row]] as const;
       const flags = columns.flags[row] | IS_FIRST | IS_NEXT;
-      this.table.load([...cursor, ...counts, NONE, columns.state[row], flags, columns.reason[row], 0]);
+      this.table.load([...rowFields, ...counts, NONE, columns.state[row], flags, columns.reason[row], 0]);
       this.scalars.redrivenCount += flags & IS_REDRIVEN;
     }
   }
@@ -505,7 +511,7 @@ export class Deliveries {
   /**
    * Acknowledges each id. It is separate from `settle`, so that V8 does not deoptimise that for each kind of report.
    */
-  #allDone(lease: number, ids: readonly number[], nowMs: number): void {
+  #ackAll(lease: number, ids: readonly number[], nowMs: number): void {
     for (let at = 0; at < ids.length; at++) {
       this.done(lease, ids[at] as number, nowMs);
     }
@@ -519,7 +525,7 @@ export class Deliveries {
       return;
     }
     if (reason === 'lost') {
-      this.#lose(row, true, deliveryContext);
+      this.#markLost(row, true, deliveryContext);
       return;
     }
     // The worker survived to report the failure, so this is not a poison message.
@@ -536,15 +542,15 @@ export class Deliveries {
         nowMs,
       );
     } else {
-      this.#charge(row, { reason, error, next }, deliveryContext);
+      this.#countFailure(row, { reason, error, next }, deliveryContext);
     }
   }
 
-  #lose(row: number, mayHaveRun: boolean, deliveryContext: DeliveryContext): void {
+  #markLost(row: number, mayHaveRun: boolean, deliveryContext: DeliveryContext): void {
     const { mark, flags } = this.table.columns;
     this.dequeue(row);
     if (flags[row] & IS_ISOLATED) {
-      this.#charge(row, { reason: 'lost', error: '', next: null }, deliveryContext);
+      this.#countFailure(row, { reason: 'lost', error: '', next: null }, deliveryContext);
     } else {
       flags[row] |= mayHaveRun || this.reasonOf(row) === 'lost' ? IS_POSSIBLE_POISON : 0;
       this.put(row, -mark[row], deliveryContext.nowMs);
@@ -552,7 +558,7 @@ export class Deliveries {
   }
 
   /** Counts a failure of a dequeued, first-in-key message, and schedules a retry or a dead letter. */
-  #charge(
+  #countFailure(
     row: number,
     failure: Pick<FailedMessage, 'reason' | 'error' | 'next'>,
     deliveryContext: DeliveryContext,
@@ -600,7 +606,7 @@ export class Deliveries {
     return true;
   }
 
-  #backoffMsOf(row: number, count: number, policy: Waits): number {
+  #backoffMsOf(row: number, count: number, policy: BackoffOptions): number {
     const random =
       (mixHashWord(mixHashWord(this.scalars.firstLease % 2 ** 31, this.table.columns.id[row]), count) >>> 0) / 2 ** 32;
     return backoffMsOf(policy, count, random);

@@ -19,10 +19,10 @@ const MAX_SPAN_COUNT = 48;
 /** What dispatching needs from the topic. */
 export interface MessageSource {
   readonly nowMs: number;
-  /** How many new messages `loadMessages` can add now. They are in the message index, and fit into memory. */
+  /** How many new messages `loadMessage` can add now. They are in the message index, and fit into memory. */
   readonly unseenCount: number;
   /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
-  loadMessages(): number;
+  loadMessage(): number;
   /** Returns whether the row's message is still stored in its topic, and removes the row if not. */
   isRetained(row: number): boolean;
   /** Estimates which span (a read unit of the topic's file) holds a message. */
@@ -35,7 +35,7 @@ export interface MessageSource {
 
 export function dispatch(deliveries: Deliveries, source: MessageSource): void {
   const { table, workers } = deliveries;
-  let leftCount = workers.open.size;
+  let remainingWorkers = workers.open.size;
   for (const instance of workers.open) {
     const dueMs = Math.min(table.ready.dueMs, table.retries.dueMs, table.possiblePoisons.dueMs);
     if (source.unseenCount === 0 && dueMs > source.nowMs) {
@@ -43,7 +43,7 @@ export function dispatch(deliveries: Deliveries, source: MessageSource): void {
     }
     // Each worker gets at most an even share, so that a few messages are spread over all idle workers.
     new LeaseBuilder(deliveries, source, instance).fill(
-      Math.ceil((source.unseenCount + table.ready.size) / leftCount--),
+      Math.ceil((source.unseenCount + table.ready.size) / remainingWorkers--),
     );
     if (!source.mayContinue()) {
       return;
@@ -170,7 +170,7 @@ class LeaseBuilder {
 
   /** Adds further messages for the lease's keys, round-robin, which keeps the lease close to file order. */
   #addSameKeyMessages(rows: number[]): void {
-    const { next, heapIndex: cursor, state, flags } = this.#deliveries.table.columns;
+    const { next, heapIndex: batchIndex, state, flags } = this.#deliveries.table.columns;
     const { keyBatchLength } = this.#lease.instance.credit;
     for (let at = 0; at < rows.length && this.#freeCount > 0; at++) {
       const before = rows[at] as number;
@@ -178,9 +178,9 @@ class LeaseBuilder {
       const mayFollow = row !== NONE && state[row] === BEHIND && (flags[row] & (IS_DONE | IS_POSSIBLE_POISON)) === 0;
       if (
         mayFollow &&
-        cursor[before] < keyBatchLength &&
+        batchIndex[before] < keyBatchLength &&
         this.#mayContinue() &&
-        this.#addMessage(row, cursor[before] + 1, this.#lease.ids)
+        this.#addMessage(row, batchIndex[before] + 1, this.#lease.ids)
       ) {
         rows.push(row);
       }
@@ -199,11 +199,11 @@ class LeaseBuilder {
       this.#keyCount > 0 &&
       this.#mayContinue()
     ) {
-      const row = source.loadMessages();
+      const row = source.loadMessage();
       if (row === NONE) {
         continue;
       }
-      const { mark, state, heapIndex: cursor, flags, failureCount } = deliveries.table.columns;
+      const { mark, state, heapIndex: batchIndex, flags, failureCount } = deliveries.table.columns;
       if (mark[row] > nowMs) {
         deliveries.delay(row, mark[row]);
         continue;
@@ -213,9 +213,13 @@ class LeaseBuilder {
         if (!this.#addMessage(row, 1, ids)) {
           deliveries.put(row, nowMs, nowMs);
         }
-      } else if (state[before] === HELD && mark[before] === number && cursor[before] < instance.credit.keyBatchLength) {
+      } else if (
+        state[before] === HELD &&
+        mark[before] === number &&
+        batchIndex[before] < instance.credit.keyBatchLength
+      ) {
         if (failureCount[before] === 0 && (flags[before] & IS_POSSIBLE_POISON) === 0) {
-          this.#addMessage(row, cursor[before] + 1, ids);
+          this.#addMessage(row, batchIndex[before] + 1, ids);
         }
       }
     }
@@ -223,18 +227,18 @@ class LeaseBuilder {
 
   /** Adds one message to the lease. @returns false if the lease is full, which never happens for the first message. */
   #addMessage(row: number, indexInKeyBatch: number, ids: number[]): boolean {
-    const { id, offset, length, mark, reason, flags, heapIndex: cursor } = this.#deliveries.table.columns;
+    const { id, offset, length, mark, reason, flags, heapIndex: batchIndex } = this.#deliveries.table.columns;
     const lease = this.#lease;
     const span = this.#source.spanOf(offset[row], (flags[row] & IS_REDRIVEN) !== 0);
-    const isFar = span !== this.#lastSpan && this.#spans.add(span).size > MAX_SPAN_COUNT;
+    const hasTooManySpans = span !== this.#lastSpan && this.#spans.add(span).size > MAX_SPAN_COUNT;
     this.#lastSpan = span;
     this.#freeLength -= LEASED_LENGTH + length[row] + (reason[row] !== 0 || mark[row] < 0 ? REDELIVERY_LENGTH : 0);
-    if (isFar || (this.#freeLength < 0 && lease.inFlightCount > 0)) {
+    if (hasTooManySpans || (this.#freeLength < 0 && lease.inFlightCount > 0)) {
       this.#freeCount = 0;
       return false;
     }
     this.#deliveries.hold(row, lease);
-    cursor[row] = indexInKeyBatch;
+    batchIndex[row] = indexInKeyBatch;
     ids.push(id[row]);
     lease.inFlightCount++;
     this.#freeCount--;

@@ -25,7 +25,7 @@ export class LeaderEntryQueue {
     return this.#byOwner.get(subject.owner)?.has(subjectKeyOf(subject)) === true;
   }
 
-  ask(subject: LeaderEntrySubject): void {
+  request(subject: LeaderEntrySubject): void {
     if (!this.has(subject) && this.add(subject) <= MAX_IN_FLIGHT_COUNT) {
       this.due.push(subject);
     }

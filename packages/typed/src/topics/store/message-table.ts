@@ -127,13 +127,13 @@ class RowQueue {
     if (this.size === this.rows.length) {
       this.resize();
     }
-    this.#settle(row, this.size++);
+    this.#sift(row, this.size++);
   }
 
   remove(row: number): void {
     const last = this.rows[--this.size];
     if (last !== row) {
-      this.#settle(last, this.#table.columns.heapIndex[row]);
+      this.#sift(last, this.#table.columns.heapIndex[row]);
     }
   }
 
@@ -144,10 +144,10 @@ class RowQueue {
   }
 
   /** Puts the row into a free heap slot, and sifts it up or down. */
-  #settle(row: number, free: number): void {
+  #sift(row: number, freeIndex: number): void {
     const { rows, size } = this;
     const { mark, heapIndex } = this.#table.columns;
-    let at = free;
+    let at = freeIndex;
     for (let parent = (at - 1) >> 1; at > 0 && isBefore(mark, row, rows[parent]); parent = (at - 1) >> 1) {
       rows[at] = rows[parent];
       heapIndex[rows[at]] = at;
@@ -315,18 +315,18 @@ export class MessageTable {
 
   #compact(): void {
     const from = this.columns;
-    const wanted = capacityFor(this.count);
-    const fits = 2 * from.id.length >= this.count + wanted && from.id.length <= 2 * wanted;
-    const to = fits && !this.#isShared ? from : new Columns(wanted);
+    const newCapacity = capacityFor(this.count);
+    const fits = 2 * from.id.length >= this.count + newCapacity && from.id.length <= 2 * newCapacity;
+    const to = fits && !this.#isShared ? from : new Columns(newCapacity);
     // The slots are rebuilt below. Until then, their array is reused to hold the new number of each row.
-    const moved = this.#slots;
-    const end = numberRows(from.state, this.end, moved);
+    const newRows = this.#slots;
+    const end = numberRows(from.state, this.end, newRows);
     for (const name of Object.keys(to) as (keyof Columns)[]) {
-      moveRows(from[name], to[name], moved, this.end);
+      moveRows(from[name], to[name], newRows, this.end);
     }
-    renumber(to.next, end, moved);
+    renumber(to.next, end, newRows);
     for (const queue of [this.ready, this.retries, this.possiblePoisons]) {
-      renumber(queue.rows, queue.size, moved);
+      renumber(queue.rows, queue.size, newRows);
       if (queue.rows.length > 2 * capacityFor(queue.size)) {
         queue.resize();
       }
@@ -335,7 +335,7 @@ export class MessageTable {
     this.end = end;
     this.oldest = 0;
     this.#isShared = false;
-    this.#slots = to === from ? moved.fill(NONE) : slotsFor(to);
+    this.#slots = to === from ? newRows.fill(NONE) : slotsFor(to);
     this.#indexAll();
   }
 
@@ -431,13 +431,13 @@ export class ErrorMessages {
   /** Increments a string's reference count. @returns its number, or 0 if there is no capacity for a new string. */
   add(text: string, mayGrow: boolean): number {
     const entries = this.#entries;
-    const known = entries.findIndex((entry) => entry?.text === text);
-    const free = entries.indexOf(null, 1);
-    const number = known >= 0 ? known : free >= 0 ? free : entries.length;
-    if (known < 0 && (!mayGrow || number > 0xff)) {
+    const knownIndex = entries.findIndex((entry) => entry?.text === text);
+    const freeIndex = entries.indexOf(null, 1);
+    const number = knownIndex >= 0 ? knownIndex : freeIndex >= 0 ? freeIndex : entries.length;
+    if (knownIndex < 0 && (!mayGrow || number > 0xff)) {
       return 0;
     }
-    this.memoryLength += known < 0 ? messageLength(text) : 0;
+    this.memoryLength += knownIndex < 0 ? messageLength(text) : 0;
     entries[number] = { text, count: (entries[number]?.count ?? 0) + 1 };
     return number;
   }

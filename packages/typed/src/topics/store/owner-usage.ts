@@ -54,8 +54,8 @@ export class OwnerUsage {
   /** Set when memory is freed in a nearly full in-flight quota, so that starved consumers are served again. */
   hasFreedMemory = false;
   /** The amounts that are currently charged to the quotas, for each topic and for each shared consumer. */
-  readonly #counted = new Map<Topic, number>();
-  readonly #countedWork = new Map<Consumer, Record<'inFlightBytes' | 'indexLength' | 'workerCount', number>>();
+  readonly #topicLengths = new Map<Topic, number>();
+  readonly #consumerCharges = new Map<Consumer, Record<'inFlightBytes' | 'indexLength' | 'workerCount', number>>();
   readonly #indexMemory = new CallerQuotas();
   readonly #info: DiskInfo;
 
@@ -69,13 +69,13 @@ export class OwnerUsage {
   }
 
   addTopic(topic: Topic): void {
-    this.#counted.set(topic, topic.log.diskBytes);
+    this.#topicLengths.set(topic, topic.log.diskBytes);
     this.#countTopic(topic, 1);
   }
 
   removeTopic(topic: Topic): void {
-    assert(this.#counted.get(topic) === topic.log.diskBytes, 'a topic change was not counted');
-    this.#counted.delete(topic);
+    assert(this.#topicLengths.get(topic) === topic.log.diskBytes, 'a topic change was not counted');
+    this.#topicLengths.delete(topic);
     this.#countTopic(topic, -1);
   }
 
@@ -119,7 +119,7 @@ export class OwnerUsage {
     topic.consumerQuotas.add(consumer.owner, -1);
     if (consumer.kind === 'shared') {
       this.#countWork(consumer, 0, 0, 0);
-      this.#countedWork.delete(consumer);
+      this.#consumerCharges.delete(consumer);
     }
   }
 
@@ -219,12 +219,12 @@ export class OwnerUsage {
 
   /** Subtracts deleted bytes from the publishers' quotas, proportionally, since segments don't record publishers. */
   #releaseQuota(topic: RootTopic, deletedLength: number): void {
-    let leftLength = deletedLength;
+    let remainingLength = deletedLength;
     let wholeLength = topic.log.diskBytes + deletedLength;
     for (const [publisher, length] of topic.published) {
-      const part = Math.round(leftLength * (length / wholeLength));
+      const part = Math.round(remainingLength * (length / wholeLength));
       this.#addPublished(topic, publisher, -part);
-      leftLength -= part;
+      remainingLength -= part;
       wholeLength -= length;
     }
   }
@@ -245,8 +245,8 @@ export class OwnerUsage {
 
   #countWork(consumer: SharedConsumer, inFlightBytes: number, indexLength: number, workerCount: number): void {
     const { owner } = consumer;
-    const before = this.#countedWork.get(consumer) ?? { inFlightBytes: 0, indexLength: 0, workerCount: 0 };
-    this.#countedWork.set(consumer, { inFlightBytes, indexLength, workerCount });
+    const before = this.#consumerCharges.get(consumer) ?? { inFlightBytes: 0, indexLength: 0, workerCount: 0 };
+    this.#consumerCharges.set(consumer, { inFlightBytes, indexLength, workerCount });
     this.hasFreedMemory ||=
       inFlightBytes < before.inFlightBytes &&
       this.inFlightMemory.isFull(owner, this.inFlightLimit * (1 - HEADROOM_FRACTION) - ROW_LENGTH);
@@ -256,9 +256,9 @@ export class OwnerUsage {
   }
 
   /** Stores the new length. @returns by how much it has grown. */
-  #growthOf(holder: Topic, length: number): number {
-    const growth = length - (this.#counted.get(holder) ?? 0);
-    this.#counted.set(holder, length);
+  #growthOf(topic: Topic, length: number): number {
+    const growth = length - (this.#topicLengths.get(topic) ?? 0);
+    this.#topicLengths.set(topic, length);
     return growth;
   }
 }

@@ -17,17 +17,17 @@ const DEFAULT_MAX_BACKOFF_MS = 300_000;
 const DEFAULT_GROWTH = 16;
 const JITTER = 1.25;
 
-export type Waits = Omit<RetryPolicy, 'maxDeliveries'>;
+export type BackoffOptions = Omit<RetryPolicy, 'maxDeliveries'>;
 
 export function maxDeliveriesOf({ maxDeliveries }: RetryPolicy): number {
   return maxDeliveries ?? DEFAULT_DELIVERIES;
 }
 
 /** The exponential backoff after `failureCount` failures, with up to 25% jitter. `random` is between 0 and 1. */
-export function backoffMsOf({ backoffMs, maxBackoffMs }: Waits, failureCount: number, chance: number): number {
+export function backoffMsOf({ backoffMs, maxBackoffMs }: BackoffOptions, failureCount: number, random: number): number {
   const firstMs = backoffMs ?? DEFAULT_BACKOFF_MS;
   const maxMs = maxBackoffMs ?? Math.max(DEFAULT_MAX_BACKOFF_MS, DEFAULT_GROWTH * firstMs);
   const highMs = Math.min(JITTER * firstMs * 2 ** Math.min(failureCount - 1, 50), maxMs);
   const lowMs = Math.max(highMs / JITTER, Math.min(firstMs, maxMs));
-  return Math.round(lowMs + chance * (highMs - lowMs));
+  return Math.round(lowMs + random * (highMs - lowMs));
 }

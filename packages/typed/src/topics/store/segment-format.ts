@@ -97,13 +97,13 @@ export function indexWith(index: Uint8Array, batchStart: Boundary): Uint8Array {
   if (index.length > 0 && batchStart.position - bufferOf(index).readUInt32LE(index.length - 8) < SPAN_LENGTH) {
     return index;
   }
-  const longer = Buffer.alloc(index.length + INDEX_ENTRY_LENGTH);
-  longer.set(index);
-  longer.writeDoubleLE(batchStart.offset, index.length);
-  longer.writeDoubleLE(batchStart.timeMs, index.length + 8);
-  longer.writeUInt32LE(batchStart.position, index.length + 16);
-  longer.writeUInt32LE(batchStart.fingerprint, index.length + 20);
-  return longer;
+  const extended = Buffer.alloc(index.length + INDEX_ENTRY_LENGTH);
+  extended.set(index);
+  extended.writeDoubleLE(batchStart.offset, index.length);
+  extended.writeDoubleLE(batchStart.timeMs, index.length + 8);
+  extended.writeUInt32LE(batchStart.position, index.length + 16);
+  extended.writeUInt32LE(batchStart.fingerprint, index.length + 20);
+  return extended;
 }
 
 export function itemAt<Item>(items: readonly Item[], at: number): Item {

@@ -55,7 +55,7 @@ interface Span {
   readonly end: Boundary;
 }
 
-interface Cached {
+interface CacheEntry {
   readonly span?: Span;
   readonly index?: Buffer;
   readonly memoryLength: number;
@@ -63,10 +63,10 @@ interface Cached {
 
 /** An LRU cache of spans and indexes, shared by all topics. */
 export class SpanCache {
-  readonly #entries = new Map<string, Cached>();
+  readonly #entries = new Map<string, CacheEntry>();
   #length = 0;
 
-  get(key: string): Cached | undefined {
+  get(key: string): CacheEntry | undefined {
     const cached = this.#entries.get(key);
     if (cached !== undefined) {
       this.#entries.delete(key);
@@ -75,7 +75,7 @@ export class SpanCache {
     return cached;
   }
 
-  set(key: string, cached: Cached): void {
+  set(key: string, cached: CacheEntry): void {
     this.#length += cached.memoryLength - (this.get(key)?.memoryLength ?? 0);
     this.#entries.set(key, cached);
     for (const [oldestKey, oldest] of this.#length > CACHE_LENGTH ? this.#entries : []) {
@@ -99,7 +99,7 @@ export class TopicReader {
   readonly #log: TopicLog;
   readonly #files: ReadFiles;
   readonly #cache: SpanCache;
-  #last: readonly SpanPart[] = [];
+  #lastParts: readonly SpanPart[] = [];
 
   constructor(files: ReadFiles, cache: SpanCache, topic: Topic) {
     this.topic = topic;
@@ -225,7 +225,7 @@ export class TopicReader {
   }
 
   /** Requests the topic's corrupt blocks from the other members again, which marks them as being repaired. */
-  askAgain(): void {
+  retryRepairs(): void {
     for (const segment of this.#log.segments) {
       this.#files.retryRepair(this.#log.fileNameOf(segment));
     }
@@ -273,8 +273,8 @@ export class TopicReader {
     }
   }
 
-  #gapAt(offset: number, whole: Gap): Gap {
-    return this.#withoutLosses(whole).find(({ nextOffset }) => offset < nextOffset) ?? whole;
+  #gapAt(offset: number, wholeGap: Gap): Gap {
+    return this.#withoutLosses(wholeGap).find(({ nextOffset }) => offset < nextOffset) ?? wholeGap;
   }
 
   /** Returns the parts of a gap that are not accepted as lost. Fingerprints next to a loss are stale, but unused. */
@@ -330,17 +330,17 @@ export class TopicReader {
   }
 
   #spanPartAt(offset: number): SpanPart {
-    const known = findSpanPart(this.#last, offset);
+    const known = findSpanPart(this.#lastParts, offset);
     if (known !== undefined) {
       return known;
     }
     // A cached gap is read again, because it may have been repaired.
-    this.#last = this.#spanOf(
+    this.#lastParts = this.#spanOf(
       this.#log.segmentNumberOf(offset),
       (start) => start.offset <= offset,
       (cached) => findSpanPart(cached, offset) instanceof Batch || cached.every((each) => each instanceof Batch),
     ).parts;
-    return findSpanPart(this.#last, offset) ?? fail(`a topic was read past its end: offset=${offset}`);
+    return findSpanPart(this.#lastParts, offset) ?? fail(`a topic was read past its end: offset=${offset}`);
   }
 
   /** Reads the last span of a segment whose start satisfies `isReached`, or else the first span. */
@@ -355,9 +355,9 @@ export class TopicReader {
     const start = spanStartOf(index, at);
     const end = at + 1 < spanCount ? spanStartOf(index, at + 1) : this.#endOf(segmentNumber);
     const key = `${this.#fileNameOf(segmentNumber)} ${start.position}`;
-    const found = this.#cache.get(key)?.span;
+    const match = this.#cache.get(key)?.span;
     const cached =
-      found !== undefined && found.end.position <= end.position && isUsable(found.parts) ? found : undefined;
+      match !== undefined && match.end.position <= end.position && isUsable(match.parts) ? match : undefined;
     if (cached?.end.position === end.position) {
       return cached;
     }
@@ -458,8 +458,8 @@ export class TopicReader {
 }
 
 function findSpanPart(parts: readonly SpanPart[], offset: number): SpanPart | undefined {
-  const found = parts[countWhile(parts.length, (at) => itemAt(parts, at).nextOffset <= offset)];
-  return found !== undefined && found.firstOffset <= offset ? found : undefined;
+  const match = parts[countWhile(parts.length, (at) => itemAt(parts, at).nextOffset <= offset)];
+  return match !== undefined && match.firstOffset <= offset ? match : undefined;
 }
 
 /** Whether two boundaries are consistent: either identical, or in ascending offset order. */

@@ -194,9 +194,9 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
     case 'topics':
       return (name, row) => loadTopic(topics, name, TOPIC.decode(row));
     case 'consumers':
-      return (name, row) => loadConsumer(topics, loaded(topics, name), CONSUMER.decode(row));
+      return (name, row) => loadConsumer(topics, requireLoaded(topics, name), CONSUMER.decode(row));
     case 'messages':
-      return (name, row) => loadMessages(topics, loaded(topics, name), MESSAGES.decode(row));
+      return (name, row) => loadMessages(topics, requireLoaded(topics, name), MESSAGES.decode(row));
     case 'grants':
       return (caller, row) => topics.grants.set({ caller, ...GRANT.decode(row) });
     case 'leaderEntries':
@@ -225,7 +225,7 @@ function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow)
   const common = { name, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
   topics.add(
     row.kind === 'deadLetters'
-      ? { ...row, ...common, root: rootOf(loaded(topics, row.root)) }
+      ? { ...row, ...common, root: rootOf(requireLoaded(topics, row.root)) }
       : { ...row, ...common, published: new Map(row.published), deadLetters: new Map() },
   );
 }
@@ -306,7 +306,7 @@ function loadMessages(topics: Topics, topic: Topic, { consumer: name, rows }: Me
   topics.ownerUsage.recountConsumer(consumer);
 }
 
-function loaded(topics: Topics, name: string): Topic {
+function requireLoaded(topics: Topics, name: string): Topic {
   return topics.all.get(name) ?? throwMissing(name);
 }
 

@@ -272,8 +272,8 @@ export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null
   return offset >= log.firstOffset ? offset : rejectDeleted(topic, `offset=${offset}`, consumer);
 }
 
-export function rejectDeleted({ name, log }: Topic, wanted: string, consumer: string | null): never {
-  const details = `topic=${name}${consumer === null ? '' : ` consumer=${consumer}`} ${wanted} firstOffset=${log.firstOffset}`;
+export function rejectDeleted({ name, log }: Topic, requestedText: string, consumer: string | null): never {
+  const details = `topic=${name}${consumer === null ? '' : ` consumer=${consumer}`} ${requestedText} firstOffset=${log.firstOffset}`;
   const advice =
     consumer === null
       ? 'read from "start"'

@@ -87,11 +87,11 @@ export class Topics {
   }
 
   create(
-    given: Pick<RootTopic, 'kind' | 'name' | 'owner' | 'isOwnerMember' | 'settings'>,
+    fields: Pick<RootTopic, 'kind' | 'name' | 'owner' | 'isOwnerMember' | 'settings'>,
     entryContext: EntryTime,
   ): RootTopic {
     return this.add({
-      ...given,
+      ...fields,
       ...this.#emptyState(entryContext),
       hasOtherPublishers: false,
       published: new Map(),
@@ -189,7 +189,7 @@ export class Topics {
    */
   expire(topic: Topic, nowMs: number): void {
     if (checkAge(topic, nowMs)) {
-      this.leaderEntries.ask({ owner: topic.owner, topic: topic.name, consumer: null });
+      this.leaderEntries.request({ owner: topic.owner, topic: topic.name, consumer: null });
     }
     topic.dueMs = null;
     this.#afterChange(topic, nowMs);

@@ -93,7 +93,7 @@ export class Workers {
 
   /** Returns the workers and their leases for a snapshot. `idsOf` returns the ids that a lease still holds. */
   stored(idsOf: (lease: Lease) => number[]) {
-    const places = new Map(Array.from(this.open, (instance, at) => [instance, at]));
+    const openIndexes = new Map(Array.from(this.open, (instance, at) => [instance, at]));
     return Array.from(this.instances.values(), (instance) => {
       const { id, caller, host, pid, sessionId, takenMs, untilMs, isStopping, prefersNew } = instance;
       return {
@@ -110,7 +110,7 @@ export class Workers {
         retryCount: instance.retryCount,
         possiblePoisonCount: instance.possiblePoisonCount,
         unreceived: instance.unreceived?.number ?? 0,
-        openAt: places.get(instance) ?? -1,
+        openAt: openIndexes.get(instance) ?? -1,
         leases: Array.from(instance.leases, (lease) => ({
           number: lease.number,
           startMs: lease.startMs,

@@ -19,7 +19,7 @@ const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // 32-bit words of a sockaddr_in6 t
 const [WORD_2, WORD_3, WORD_4, WORD_5, WORD_6] = IPV6_WORDS;
 
 export class SourceAddressCache {
-  readonly #names: SockaddrCodec;
+  readonly #codec: SockaddrCodec;
   readonly #scratch: NativeBlock;
   readonly #ipv4: Map<number, string>;
   readonly #ipv6: Map<string, string>;
@@ -28,8 +28,8 @@ export class SourceAddressCache {
   #lastIPv4: number;
   #lastIPv4Text: string;
 
-  constructor(native: NativeSockets, names: SockaddrCodec) {
-    this.#names = names;
+  constructor(native: NativeSockets, codec: SockaddrCodec) {
+    this.#codec = codec;
     this.#scratch = new NativeBlock(native, ADDRESS_TEXT_LENGTH);
     this.#ipv4 = new Map();
     this.#ipv6 = new Map();
@@ -68,7 +68,7 @@ export class SourceAddressCache {
     if (this.#ipv4.size >= MAX_CACHED_SOURCES) {
       this.#ipv4.clear();
     }
-    const text = this.#names.decodeAddress(block, offset, this.#scratch);
+    const text = this.#codec.decodeAddress(block, offset, this.#scratch);
     this.#ipv4.set(address, text);
     return text;
   }
@@ -82,7 +82,7 @@ export class SourceAddressCache {
       if (this.#ipv6.size >= MAX_CACHED_SOURCES) {
         this.#ipv6.clear();
       }
-      text = this.#names.decodeAddress(block, offset, this.#scratch);
+      text = this.#codec.decodeAddress(block, offset, this.#scratch);
       this.#ipv6.set(key, text);
     }
     this.#lastIPv6.set(words);
@@ -99,14 +99,14 @@ const MAX_CACHED_TARGETS = 4096;
 
 /** Caches encoded target addresses for all sockets of a thread. */
 export class SockaddrCache {
-  readonly #names: SockaddrCodec;
+  readonly #codec: SockaddrCodec;
   readonly #block: NativeBlock;
   readonly #offsets: Map<SocketAddress, number>;
   readonly #targets: (SocketAddress | undefined)[];
   #nextSlot: number;
 
-  constructor(native: NativeSockets, names: SockaddrCodec) {
-    this.#names = names;
+  constructor(native: NativeSockets, codec: SockaddrCodec) {
+    this.#codec = codec;
     this.#block = new NativeBlock(native, MAX_CACHED_TARGETS * Sockaddr.LENGTH);
     this.#offsets = new Map();
     this.#targets = [];
@@ -127,12 +127,12 @@ export class SockaddrCache {
   #add(target: SocketAddress): number {
     const slot = this.#nextSlot;
     const offset = slot * Sockaddr.LENGTH;
-    const former = this.#targets[slot];
-    if (former !== undefined) {
-      this.#offsets.delete(former);
+    const evicted = this.#targets[slot];
+    if (evicted !== undefined) {
+      this.#offsets.delete(evicted);
       this.#targets[slot] = undefined;
     }
-    this.#names.encode(this.#block, offset, target);
+    this.#codec.encode(this.#block, offset, target);
     this.#nextSlot = (slot + 1) % MAX_CACHED_TARGETS;
     this.#targets[slot] = target;
     this.#offsets.set(target, offset);

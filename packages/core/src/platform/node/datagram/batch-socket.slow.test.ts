@@ -278,9 +278,9 @@ function heardByGroups(family: 'IPv4' | 'IPv6', groups: readonly [string, string
   groups.forEach((group, index) => {
     expect(sender.send(pattern(8 + index), 0, 8 + index, { family, address: group, port })).toBe(8 + index);
   });
-  const heard = [one, other].map(lengthsAt);
+  const received = [one, other].map(lengthsAt);
   closeAll([one, other, sender]);
-  return heard;
+  return received;
 }
 
 onLinux('a socket in a multicast group', () => {

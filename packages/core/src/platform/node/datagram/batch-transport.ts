@@ -43,7 +43,7 @@ export class BatchTransport implements Datagrams {
   constructor(kind: BatchTransportKind, options: BatchTransportOptions = {}) {
     const native = options.native ?? nativeSockets();
     if (native instanceof Error) {
-      throw unusable(kind, native.message, native);
+      throw unavailableError(kind, native.message, native);
     }
     const dependencies = createDependencies(native);
     this.readiness = dependencies.readiness;
@@ -51,9 +51,9 @@ export class BatchTransport implements Datagrams {
     try {
       this.name = kind;
       this.#dependencies = kind === 'offload' ? { ...dependencies, ...probeOffload(dependencies) } : dependencies;
-      exchange(this.#dependencies);
+      selfTest(this.#dependencies);
     } catch (cause) {
-      throw unusable(kind, (cause as Error).message, cause);
+      throw unavailableError(kind, (cause as Error).message, cause);
     }
   }
 
@@ -76,13 +76,13 @@ export class BatchTransport implements Datagrams {
 
 /** Creates the objects that the sockets of a thread share, with offload switched off. */
 function createDependencies(native: NativeSockets): BatchDependencies {
-  const names = new SockaddrCodec(native, listInterfaces);
+  const codec = new SockaddrCodec(native, listInterfaces);
   return {
     native,
-    opener: new SocketOpener(native, names),
-    targets: new SockaddrCache(native, names),
+    opener: new SocketOpener(native, codec),
+    targets: new SockaddrCache(native, codec),
     addresses: new MemoryAddresses(native),
-    receiveBatch: new ReceiveBatch(native, new SourceAddressCache(native, names)),
+    receiveBatch: new ReceiveBatch(native, new SourceAddressCache(native, codec)),
     sendBatch: new SendBatch(native),
     readiness: new SocketSelector(native),
     segmentLengthMax: 0,
@@ -90,7 +90,7 @@ function createDependencies(native: NativeSockets): BatchDependencies {
   };
 }
 
-function unusable(kind: BatchTransportKind, reason: string, cause: unknown): AeronError {
+function unavailableError(kind: BatchTransportKind, reason: string, cause: unknown): AeronError {
   return new AeronError('CONFIGURATION', withFields`datagram transport is unavailable: transport=${kind}: ${reason}`, {
     cause,
   });
@@ -126,7 +126,7 @@ function probeOffload({
 }
 
 /** Self-test: sends datagrams over loopback. @throws Error unless all arrive with their original lengths. */
-function exchange(dependencies: BatchDependencies): void {
+function selfTest(dependencies: BatchDependencies): void {
   const receiver = new BatchSocket({ bind: LOOPBACK, isBulkReceiver: true }, dependencies);
   const sender = new BatchSocket({ bind: LOOPBACK }, dependencies);
   try {

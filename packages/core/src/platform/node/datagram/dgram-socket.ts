@@ -71,7 +71,7 @@ export class DgramSocket implements DatagramSocket {
    */
   #peer: SocketAddress | undefined = undefined;
   #asyncError: Error | undefined = undefined;
-  #isRejected = false;
+  #hasTransientError = false;
   #onBindFailed: (() => void) | undefined = undefined;
 
   constructor(options: DatagramOptions, limits: DgramLimits) {
@@ -104,8 +104,8 @@ export class DgramSocket implements DatagramSocket {
       throw tooLongError(length, this.#payloadLengthMax);
     }
     const isDisconnected = this.#target !== undefined && !this.#isConnected;
-    if (this.state !== 'open' || isDisconnected || this.#isRejected) {
-      this.#isRejected = false;
+    if (this.state !== 'open' || isDisconnected || this.#hasTransientError) {
+      this.#hasTransientError = false;
       return 0;
     }
     const slot = this.#pool.take(source, offset, length);
@@ -139,7 +139,7 @@ export class DgramSocket implements DatagramSocket {
       return false;
     }
     const socket = this.#socket;
-    const address = bind.family === 'IPv4' ? multicast.interfaceAddress : scoped(multicast);
+    const address = bind.family === 'IPv4' ? multicast.interfaceAddress : scopedInterface(multicast);
     const group = multicast.group?.address;
     return rejoinGroup({
       select: () => {
@@ -153,9 +153,9 @@ export class DgramSocket implements DatagramSocket {
 
   close(): void {
     if (this.state !== 'closed') {
-      const isHeld = this.state !== 'failed';
+      const isSocketOpen = this.state !== 'failed';
       this.state = 'closed';
-      if (isHeld) {
+      if (isSocketOpen) {
         this.#socket.close();
       }
     }
@@ -235,7 +235,7 @@ export class DgramSocket implements DatagramSocket {
     this.receiveBufferLength = socket.getRecvBufferSize();
     this.sendBufferLength = socket.getSendBufferSize();
     if (multicast !== undefined) {
-      const interfaceAddress = bind.family === 'IPv4' ? multicast.interfaceAddress : scoped(multicast);
+      const interfaceAddress = bind.family === 'IPv4' ? multicast.interfaceAddress : scopedInterface(multicast);
       socket.setMulticastInterface(interfaceAddress);
       if (multicast.ttl !== undefined) {
         socket.setMulticastTTL(multicast.ttl);
@@ -326,7 +326,7 @@ export class DgramSocket implements DatagramSocket {
 
   #onAsyncError(error: Error & { code?: unknown }): void {
     if (TRANSIENT_CODES.has(String(error.code))) {
-      this.#isRejected = true;
+      this.#hasTransientError = true;
     } else {
       this.#asyncError = error;
     }
@@ -347,7 +347,7 @@ function bindAddress({ bind, multicast }: DatagramOptions): string {
     return multicast.group.address;
   }
   // Append the interface as a scope. Without it, Linux refuses to bind to an interface-local or link-local group.
-  const scope = scoped(multicast).split('%')[1];
+  const scope = scopedInterface(multicast).split('%')[1];
   return scope === undefined ? bind.address : `${multicast.group.address.split('%')[0]}%${scope}`;
 }
 
@@ -360,7 +360,7 @@ function normalizeAddress(target: SocketAddress): SocketAddress {
   return { ...target, address: [new NetAddress({ address, family: 'ipv6' }).address, ...scope].join('%') };
 }
 
-function scoped(multicast: { readonly interfaceAddress: string; readonly interfaceName?: string }): string {
+function scopedInterface(multicast: { readonly interfaceAddress: string; readonly interfaceName?: string }): string {
   if (multicast.interfaceName !== undefined) {
     return `::%${multicast.interfaceName}`;
   }

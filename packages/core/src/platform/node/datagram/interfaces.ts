@@ -9,14 +9,14 @@ const SYSFS = '/sys/class/net';
 
 /** Returns one entry per address. `supportsMulticast` is exact on Linux, and true on other platforms. */
 export function listInterfaces(): readonly NetworkInterface[] {
-  const found: NetworkInterface[] = [];
+  const interfaces: NetworkInterface[] = [];
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
     const flags = readSysfs(name, 'flags');
     // The scope id of a link-local address is the interface's index. It is preferred to sysfs, because a network
     // namespace may see the sysfs of another namespace.
     const index = addresses?.find(({ scopeid }) => scopeid)?.scopeid ?? readSysfs(name, 'ifindex') ?? 0;
     for (const { address, cidr, family, internal } of addresses ?? []) {
-      found.push({
+      interfaces.push({
         name,
         index,
         family,
@@ -27,7 +27,7 @@ export function listInterfaces(): readonly NetworkInterface[] {
       });
     }
   }
-  return found;
+  return interfaces;
 }
 
 /**

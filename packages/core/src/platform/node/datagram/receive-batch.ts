@@ -66,8 +66,8 @@ export class ReceiveBatch {
   /** Receives a batch of messages for `deliver`. @returns the message count, or -1 on failure (see `errno`). */
   receive(descriptor: number, limit: number): number {
     const headers = this.#headers;
-    const wanted = min(limit, RECEIVE_BATCH_MAX);
-    const count = this.#native.recvmmsg(descriptor, headers.bytes, wanted, RECEIVE_FLAGS, null);
+    const maxCount = min(limit, RECEIVE_BATCH_MAX);
+    const count = this.#native.recvmmsg(descriptor, headers.bytes, maxCount, RECEIVE_FLAGS, null);
     // All headers are reset before the first delivery, so that they are ready for the next call even if a handler
     // throws.
     for (let i = 0; i < count; i++) {
@@ -83,7 +83,7 @@ export class ReceiveBatch {
   deliver(count: number, handler: DatagramHandler, context: number, onBatch: DatagramBatchHandler | undefined): number {
     let bytesReceived = 0;
     for (let i = 0; i < count; i++) {
-      const length = this.#headers.view.getInt32(i * MessageHeader.LENGTH + MessageHeader.MOVED, true);
+      const length = this.#headers.view.getInt32(i * MessageHeader.LENGTH + MessageHeader.MSG_LEN, true);
       const name = i * Sockaddr.LENGTH;
       const address = this.#sources.textOf(this.#names, name);
       const port = this.#names.getUint16BigEndian(name + Sockaddr.PORT);

@@ -136,8 +136,8 @@ export class SendBatch {
       bytesSent += this.#bytes[i] as number;
     }
     this.registers[CONTENT] = (this.registers[CONTENT] as number) + bytesSent;
-    const rejected = Math.max(sentCount, 0);
-    this.unsentCount = rejected < messageCount ? (this.#counts[rejected] as number) : 0;
+    const firstUnsent = Math.max(sentCount, 0);
+    this.unsentCount = firstUnsent < messageCount ? (this.#counts[firstUnsent] as number) : 0;
     return datagramCount;
   }
 }

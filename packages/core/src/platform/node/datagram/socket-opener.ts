@@ -11,7 +11,7 @@ type Multicast = NonNullable<DatagramOptions['multicast']>;
 
 /** Length of the scratch buffer for socket options and addresses. */
 const SCRATCH_LENGTH = 128;
-const SECOND = 64;
+const SECOND_ARG = 64;
 const INT_LENGTH = 4;
 const IPV4_LENGTH = 4;
 const IPV6_LENGTH = 16;
@@ -19,12 +19,12 @@ const IPV6_LENGTH = 16;
 /** Opens and configures UDP sockets. Each thread has one instance. */
 export class SocketOpener {
   readonly #native: NativeSockets;
-  readonly #names: SockaddrCodec;
+  readonly #codec: SockaddrCodec;
   readonly #scratch: NativeBlock;
 
-  constructor(native: NativeSockets, names: SockaddrCodec) {
+  constructor(native: NativeSockets, codec: SockaddrCodec) {
     this.#native = native;
-    this.#names = names;
+    this.#codec = codec;
     this.#scratch = new NativeBlock(native, SCRATCH_LENGTH);
   }
 
@@ -78,16 +78,16 @@ export class SocketOpener {
 
   localAddress(descriptor: number): SocketAddress {
     const { address } = this.#scratch;
-    this.#scratch.putInt32(SECOND, linux.Sockaddr.LENGTH);
-    this.#check('getsockname', this.#native.getsockname(descriptor, address, address + SECOND), 'own address');
-    return this.#names.decode(this.#scratch, 0, new NativeBlock(this.#native, SCRATCH_LENGTH));
+    this.#scratch.putInt32(SECOND_ARG, linux.Sockaddr.LENGTH);
+    this.#check('getsockname', this.#native.getsockname(descriptor, address, address + SECOND_ARG), 'own address');
+    return this.#codec.decode(this.#scratch, 0, new NativeBlock(this.#native, SCRATCH_LENGTH));
   }
 
   /** Returns the length of a socket buffer. @param option SO_RCVBUF or SO_SNDBUF. */
   bufferLength(descriptor: number, option: number): number {
     const { address } = this.#scratch;
-    this.#scratch.putInt32(SECOND, INT_LENGTH);
-    const result = this.#native.getsockopt(descriptor, linux.SOL_SOCKET, option, address, address + SECOND);
+    this.#scratch.putInt32(SECOND_ARG, INT_LENGTH);
+    const result = this.#native.getsockopt(descriptor, linux.SOL_SOCKET, option, address, address + SECOND_ARG);
     this.#check('getsockopt', result, `option=${option}`);
     return this.#scratch.getInt32(0);
   }
@@ -146,8 +146,8 @@ export class SocketOpener {
     // struct ip_mreqn: group, address of the interface, index of the interface
     const call = (option: number, groupAddress: string) => (): void => {
       this.#scratch.bytes.fill(0, 0, 3 * IPV4_LENGTH);
-      this.#names.encodeAddress(this.#scratch, 0, 'IPv4', groupAddress);
-      this.#names.encodeAddress(this.#scratch, IPV4_LENGTH, 'IPv4', interfaceAddress);
+      this.#codec.encodeAddress(this.#scratch, 0, 'IPv4', groupAddress);
+      this.#codec.encodeAddress(this.#scratch, IPV4_LENGTH, 'IPv4', interfaceAddress);
       const details = `${group === undefined ? '' : `group=${group.address} `}interface=${interfaceAddress}`;
       this.#setFromScratch(descriptor, linux.IPPROTO_IP, option, 3 * IPV4_LENGTH, details);
     };
@@ -163,14 +163,14 @@ export class SocketOpener {
     let index = 0;
     // struct ipv6_mreq: group, index of the interface
     const call = (option: number) => (): void => {
-      this.#names.encodeAddress(this.#scratch, 0, 'IPv6', group?.address.split('%', 1)[0] ?? '');
+      this.#codec.encodeAddress(this.#scratch, 0, 'IPv6', group?.address.split('%', 1)[0] ?? '');
       this.#scratch.putInt32(IPV6_LENGTH, index);
       const details = `group=${group?.address} interface=${interfaceAddress}`;
       this.#setFromScratch(descriptor, linux.IPPROTO_IPV6, option, IPV6_LENGTH + INT_LENGTH, details);
     };
     return {
       select: () => {
-        index = this.#names.indexOfInterface(interfaceName ?? scope, address);
+        index = this.#codec.indexOfInterface(interfaceName ?? scope, address);
         this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_IF, index);
       },
       join: group && call(linux.IPV6_JOIN_GROUP),
@@ -179,14 +179,14 @@ export class SocketOpener {
   }
 
   #callWithSockaddr(descriptor: number, call: 'bind' | 'connect', address: SocketAddress): void {
-    const length = this.#names.encode(this.#scratch, 0, address);
+    const length = this.#codec.encode(this.#scratch, 0, address);
     const result = this.#native[call](descriptor, this.#scratch.address, length);
     this.#check(call, result, `${address.address}:${address.port}`);
   }
 
   #set(descriptor: number, level: number, option: number, value: number): void {
-    this.#scratch.putInt32(SECOND, value);
-    const result = this.#native.setsockopt(descriptor, level, option, this.#scratch.address + SECOND, INT_LENGTH);
+    this.#scratch.putInt32(SECOND_ARG, value);
+    const result = this.#native.setsockopt(descriptor, level, option, this.#scratch.address + SECOND_ARG, INT_LENGTH);
     this.#check('setsockopt', result, `level=${level} option=${option} value=${value}`);
   }
 

@@ -51,7 +51,7 @@ let narrowCount = 0;
 let wideArenas: WeakRef<ArrayBuffer>[] = [];
 let canBeWide: boolean | undefined;
 /** The unallocated part of the newest arena. A slot is never reused, because old views of it may still exist. */
-let free: Slot | undefined;
+let freeRange: Slot | undefined;
 
 /** Unmaps the range once `memory` is garbage collected or the thread exits. @returns a function to unmap it now. */
 export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bigint, length: number): () => void {
@@ -114,9 +114,9 @@ export function takeSlot(length: number): Slot | undefined {
     return undefined;
   }
   const slotLength = Math.ceil(length / SLOT_ALIGNMENT) * SLOT_ALIGNMENT;
-  const hasRoom = free !== undefined && free.memoryOffset + slotLength <= free.memory.byteLength;
-  const slot = hasRoom ? free : newArenaFor(length);
-  free = slot === undefined ? free : advanced(slot, slotLength);
+  const hasSpace = freeRange !== undefined && freeRange.memoryOffset + slotLength <= freeRange.memory.byteLength;
+  const slot = hasSpace ? freeRange : newArenaFor(length);
+  freeRange = slot === undefined ? freeRange : advanceSlot(slot, slotLength);
   return slot;
 }
 
@@ -146,10 +146,10 @@ function newArena(length: number, minAddress: bigint): Slot | undefined {
   }
   const memory = native.view(address, length);
   unmapWith(memory, native, address, length);
-  return advanced({ address, memory, memoryOffset: 0 }, Number(-address & BigInt(SLOT_ALIGNMENT - 1)));
+  return advanceSlot({ address, memory, memoryOffset: 0 }, Number(-address & BigInt(SLOT_ALIGNMENT - 1)));
 }
 
-function advanced({ address, memory, memoryOffset }: Slot, length: number): Slot {
+function advanceSlot({ address, memory, memoryOffset }: Slot, length: number): Slot {
   return { address: address + BigInt(length), memory, memoryOffset: memoryOffset + length };
 }
 

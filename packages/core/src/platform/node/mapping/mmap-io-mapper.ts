@@ -19,7 +19,7 @@ import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } fro
  * from the add-on, and a process has only one add-on. Without the saved function, a second load in the same process, as
  * in test runners, would have no working `sync`.
  */
-const FIRST_SYNC = Symbol.for('aeron.mmap-io.sync');
+const ORIGINAL_SYNC = Symbol.for('aeron.mmap-io.sync');
 
 /** The parts of the package that are used here. */
 export interface MmapIo {
@@ -29,7 +29,7 @@ export interface MmapIo {
   readonly MAP_PRIVATE: number;
   map(length: number, protection: number, flags: number, descriptor: number, offset: number): Buffer;
   sync: Sync;
-  [FIRST_SYNC]?: Sync;
+  [ORIGINAL_SYNC]?: Sync;
 }
 
 type Sync = (buffer: Buffer, blocking: boolean) => void;
@@ -55,7 +55,7 @@ export function loadMmapIo(module = 'mmap-io'): MmapIo | Error {
   if (typeof candidate.map !== 'function' || typeof candidate.sync !== 'function') {
     return new Error('mmap-io has no map function');
   }
-  candidate[FIRST_SYNC] ??= candidate.sync;
+  candidate[ORIGINAL_SYNC] ??= candidate.sync;
   return candidate;
 }
 
@@ -139,7 +139,7 @@ class MmapIoMappedFile implements MappedFile {
       return;
     }
     try {
-      (this.#mmapIo[FIRST_SYNC] ?? this.#mmapIo.sync)(this.#buffer, true);
+      (this.#mmapIo[ORIGINAL_SYNC] ?? this.#mmapIo.sync)(this.#buffer, true);
     } catch (cause) {
       throw new AeronError('FILE_ACCESS', withFields`failed to sync mapped pages to disk: path=${this.path}`, {
         cause,

@@ -14,16 +14,16 @@ const ZEROS_LENGTH = 1024 * 1024;
  */
 export function reserveSpace(path: string, descriptor: number, length: number, start = 0): void {
   const native = nativeMemory();
-  const presentLength = Number(fs.fstatSync(descriptor, { bigint: true }).size);
+  const originalLength = Number(fs.fstatSync(descriptor, { bigint: true }).size);
   try {
     const code = native instanceof Error ? 'unsupported' : native.reserve(descriptor, start, length - start);
     if (code === 'unsupported') {
-      writeZeros(descriptor, presentLength, length);
+      writeZeros(descriptor, originalLength, length);
     } else if (code !== undefined) {
       throw Object.assign(new Error(`${code}: failed to reserve disk space: path=${path} length=${length}`), { code });
     }
   } catch (error) {
-    restoreLength(descriptor, presentLength);
+    restoreLength(descriptor, originalLength);
     throw error;
   }
 }

@@ -103,23 +103,23 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
 export function rejectForeignLinks(absolute: string, linkCount = 0): void {
   let current = path.parse(absolute).root;
   const parts = absolute.slice(current.length).split(path.sep);
-  let isPublic = false;
+  let isWorldWritable = false;
   for (const [index, part] of parts.entries()) {
     const directory = current;
     current = path.join(directory, part);
-    const stats = visibleStats(current);
+    const stats = tryLstat(current);
     if (stats === undefined || linkCount > LINKS_MAX) {
       return;
     }
     if (stats.isSymbolicLink()) {
-      if (isPublic && isOwnedByOtherUser(stats)) {
+      if (isWorldWritable && isOwnedByOtherUser(stats)) {
         const text = withFields`refusing to follow a symbolic link owned by another user: path=${current} uid=${stats.uid}`;
         throw new AeronError('FILE_ACCESS', withFields`${text}. Remove the link, or use a different path`);
       }
       rejectForeignLinks(path.resolve(directory, fs.readlinkSync(current), ...parts.slice(index + 1)), linkCount + 1);
       return;
     }
-    isPublic ||= (Number(stats.mode) & ALL_WRITE) !== 0;
+    isWorldWritable ||= (Number(stats.mode) & ALL_WRITE) !== 0;
   }
 }
 
@@ -140,19 +140,19 @@ export function findOwnedFileInParents(moduleUrl: string, name: string): FoundFi
   let directory = fs.existsSync(url) ? fs.realpathSync(url) : path.sep;
   while (directory !== path.dirname(directory)) {
     directory = path.dirname(directory);
-    const found = path.join(directory, name);
-    const stats = visibleStats(found);
+    const filePath = path.join(directory, name);
+    const stats = tryLstat(filePath);
     if (stats === undefined) {
       continue;
     }
-    if (isOwnedByOtherUser(stats) && (Number(visibleStats(directory)?.mode) & ALL_WRITE) !== 0) {
-      const text = withFields`refusing to use a ${name} owned by another user, in a world-writable directory: path=${found} uid=${stats.uid}`;
+    if (isOwnedByOtherUser(stats) && (Number(tryLstat(directory)?.mode) & ALL_WRITE) !== 0) {
+      const text = withFields`refusing to use a ${name} owned by another user, in a world-writable directory: path=${filePath} uid=${stats.uid}`;
       throw new AeronError(
         'FILE_ACCESS',
         withFields`${text}. Remove the file, or move the module into a project that has its own ${name}`,
       );
     }
-    return { path: found, text: fs.readFileSync(found, 'utf8') };
+    return { path: filePath, text: fs.readFileSync(filePath, 'utf8') };
   }
   return undefined;
 }
@@ -162,7 +162,7 @@ export function isOwnedByOtherUser({ uid }: fs.BigIntStats): boolean {
   return uid !== 0n && uid !== BigInt(process.geteuid?.() ?? uid);
 }
 
-function visibleStats(name: string): fs.BigIntStats | undefined {
+function tryLstat(name: string): fs.BigIntStats | undefined {
   try {
     return fs.lstatSync(name, { bigint: true, throwIfNoEntry: false });
   } catch {

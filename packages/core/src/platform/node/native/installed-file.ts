@@ -7,7 +7,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-const INSTALLED = '/node_modules/';
+const NODE_MODULES = '/node_modules/';
 
 /**
  * Returns the URL of a module's installed file, or the bundle's URL if the bundler did not preserve the former.
@@ -32,7 +32,7 @@ export function installedUrl(moduleUrl: string | undefined): string {
  * @returns the module's current URL, or `builtUrl` if its directory is not found.
  */
 export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory: URL) => boolean): string {
-  const start = builtUrl.indexOf(INSTALLED);
+  const start = builtUrl.indexOf(NODE_MODULES);
   if (start < 0) {
     return builtUrl;
   }

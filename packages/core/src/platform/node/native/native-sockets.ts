@@ -165,7 +165,7 @@ export const MessageHeader = {
   CONTROL: 32,
   CONTROL_LENGTH: 40,
   FLAGS: 48,
-  MOVED: 56,
+  MSG_LEN: 56,
 } as const;
 
 /** `struct iovec`. */

@@ -30,7 +30,7 @@ interface Hooks {
 const NEW_BACKING_STORE = '_ZN2v811ArrayBuffer15NewBackingStoreEPvmPFvS1_mS1_ES1_';
 const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
 
-const loaded = boundOnce(load);
+const loadHooks = boundOnce(load);
 
 /** Closes the descriptor when this thread exits. Call `cancelCloseAtThreadExit` before closing it yourself. */
 export function closeAtThreadExit(descriptor: number): void {
@@ -56,8 +56,8 @@ export function unmapAtThreadExit(address: bigint, length: number): (() => void)
  * thread, which needs no hooks because it exits with the process.
  */
 function hooks(): Hooks | undefined {
-  const found = loaded();
-  return found instanceof Error ? undefined : found;
+  const bindings = loadHooks();
+  return bindings instanceof Error ? undefined : bindings;
 }
 
 function load(): Hooks | Error {

@@ -58,7 +58,7 @@ function bind(koffi: Koffi): Win32 {
   // Set the timer resolution to 1 ms. By default, each timer and each sleep takes a multiple of 15.6 ms.
   koffi.load('winmm.dll').func('uint32 __stdcall timeBeginPeriod(uint32)')(1);
   let error = 0;
-  const checked = (result: unknown): boolean => {
+  const succeeded = (result: unknown): boolean => {
     error = result ? 0 : (lastError() as number);
     return Boolean(result);
   };
@@ -72,20 +72,20 @@ function bind(koffi: Koffi): Win32 {
         0,
         null,
       );
-      if (!checked(mapping)) {
+      if (!succeeded(mapping)) {
         return undefined;
       }
       const skipped = offset % VIEW_ALIGNMENT;
       const start = offset - skipped;
       const access = isWritable ? FILE_MAP_WRITE : FILE_MAP_READ;
       const view = mapView(mapping, access, Math.floor(start / TWO_POW_32), start % TWO_POW_32, skipped + length);
-      const isMapped = checked(view);
+      const isMapped = succeeded(view);
       closeHandle(mapping); // the view keeps the mapping alive
       return isMapped ? (view as bigint) + BigInt(skipped) : undefined;
     },
-    unmap: (address) => checked(unmapView(address - (address % BigInt(VIEW_ALIGNMENT)))),
+    unmap: (address) => succeeded(unmapView(address - (address % BigInt(VIEW_ALIGNMENT)))),
     release: () => false,
-    sync: (address, length) => checked(flushView(address, length)),
+    sync: (address, length) => succeeded(flushView(address, length)),
     reserve: () => 'unsupported',
     view: (address, length) => koffi.view(address, length),
     pageSize: () => MEMORY_PAGE_LENGTH,
@@ -95,7 +95,7 @@ function bind(koffi: Koffi): Win32 {
     const overlapped = new Uint32Array(8);
     // Sets OffsetHigh, which follows two pointers and the low word of the offset.
     overlapped[process.arch === 'ia32' ? 3 : 5] = LOCKED_OFFSET_HIGH;
-    if (checked(lockFile(handleOf(descriptor), LOCK_EXCLUSIVE_NO_WAIT, 0, 1, 0, overlapped))) {
+    if (succeeded(lockFile(handleOf(descriptor), LOCK_EXCLUSIVE_NO_WAIT, 0, 1, 0, overlapped))) {
       return 'locked';
     }
     return error === ERROR_LOCK_VIOLATION ? 'busy' : 'unsupported';

@@ -21,8 +21,8 @@ const corruptBytes = (node: FileNode) => node.counter('CONTAINER_CORRUPT_BYTES')
 
 /** Makes a backup. @returns a function that runs `repair` with it. */
 async function backUp({ cluster }: FileFixture): Promise<(node: FileNode) => Promise<string>> {
-  const stage = new BackupFixture(cluster as unknown as BackupFixture['cluster']);
-  expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^0 /);
+  const fixture = new BackupFixture(cluster as unknown as BackupFixture['cluster']);
+  expect(await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints])).toMatch(/^0 /);
   return ({ host }) => {
     const [from, to] = [cluster.world.platform(VAULT).files, cluster.world.platform(host.name).files];
     const copy = (path: string): void => {
@@ -32,7 +32,7 @@ async function backUp({ cluster }: FileFixture): Promise<(node: FileNode) => Pro
       }
     };
     copy(BACKUP);
-    return stage.tool(host.name, '/data/cluster', ['repair', BACKUP]);
+    return fixture.tool(host.name, '/data/cluster', ['repair', BACKUP]);
   };
 }
 
@@ -124,11 +124,11 @@ it('a member whose corruption only another one has found learns of it, and gets 
 it('corruption that a backup reports restarts no member, until one reads it and writes it again for all', () =>
   withFileFixture({ stepMs: 8 }, async (site) => {
     const { cluster, followers } = site;
-    const stage = new BackupFixture(cluster as unknown as BackupFixture['cluster']);
+    const fixture = new BackupFixture(cluster as unknown as BackupFixture['cluster']);
     await site.append('a', 1000);
     await cluster.snapshot();
     cluster.nodes.map(({ disk }) => disk.flipBit(pathOf('a'), 99));
-    expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^1 /);
+    expect(await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints])).toMatch(/^1 /);
     await cluster.until(() => cluster.nodes.every((node) => corruptBytes(node) === 1000), 5000);
     await cluster.throughout(2000, () => expect(site.reports(/must restart/)).toEqual([]));
     expect(site.holes(followers[0], 'a')).toBe('0-1000');

@@ -16,7 +16,7 @@ export class ResponseHold {
   ackedPosition = 0;
   /** Set by `RollbackGuard` to hold all responses. */
   isBlocked = false;
-  #timedPosition = 0;
+  #deadlinePosition = 0;
   #deadlineNs = 0;
 
   get isHolding(): boolean {
@@ -29,11 +29,11 @@ export class ResponseHold {
   }
 
   poll(nowNs: number): void {
-    if (this.#timedPosition <= this.releasedPosition) {
-      this.#timedPosition = this.failedPosition;
+    if (this.#deadlinePosition <= this.releasedPosition) {
+      this.#deadlinePosition = this.failedPosition;
       this.#deadlineNs = nowNs + MAX_HOLD_NS;
     } else if (nowNs >= this.#deadlineNs) {
-      this.releasedPosition = this.#timedPosition;
+      this.releasedPosition = this.#deadlinePosition;
     }
   }
 }

@@ -95,7 +95,7 @@ const hasRoute = ({ name, subject }: Case): boolean =>
 
 // A token gives neither the role of a member nor that of a replica.
 const CLIENTS = Object.entries(CALLERS).filter(([, { is }]) => is?.key === undefined && is?.name !== 'member');
-/** The service decides, and rights-matrix.test.ts tries all callers there. */
+/** The service decides, and permissions-matrix.test.ts tries all callers there. */
 const IN_CI = [
   'a key without a right',
   'a grant of publish',

@@ -76,11 +76,11 @@ async function corruptTopic(
     await operator.backUp();
   }
   const writes = [...(site.model.topics.get(topic.name)?.values() ?? [])].filter(({ stored }) => stored);
-  const [harm, index] = [random.pick(corruptions), random.nextBetween(5, 40)];
-  const stopped = harm !== flip || random.chance(0.3) ? nodes : [];
+  const [corruption, index] = [random.pick(corruptions), random.nextBetween(5, 40)];
+  const stopped = corruption !== flip || random.chance(0.3) ? nodes : [];
   site.stop(stopped);
   for (const node of nodes) {
-    corruptMessage(node, writes[index + node.id * distanceCount]?.serial ?? 0, harm);
+    corruptMessage(node, writes[index + node.id * distanceCount]?.serial ?? 0, corruption);
   }
   site.start(stopped);
   if (random.chance(0.6)) {
@@ -92,7 +92,7 @@ async function corruptTopic(
   const hasOtherCopy = nodes.length < cluster.nodes.length || distanceCount > 0;
   // The members need no operator to use each other's copies.
   const lostCount = hasOtherCopy && random.chance(0.5) ? 0 : await operator.repair(topic.name);
-  const hitCount = harm === cut || harm === lose ? writes.length : NEARBY_COUNT;
+  const hitCount = corruption === cut || corruption === lose ? writes.length : NEARBY_COUNT;
   if (lostCount > (hasOtherCopy || hasBackup ? 0 : hitCount)) {
     throw new Error(
       `the damage costs too much: lostCount=${lostCount} hasOtherCopy=${hasOtherCopy} hasBackup=${hasBackup}`,
@@ -100,11 +100,11 @@ async function corruptTopic(
   }
 }
 
-function corruptMessage(node: SimulatedNode, serial: number, harm: Corruption): void {
+function corruptMessage(node: SimulatedNode, serial: number, corruption: Corruption): void {
   for (const path of node.disk.files().filter((each) => each.includes('/service-files/'))) {
     const offset = Buffer.from(node.disk.copy(path).data).indexOf(contentOf(serial));
     if (offset >= 0) {
-      harm(node, path, offset);
+      corruption(node, path, offset);
     }
   }
 }

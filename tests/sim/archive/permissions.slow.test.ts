@@ -36,10 +36,10 @@ async function open(options: ArchiveOptions = {}, security = 'clients') {
   for (const key of keys) {
     writeKeys(world, key.name, key, keys);
   }
-  const stage = new ArchiveFixture(world, { ...DRIVER, ...KEY_OPTIONS });
+  const fixture = new ArchiveFixture(world, { ...DRIVER, ...KEY_OPTIONS });
   const controlChannel = `aeron:udp?endpoint=archive-host:8010|security=${security}`;
-  await stage.startDriver();
-  await stage.startArchive({ controlChannel, ...options });
+  await fixture.startDriver();
+  await fixture.startArchive({ controlChannel, ...options });
   const started = new Set(['archive-host']);
   const connect = async (host: string): Promise<ArchiveClient> => {
     const platform = world.platform(host);
@@ -47,25 +47,27 @@ async function open(options: ArchiveOptions = {}, security = 'clients') {
       started.add(host);
       const own = { ...DRIVER, ...(host in ROLES && KEY_OPTIONS), aeronDirectoryName: AERON_DIRECTORY };
       const woken = wokenPlatform(world.platform(host), 1);
-      stage.invoke((await MediaDriver.launch({ ...own, threadingMode: 'INVOKER', platform: woken })).invoker);
+      fixture.invoke((await MediaDriver.launch({ ...own, threadingMode: 'INVOKER', platform: woken })).invoker);
     }
-    const aeron = await stage.settle(Aeron.connect({ ...QUIET, platform, aeronDirectoryName: AERON_DIRECTORY }));
+    const aeron = await fixture.settle(Aeron.connect({ ...QUIET, platform, aeronDirectoryName: AERON_DIRECTORY }));
     const channels = {
       controlRequestChannel: 'aeron:udp?endpoint=archive-host:8010',
       controlResponseChannel: `aeron:udp?endpoint=${host}:0`,
     };
-    return stage.settle(ArchiveClient.connect({ ...QUIET, aeron, platform, ...(host !== 'archive-host' && channels) }));
+    return fixture.settle(
+      ArchiveClient.connect({ ...QUIET, aeron, platform, ...(host !== 'archive-host' && channels) }),
+    );
   };
   /** Starts a recording of one message, and leaves it active. */
   const record = async (client: ArchiveClient, text: string, streamId = 1001, channel = ORDERS) => {
-    const [recording, publication] = await stage.settle(
+    const [recording, publication] = await fixture.settle(
       Promise.all([
         client.startRecording(channel, streamId, { sourceLocation: 'REMOTE' }),
         client.aeron.addPublication(channel, streamId),
       ]),
     );
-    const position = await stage.settle(publication.offerAsync(text));
-    await stage.settle(client.awaitRecorded(recording.recordingId, position));
+    const position = await fixture.settle(publication.offerAsync(text));
+    await fixture.settle(client.awaitRecorded(recording.recordingId, position));
     return { ...recording, publication, position };
   };
   const all = async <Item>(items: AsyncIterable<Item>): Promise<Item[]> => {
@@ -76,15 +78,15 @@ async function open(options: ArchiveOptions = {}, security = 'clients') {
     return found;
   };
   return {
-    stage,
+    stage: fixture,
     connect,
     record,
     read: async (client: ArchiveClient, id: number) =>
-      (await stage.settle(all(client.replay(id, { end: 'now' })))).map(({ data }) => Buffer.from(data).toString()),
+      (await fixture.settle(all(client.replay(id, { end: 'now' })))).map(({ data }) => Buffer.from(data).toString()),
     list: async (client: ArchiveClient) =>
-      (await stage.settle(all(client.recordings()))).map(({ recordingId }) => recordingId),
+      (await fixture.settle(all(client.recordings()))).map(({ recordingId }) => recordingId),
     ask: (client: ArchiveClient, name: string, fields: object) =>
-      stage.settle(outcomeOf(client.request(name as never, fields as never))),
+      fixture.settle(outcomeOf(client.request(name as never, fields as never))),
   };
 }
 
@@ -132,7 +134,7 @@ const namesWith = (...needs: string[]) =>
 const each = (names: string[], outcome: string) => Object.fromEntries(names.map((name) => [name, outcome]));
 
 it('no request of another key reads, changes, finds or stops a recording, also after a compaction', async () => {
-  const { stage, connect, record, read, list, ask } = await open();
+  const { stage: fixture, connect, record, read, list, ask } = await open();
   const [shop, guest] = [await connect('shop'), await connect('guest')];
   const { recordingId, subscriptionId } = await record(shop, 'order');
   const own = await record(guest, 'note'); // on the same channel and stream
@@ -149,37 +151,39 @@ it('no request of another key reads, changes, finds or stops a recording, also a
   for (const ids of [{ srcRecordingId: recordingId }, { dstRecordingId: recordingId }]) {
     expect(await ask(guest, 'MigrateSegmentsRequest', fieldsFor(own.recordingId, ids))).toBe(REJECTED);
   }
-  expect(await stage.settle(guest.listRecording(recordingId))).toBeUndefined();
+  expect(await fixture.settle(guest.listRecording(recordingId))).toBeUndefined();
   expect(await ask(guest, 'StopRecordingSubscriptionRequest', { subscriptionId })).toBe('UNKNOWN_SUBSCRIPTION');
   const stop = () => ask(guest, 'StopRecordingRequest', fieldsFor(-1));
   expect([await stop(), await stop()]).toEqual(['ok', 'UNKNOWN_SUBSCRIPTION']);
-  expect(await stage.settle(guest.listRecordingSubscriptions(0, 9, ''))).toEqual([]);
-  expect(await stage.settle(shop.listRecordingSubscriptions(0, 9, ''))).toHaveLength(1);
+  expect(await fixture.settle(guest.listRecordingSubscriptions(0, 9, ''))).toEqual([]);
+  expect(await fixture.settle(shop.listRecordingSubscriptions(0, 9, ''))).toHaveLength(1);
 
   const replayChannel = 'aeron:udp?endpoint=shop:9100';
-  const replayed = await stage.settle(shop.aeron.addSubscription(replayChannel, 2002));
-  const started = await stage.settle(shop.request('ReplayRequest', fieldsFor(recordingId, { replayChannel }) as never));
+  const replayed = await fixture.settle(shop.aeron.addSubscription(replayChannel, 2002));
+  const started = await fixture.settle(
+    shop.request('ReplayRequest', fieldsFor(recordingId, { replayChannel }) as never),
+  );
   const replay = BigInt(started.relevantIdExact);
-  await stage.until(() => replayed.isConnected);
-  expect(await stage.settle(outcomeOf(guest.stopReplay(replay)))).toBe(REJECTED);
-  await stage.settle(guest.stopAllReplays(-1));
-  await stage.throughout(200, () => expect(replayed.isConnected).toBe(true));
-  await stage.settle(shop.stopReplay(replay));
-  await stage.settle(shop.stopRecording(subscriptionId));
-  await stage.settle(guest.applyRetention({ maxCount: 0 }));
+  await fixture.until(() => replayed.isConnected);
+  expect(await fixture.settle(outcomeOf(guest.stopReplay(replay)))).toBe(REJECTED);
+  await fixture.settle(guest.stopAllReplays(-1));
+  await fixture.throughout(200, () => expect(replayed.isConnected).toBe(true));
+  await fixture.settle(shop.stopReplay(replay));
+  await fixture.settle(shop.stopRecording(subscriptionId));
+  await fixture.settle(guest.applyRetention({ maxCount: 0 }));
   expect(await list(await connect('archive-host'))).toEqual([recordingId]);
 
-  await stage.stopArchive();
+  await fixture.stopArchive();
   const yes = async () => true;
   await compact({
-    platform: stage.platform(),
+    platform: fixture.platform(),
     directory: ARCHIVE_DIRECTORY,
     print: () => undefined,
     confirm: yes,
     promptToContinue: yes,
     isForced: false,
   });
-  await stage.startArchive();
+  await fixture.startArchive();
   const [shopAgain, guestAgain] = [await connect('shop'), await connect('guest')];
   expect(await read(shopAgain, recordingId)).toEqual(['order']);
   expect(await ask(guestAgain, 'PurgeRecordingRequest', { recordingId })).toBe(REJECTED);
@@ -187,7 +191,7 @@ it('no request of another key reads, changes, finds or stops a recording, also a
 });
 
 it('the archive opens no channel that the client could not use itself', async () => {
-  const { stage, connect, record, ask } = await open();
+  const { stage: fixture, connect, record, ask } = await open();
   const [shop, guest, local] = [await connect('shop'), await connect('guest'), await connect('archive-host')];
   const { recordingId } = await record(guest, 'note');
   for (const channel of [
@@ -206,9 +210,9 @@ it('the archive opens no channel that the client could not use itself', async ()
 
   // These are accepted, but only the key of the client gets through.
   const victims = [
-    await stage.settle(local.aeron.addSubscription('aeron:udp?endpoint=archive-host:9101', 2002)),
-    await stage.settle(shop.aeron.addSubscription('aeron:udp?endpoint=shop:9101', 2002)),
-    await stage.settle(shop.aeron.addSubscription('aeron:udp?control=archive-host:9102|endpoint=shop:9102', 2002)),
+    await fixture.settle(local.aeron.addSubscription('aeron:udp?endpoint=archive-host:9101', 2002)),
+    await fixture.settle(shop.aeron.addSubscription('aeron:udp?endpoint=shop:9101', 2002)),
+    await fixture.settle(shop.aeron.addSubscription('aeron:udp?control=archive-host:9102|endpoint=shop:9102', 2002)),
   ];
   for (const place of [
     'endpoint=archive-host:9101',
@@ -219,13 +223,13 @@ it('the archive opens no channel that the client could not use itself', async ()
     expect(await ask(guest, 'ReplayRequest', fieldsFor(recordingId, { replayChannel }))).toBe('ok');
   }
   expect(await ask(guest, 'StartRecordingRequest', fieldsFor(-1, { streamId: 7 }))).toBe('ok');
-  const overheard = await stage.settle(shop.aeron.addPublication(ORDERS, 7));
-  await stage.throughout(2000, () => expect([...victims, overheard].filter((one) => one.isConnected)).toEqual([]), 5);
+  const overheard = await fixture.settle(shop.aeron.addPublication(ORDERS, 7));
+  await fixture.throughout(2000, () => expect([...victims, overheard].filter((one) => one.isConnected)).toEqual([]), 5);
 });
 
 it('a grant gives its permission for its scope, and a replica only reads', async () => {
   const grants = ['guest:read:stream=1001', 'guest:change:stream=1002', 'shop:read:owner=guest'];
-  const { stage, connect, record, read, list, ask } = await open({ grants });
+  const { stage: fixture, connect, record, read, list, ask } = await open({ grants });
   const [shop, guest, backup] = [await connect('shop'), await connect('guest'), await connect('backup')];
   const made = [
     await record(shop, 'a'),
@@ -247,7 +251,7 @@ it('a grant gives its permission for its scope, and a replica only reads', async
   for (const name of namesWith('change', 'record', 'unlimited')) {
     expect([name, await ask(backup, name, fieldsFor(1))]).toEqual([name, REJECTED]);
   }
-  await expect(stage.startOtherArchive({ grants: ['guest:read:*'] })).rejects.toThrow('grant=guest:read:*');
+  await expect(fixture.startOtherArchive({ grants: ['guest:read:*'] })).rejects.toThrow('grant=guest:read:*');
 });
 
 it('an authorisation service sees stream, recording and channel, and can only narrow', async () => {
@@ -263,22 +267,22 @@ it('an authorisation service sees stream, recording and channel, and can only na
     seen.push(...(action === ReplayRequest.templateId ? [subject] : []));
     return action !== PurgeRecordingRequest.templateId || subject.streamId !== 1001;
   };
-  const { stage, connect, record, list, ask } = await open({ authorisationService: { isAuthorised } });
+  const { stage: fixture, connect, record, list, ask } = await open({ authorisationService: { isAuthorised } });
   const [shop, guest] = [await connect('shop'), await connect('guest')];
   for (const streamId of [1001, 1002]) {
-    await stage.settle(shop.stopRecording((await record(shop, 'order', streamId)).subscriptionId));
+    await fixture.settle(shop.stopRecording((await record(shop, 'order', streamId)).subscriptionId));
   }
   expect(await ask(guest, 'ReplayRequest', fieldsFor(0))).toBe(REJECTED);
   const recording = { recordingId: 0, channel: expect.stringContaining(ORDERS), owner: 'shop' };
   expect(seen).toEqual([{ streamId: 1001, channel: 'aeron:udp?endpoint=guest:9100', recording }]);
-  await stage.settle(shop.applyRetention({ maxCount: 0 }));
+  await fixture.settle(shop.applyRetention({ maxCount: 0 }));
   expect(await list(shop)).toEqual([0]);
 });
 
 it('clients without keys can use an archive with keys that invites them, but not its key', async () => {
-  const { stage, connect, record, read, list, ask } = await open({}, 'off');
+  const { stage: fixture, connect, record, read, list, ask } = await open({}, 'off');
   const [java, local] = [await connect('java'), await connect('archive-host')];
-  const secret = await stage.settle(local.addRecordedPublication('aeron:ipc', 5));
+  const secret = await fixture.settle(local.addRecordedPublication('aeron:ipc', 5));
   const { recordingId } = await record(java, 'plain');
   expect([await list(java), await read(java, recordingId)]).toEqual([[recordingId], ['plain']]);
   expect(await ask(java, 'ReplayRequest', fieldsFor(secret.recording.recordingId))).toBe(REJECTED);

@@ -19,16 +19,16 @@ describeUnless(NOT_POSIX)('a client that writes random data', () => {
   it.each(variants([1, 2, 3], (seed) => seed === 1))(
     'affects only itself and its subscribers (seed %i)',
     async (seed) => {
-      await withFixture(async (stage) => {
-        const directory = stage.newDirectory();
-        const driver = await stage.startDriver(directory);
-        const [publisher, subscriber, listener] = await stage.startClients(directory, 3);
+      await withFixture(async (fixture) => {
+        const directory = fixture.newDirectory();
+        const driver = await fixture.startDriver(directory);
+        const [publisher, subscriber, listener] = await fixture.startClients(directory, 3);
         const images = await subscriber.subscription(STREAM);
         const handle = await publisher.publication(STREAM);
         await listener.subscription(STREAM + 1);
         const published = publisher.call('publish', { handle, publisher: 1, count: MESSAGES });
-        const corrupter = stage.startProgram(
-          'vandal.mjs',
+        const corrupter = fixture.startProgram(
+          'misbehaving-client.mjs',
           directory,
           String(seed),
           String(COMMANDS),
@@ -50,7 +50,7 @@ describeUnless(NOT_POSIX)('a client that writes random data', () => {
         }
         // Subscribers of its stream get errors, but do not crash.
         expect(await listener.call('status')).toMatchObject({ isClosed: false });
-        const view = stage.view(directory);
+        const view = fixture.view(directory);
         expect(view.system('ERRORS')).toBeGreaterThan(COMMANDS / 2);
         expect(driver.isRunning).toBe(true);
 
@@ -64,7 +64,7 @@ describeUnless(NOT_POSIX)('a client that writes random data', () => {
           () => JSON.stringify(view.counters()),
         );
         await stopDriver(driver);
-        expect(stage.leftovers()).toEqual([]);
+        expect(fixture.leftovers()).toEqual([]);
       });
     },
   );

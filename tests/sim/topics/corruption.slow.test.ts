@@ -70,13 +70,13 @@ async function workOff({ cluster }: TopicsFixture, topic: Topic, handle: (offset
 }
 
 it('a single server names the corrupt message, serves all others, and skips it once the loss is accepted', () =>
-  run(async (stage) => {
-    const { client, cluster } = stage;
+  run(async (fixture) => {
+    const { client, cluster } = fixture;
     const [node] = cluster.nodes as [Node];
-    const clicks = await fill(stage);
+    const clicks = await fill(fixture);
     hit(node, 10);
     expect(await readAll(clicks)).toMatchObject({ offsets: range(10), error: corrupt(10, 11) });
-    expect(await workOff(stage, clicks)).toMatchObject({ offsets: range(10), error: corrupt(10, 11) });
+    expect(await workOff(fixture, clicks)).toMatchObject({ offsets: range(10), error: corrupt(10, 11) });
     node.kill();
     await cluster.recover();
     expect(await readAll(clicks, 11)).toEqual({ offsets: range(COUNT - 11, 11) });
@@ -88,16 +88,16 @@ it('a single server names the corrupt message, serves all others, and skips it o
     hit(node, 10); // the bytes are intact again, but the log has decided
     await cluster.recover();
     expect(await readAll(clicks)).toEqual({ offsets: without(10) });
-    expect(await workOff(stage, clicks)).toEqual({ offsets: range(COUNT - 11, 11) });
+    expect(await workOff(fixture, clicks)).toEqual({ offsets: range(COUNT - 11, 11) });
     expect([await client.admin.verify('clicks'), (await clicks.info()).lostCount]).toEqual([[], 1]);
   }, SINGLE));
 
 it('a replay gives the same results, dead letters too, after a file that the workers have read is gone', () =>
-  run(async (stage) => {
-    const { client, cluster } = stage;
+  run(async (fixture) => {
+    const { client, cluster } = fixture;
     const [node] = cluster.nodes as [Node];
-    const clicks = await fill(stage);
-    await workOff(stage, clicks, (offset) => expect(offset).not.toBe(5));
+    const clicks = await fill(fixture);
+    await workOff(fixture, clicks, (offset) => expect(offset).not.toBe(5));
     const consumers = await clicks.consumers();
     node.kill();
     node.disk.delete(filesOf(node)[0] as string);
@@ -110,23 +110,23 @@ it('a replay gives the same results, dead letters too, after a file that the wor
   }, SINGLE));
 
 it('a worker that was given a corrupt message releases it, and that counts as no delivery', () =>
-  run(async (stage) => {
-    const [node] = stage.cluster.nodes as [Node];
-    await workOff(stage, await stage.client.topic('clicks', { maxBytes: '1m' }));
-    const clicks = await fill(stage);
+  run(async (fixture) => {
+    const [node] = fixture.cluster.nodes as [Node];
+    await workOff(fixture, await fixture.client.topic('clicks', { maxBytes: '1m' }));
+    const clicks = await fill(fixture);
     hit(node, 20);
-    const first = await workOff(stage, clicks);
+    const first = await workOff(fixture, clicks);
     expect(first.error).toMatchObject(corrupt(20, 21));
     hit(node, 20);
-    const second = await workOff(stage, clicks);
+    const second = await workOff(fixture, clicks);
     expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
   }, SINGLE));
 
 it('verify queries the members again, so it finds no corruption just after a repair of a follower', () =>
   run(
-    async (stage) => {
-      const { client, cluster } = stage;
-      await fill(stage);
+    async (fixture) => {
+      const { client, cluster } = fixture;
+      await fill(fixture);
       for (const node of cluster.nodes) {
         hit(node, 10);
       }
@@ -139,25 +139,25 @@ it('verify queries the members again, so it finds no corruption just after a rep
 
 it('readers and workers notice nothing while each message has one intact copy', () =>
   run(
-    async (stage) => {
-      const { cluster } = stage;
-      const clicks = await fill(stage);
+    async (fixture) => {
+      const { cluster } = fixture;
+      const clicks = await fill(fixture);
       const { leader } = cluster;
       for (const node of cluster.nodes) {
         [3, 21].forEach((first) => void [0, 1].map((step) => hit(node, first + ((node.id + step) % 3))));
       }
-      const [read, worked] = await Promise.all([readAll(clicks), workOff(stage, clicks)]);
+      const [read, worked] = await Promise.all([readAll(clicks), workOff(fixture, clicks)]);
       expect([read, worked]).toEqual([{ offsets: range(COUNT) }, { offsets: range(COUNT) }]);
-      expect([cluster.leader?.id, await stage.client.admin.verify('clicks')]).toEqual([leader?.id, []]);
+      expect([cluster.leader?.id, await fixture.client.admin.verify('clicks')]).toEqual([leader?.id, []]);
     },
     { ...SINGLE, nodes: 3 },
   ));
 
 it('a loss is not accepted while the member with the last copy is down, and holds on all members once it is', () =>
   run(
-    async (stage) => {
-      const { client, cluster } = stage;
-      const clicks = await fill(stage);
+    async (fixture) => {
+      const { client, cluster } = fixture;
+      const clicks = await fill(fixture);
       const witness = cluster.nodes.find((node) => node !== cluster.leader) as Node;
       await witness.stop();
       for (const node of cluster.nodes) {
@@ -198,9 +198,9 @@ it('readers notice nothing if the growing file of the leader is that of another 
 
 it('new corruption beside a message without any copy is repaired, and not abandoned with it', () =>
   run(
-    async (stage) => {
-      const { client, cluster } = stage;
-      const clicks = await fill(stage);
+    async (fixture) => {
+      const { client, cluster } = fixture;
+      const clicks = await fill(fixture);
       cluster.nodes.forEach((node) => void hit(node, 5));
       expect(await client.admin.verify('clicks')).toMatchObject([corrupt(5, 6).data]);
       hit(cluster.leader as Node, 6);

@@ -17,7 +17,7 @@ import {
   SEGMENT_LENGTH,
   SEGMENT_OF_MESSAGES,
 } from './support/recorded-stream.ts';
-import { type Rejection, rejectionBy } from './support/refusal.ts';
+import { type Rejection, rejectionBy } from './support/rejection.ts';
 
 const SECONDS = 1000;
 const REPLAY_CHANNEL = 'aeron:ipc';

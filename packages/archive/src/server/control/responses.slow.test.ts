@@ -23,7 +23,7 @@ async function recording(options: ArchiveOptions = {}) {
 it('a recording has stopped for the next request, and its signal follows the response', async () => {
   const { client } = await recording();
   const correlationId = client.send('StopRecordingRequest', STREAM);
-  expect(await client.ask('StopPositionRequest', { recordingId: 0 })).toBe(0);
+  expect(await client.requestOk('StopPositionRequest', { recordingId: 0 })).toBe(0);
   const received = client.received.filter(({ name }) => name !== 'Ping').slice(-2);
   expect(received).toMatchObject([{ fields: { correlationId } }, { fields: { signal: RecordingSignal.STOP } }]);
 });
@@ -32,8 +32,10 @@ it('a subscription counts towards the limit only until its first recording has e
   const { client, publication, startId } = await recording({ maxConcurrentRecordings: 1 });
   publication.close();
   await client.messageFor('RecordingSignalEvent', startId);
-  await client.ask('StartRecordingRequest', { ...STREAM, streamId: 1001 });
-  await expect(client.ask('StartRecordingRequest', { ...STREAM, streamId: 1002 })).rejects.toThrow('max concurrent');
+  await client.requestOk('StartRecordingRequest', { ...STREAM, streamId: 1001 });
+  await expect(client.requestOk('StartRecordingRequest', { ...STREAM, streamId: 1002 })).rejects.toThrow(
+    'max concurrent',
+  );
 });
 
 it('stopping one recording leaves the others of its subscription active, and blocks no new publisher', async () => {
@@ -42,7 +44,7 @@ it('stopping one recording leaves the others of its subscription active, and blo
   const nextSignal = () => client.messageFor('RecordingSignalEvent', startId);
   await addPublisher();
   await nextSignal();
-  await client.ask('StopRecordingByIdentityRequest', { recordingId: 0 });
+  await client.requestOk('StopRecordingByIdentityRequest', { recordingId: 0 });
   await addPublisher();
   expect(await nextSignal()).toMatchObject({ recordingId: 0, signal: RecordingSignal.STOP });
   expect(await nextSignal()).toMatchObject({ recordingId: 2, signal: RecordingSignal.START });
@@ -54,7 +56,7 @@ it('a stop request is served although its client has closed the response channel
   await stage.advance(3000, 100);
   client.send('StopRecordingRequest', STREAM);
   const other = await RawArchiveClient.connect(stage);
-  expect(await other.ask('StopPositionRequest', { recordingId: 0 })).toBe(0);
+  expect(await other.requestOk('StopPositionRequest', { recordingId: 0 })).toBe(0);
   expect(stage.errors).toEqual([]);
 });
 
@@ -62,7 +64,7 @@ it('truncating to the start deletes detached segments, too', async () => {
   const stage = await ArchiveFixture.open({ segmentFileLength: '64k' });
   const client = await RawArchiveClient.connect(stage);
   await recordStream(stage, client, { messageCount: 200 });
-  await client.ask('DetachSegmentsRequest', { newStartPosition: 65_536 });
+  await client.requestOk('DetachSegmentsRequest', { newStartPosition: 65_536 });
   await client.messageFor('RecordingSignalEvent', client.send('TruncateRecordingRequest', { position: 65_536 }));
   expect(
     stage
@@ -78,14 +80,18 @@ it('a source channel may have the session id of another client', async () => {
   await recordStream(stage, client, { messageCount: 1 });
   const srcControlChannel = 'aeron:ipc?term-length=64k|session-id=4711';
   await stage.settle(client.aeron.addExclusivePublication(srcControlChannel, 10));
-  const id = await client.ask('ReplicateRequest', { dstRecordingId: -1, srcControlStreamId: 10, srcControlChannel });
+  const id = await client.requestOk('ReplicateRequest', {
+    dstRecordingId: -1,
+    srcControlStreamId: 10,
+    srcControlChannel,
+  });
   expect(await client.messageFor('RecordingSignalEvent', id)).toMatchObject({ signal: RecordingSignal.REPLICATE });
 });
 
 it('a replay with an unknown token is rejected', async () => {
   const { client } = await recording();
   const replay = { ...REPLAY, replayToken: 5n, replayChannel: 'aeron:ipc?control-mode=response' };
-  await expect(client.ask('ReplayRequest', replay)).rejects.toThrow('Unknown session or token timeout');
+  await expect(client.requestOk('ReplayRequest', replay)).rejects.toThrow('Unknown session or token timeout');
 });
 
 it.each([1, 2, 3])('requests of clients that interrupt each other get exactly one response: seed %i', async (seed) => {
@@ -111,7 +117,7 @@ it.each([1, 2, 3])('requests of clients that interrupt each other get exactly on
     await stage.advance(random.nextInt(2));
   }
   for (const each of clients) {
-    await each.ask('StopAllReplaysRequest', { recordingId: -1 });
+    await each.requestOk('StopAllReplaysRequest', { recordingId: -1 });
   }
   const responses = clients
     .flatMap(({ received }) => received)

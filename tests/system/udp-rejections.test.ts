@@ -25,21 +25,21 @@ const onLinux = itUnless(NOT_LINUX);
 type Kind = 'publication' | 'subscription';
 
 describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1)))('over %s', (transport) => {
-  let stage: SystemFixture;
+  let fixture: SystemFixture;
   let directory: string;
   const sockets: Socket[] = [];
   let driver: Child;
   let aeron: Aeron;
 
   beforeAll(async () => {
-    stage = new SystemFixture();
-    directory = stage.newDirectory();
+    fixture = new SystemFixture();
+    directory = fixture.newDirectory();
     const settings = {
       'aeron.driver.datagram.transport': transport,
       'aeron.threading.mode': 'DEDICATED',
       'aeron.term.buffer.length': '64k',
     };
-    driver = await stage.startDriver(directory, settings);
+    driver = await fixture.startDriver(directory, settings);
     aeron = await Aeron.connect({ aeronDirectoryName: directory });
   });
 
@@ -50,7 +50,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     await aeron.close();
     await stopDriver(driver);
     expect((await driver.ended).stderr).toBe('');
-    await stage.close();
+    await fixture.close();
   });
 
   /** Opens a socket that does not belong to Aeron. */
@@ -70,7 +70,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
    * @param logged text that the error log must contain.
    */
   async function rejection(kind: Kind, channel: string, logged = channel): Promise<RegistrationError> {
-    const view = stage.view(directory);
+    const view = fixture.view(directory);
     const ids = (): string => JSON.stringify(view.counters().map(({ typeId }) => typeId));
     await aeron.addCounter(USER_TYPE_ID, 'so that the driver knows this client').then((counter) => counter.close());
     await until(
@@ -109,7 +109,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
 
   afterEach(async () => {
     await expectServes(`aeron:udp?endpoint=127.0.0.1:${await freePort()}`);
-    const view = stage.view(directory);
+    const view = fixture.view(directory);
     await until(
       () => view.counters().every(({ typeId }) => typeId === CLIENT_HEARTBEAT_TYPE_ID),
       () => `all to be gone: ${JSON.stringify(view.counters())}`,
@@ -183,8 +183,8 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
         'aeron.rcv.initial.window.length=64k must not exceed SO_RCVBUF=32k',
       ],
     ] as const) {
-      const rejected = stage.newDirectory();
-      const { code, stderr } = await stage.launchDriver(rejected, {
+      const rejected = fixture.newDirectory();
+      const { code, stderr } = await fixture.launchDriver(rejected, {
         ...settings,
         'aeron.driver.datagram.transport': transport,
       }).ended;
