@@ -10,7 +10,7 @@ import { findSyncCalls, leaveOut } from './sync-calls.ts';
 const SCRIPTS = [...STORAGE_SCRIPTS, ...RECORDING_SCRIPTS, ...SEGMENT_SCRIPTS, ...MEMBER_SCRIPTS, ...NODE_SCRIPTS];
 const CALLS = findSyncCalls().filter(({ hasReason }) => !hasReason);
 
-it('each sync has a script that needs it, or a comment that says "No power cut needs this sync" and why', () => {
+it('each sync has a script that needs it, or a comment that says "No power failure needs this sync" and why', () => {
   expect([...new Set(SCRIPTS.flatMap(({ needs }) => needs))].sort()).toEqual(CALLS.map(({ name }) => name).sort());
 });
 

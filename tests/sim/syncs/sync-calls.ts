@@ -12,7 +12,7 @@ const HELPERS = ['platform/durable-files.ts', 'platform/unreadable-files.ts', 'm
 /** The syncs of the platform, the helpers of core that sync, and the methods that do nothing else. */
 const SYNC_CALL =
   /(?:\.(sync|syncData|startSync|syncDirectory|startDirectorySync|#?syncDirectories?|#syncContent|syncCommit)|\b(syncFile|startFileSync|syncParentDirectories|syncEachParentDirectory|replaceFile|replaceFileInBackground|writeReplacement))\(/;
-const REASON = 'No power cut needs this sync';
+const REASON = 'No power failure needs this sync';
 const STACK_DEPTH = 24;
 
 export interface SyncCall {

@@ -105,7 +105,7 @@ export class SegmentStore {
       this.remove(recordingId, each);
     }
     if (bases.length > 0) {
-      // Our recovery does not need this sync after a power failure, because it stops at the cleared tail. But Java
+      // No power failure needs this sync here, because our recovery stops at the cleared tail. But Java
       // Aeron would look for the end of the recording in the last segment file.
       this.files.syncDirectory(this.directory);
     }

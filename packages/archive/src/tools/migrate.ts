@@ -101,7 +101,7 @@ function runStep(
       context.print(`renamed ${source} to ${target}`);
     }
   }
-  // Sync the renames first, because some file systems could otherwise persist the new catalog before them.
+  // No power failure needs this sync if the file system persists renames in order. Some do not.
   platform.files.syncDirectory(directory);
   updateCatalog(context, version, convertsCatalog === true);
   writeMarkVersion(context, version);

@@ -188,6 +188,7 @@ export class MemberFiles {
   measureSync(): void {
     if (!this.syncTimer.isRunning) {
       this.#writeCommit();
+      // No power failure needs this sync.
       this.syncCommit();
     }
   }

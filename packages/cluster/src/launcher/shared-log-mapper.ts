@@ -37,7 +37,7 @@ export function sharedLogMapper({ mapper, files }: Pick<Platform, 'mapper' | 'fi
         get memory() {
           return file.memory;
         },
-        // Required by `MappedFile`. Log buffers need no durability.
+        // No power failure needs this sync, because log buffers are not durable. `MappedFile` requires it.
         sync: () => file.sync(),
         discard: (offset, length) => file.discard(offset, length),
         unmap() {

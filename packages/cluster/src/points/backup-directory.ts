@@ -132,6 +132,7 @@ export class BackupDirectory {
   /** Saves the files copied so far for the unfinished point. The next run verifies their parts before reuse. */
   storeUnfinished(copied: PointFiles | undefined): void {
     this.unfinished = copied;
+    // No power failure needs this sync, because a lost list only makes the next run copy those files again.
     this.parts.writing(() =>
       copied === undefined
         ? deleteIfPresent(this.#files, this.#unfinishedPath)

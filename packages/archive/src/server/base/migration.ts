@@ -78,7 +78,7 @@ export function applyMigration(
       files.rename(`${directory}/${from}`, `${directory}/${to}`);
     }
   }
-  // Syncs only to detect a failing directory before the catalog changes. Recovery covers power failures.
+  // No power failure needs this sync. It detects a failing directory before the catalog changes.
   files.syncDirectory(directory);
   for (const { recordingId, after } of recordings) {
     const { startPosition, stopPosition } = after;
