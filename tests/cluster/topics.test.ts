@@ -131,7 +131,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and redriv
     expect.objectContaining({ topic: 'trips', name: 'journal', lagMessages: 4, deadLetterCount: null }),
   );
   expect(await tool('lag')).toMatch(
-    /\ntrips +billing +shared +\d .* 1 +\w+ +-\ntrips +journal +single +4 .* no instance +-\n$/,
+    /\ntrips +billing +shared +\d .* 1 +\w+ +-\ntrips +journal +exclusive +4 .* no instance +-\n$/,
   );
   expect(await tool('dead trips billing')).toMatch(/^0 0 .*aeron-error=no funds {2}one\n$/);
   expect(await tool('redrive trips billing')).toBe('0 dead letters redriven to billing: 1\n');

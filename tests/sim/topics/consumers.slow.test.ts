@@ -2,7 +2,7 @@
 /** Named consumers: one active instance, and shared work. */
 import { as, authenticator, follow, range, run, texts } from './fixture.ts';
 
-describe('a single consumer', () => {
+describe('an exclusive consumer', () => {
   it('has one active instance, and the next continues after the last message that was done @weekly', () =>
     run(async ({ client, cluster, connect }) => {
       const topic = await client.topic('t');

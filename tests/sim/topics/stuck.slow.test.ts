@@ -191,7 +191,7 @@ it('a message that is skipped while it hangs is not redelivered @weekly', () =>
     expect(seen).toEqual([0, 1]);
   }));
 
-it('evicts the instance of a single consumer, and skips its next message @weekly', () =>
+it('evicts the instance of an exclusive consumer, and skips its next message @weekly', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('hooks');
     const first = follow((signal) => topic.consume('journal', { signal }));

@@ -36,7 +36,7 @@ export const SERVICE_METRICS = {
   ],
   consumer_instances: [
     'gauge',
-    'Connected workers of a consumer. For a single consumer, 1 while a loop holds its name.',
+    'Connected workers of a consumer. For an exclusive consumer, 1 while a loop holds its name.',
   ],
   consumer_dead_letters: [
     'gauge',

@@ -260,7 +260,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.acquire': {
     kind: 'command',
-    doc: 'Assigns a single consumer to an instance. Creates the consumer if it does not exist and `from` is not nil.',
+    doc: 'Assigns an exclusive consumer to an instance. Creates the consumer if it does not exist and `from` is not nil.',
     fields: { ...CONSUMER_FIELDS, from: orNull(KNOWN_START), instance: COUNT, hasOwnCheckpoint: FLAG, ...ORIGIN },
     result: plain<Acquired | null>(
       '`{ epoch, offset, initialOffset, isNew, lost, skipped }`, or nil while another instance holds the consumer',
@@ -271,7 +271,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.commit': {
     kind: 'command',
-    doc: 'Stores the position of a single consumer. With `isLast`, it also releases the consumer. `error` is the reason why the instance stopped at this offset.',
+    doc: 'Stores the position of an exclusive consumer. With `isLast`, it also releases the consumer. `error` is the reason why the instance stopped at this offset.',
     fields: {
       ...CONSUMER_FIELDS,
       epoch: COUNT,
@@ -286,7 +286,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.commitLate': {
     kind: 'command',
-    doc: 'Reports the progress of an instance that no longer holds its single consumer. Later instances skip those messages.',
+    doc: 'Reports the progress of an instance that no longer holds its exclusive consumer. Later instances skip those messages.',
     fields: { ...CONSUMER_FIELDS, epoch: COUNT, offset: COUNT },
     result: NOTHING,
     permission: 'consume',
@@ -528,7 +528,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.await': {
     kind: 'query',
-    doc: 'Waits until no instance holds a single consumer.',
+    doc: 'Waits until no instance holds an exclusive consumer.',
     fields: { ...CONSUMER_FIELDS, reader: COUNT },
     result: NOTHING,
     permission: 'consume',

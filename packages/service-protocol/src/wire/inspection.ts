@@ -6,7 +6,7 @@
 
 export const MAX_INSPECTED_MESSAGES = 20;
 export const MAX_INSPECTED_INSTANCES = 100;
-/** The maximum length of the message that explains why an instance of a single consumer stopped. */
+/** The maximum length of the message that explains why an instance of an exclusive consumer stopped. */
 export const MAX_ERROR_SUFFIX_LENGTH = 300;
 
 /** One instance of a named consumer: a `consume` loop or a worker. */
@@ -16,7 +16,7 @@ export interface InstanceInfo {
   /** The host on which the instance runs, as the instance itself reports it. */
   readonly host: string;
   readonly pid: number;
-  /** The number of a worker's in-flight messages. Null for the instance of a single consumer. */
+  /** The number of a worker's in-flight messages. Null for the instance of an exclusive consumer. */
   readonly inFlightCount: number | null;
   /** False if the worker's session closed. It keeps its messages until their deadline, because it may reconnect. */
   readonly isConnected: boolean;
@@ -40,10 +40,10 @@ export interface WaitingMessage {
    * - `delayed`: it waits for the time that its publisher chose.
    * - `behind`: it waits for an earlier message.
    * - `dead-lettering`: it is about to become a dead letter.
-   * - `stopped`: the last instance of a single consumer stopped at it. `lastError` says why.
+   * - `stopped`: the last instance of an exclusive consumer stopped at it. `lastError` says why.
    */
   readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dead-lettering' | 'stopped';
-  /** The number of deliveries that have started. The cluster does not count the deliveries of a single consumer. */
+  /** The number of deliveries that have started. The cluster does not count the deliveries of an exclusive consumer. */
   readonly deliveryCount: number;
   readonly lastError: string | null;
   /** When the message is due. Null unless it waits for a retry or for its scheduled time. */

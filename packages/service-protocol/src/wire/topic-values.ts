@@ -141,8 +141,8 @@ export interface ConsumerInfo {
   readonly name: string;
   /** The caller that first used this name. */
   readonly owner: string;
-  /** `consume` creates a `single` consumer, with one active instance. `work` creates a `shared` consumer. */
-  readonly kind: 'single' | 'shared';
+  /** `consume` creates a `exclusive` consumer, with one active instance. `work` creates a `shared` consumer. */
+  readonly kind: 'exclusive' | 'shared';
   /** The committed offset: all earlier messages are acknowledged. */
   readonly offset: number;
   /** The number of unacknowledged messages. */
@@ -155,9 +155,9 @@ export interface ConsumerInfo {
   readonly retryingCount: number;
   /** The number of messages waiting for their scheduled time, counting only those that the consumer has loaded. */
   readonly delayedCount: number;
-  /** The number of connected workers. For a single consumer, 1 while a loop holds it, and otherwise 0. */
+  /** The number of connected workers. For an exclusive consumer, 1 while a loop holds it, and otherwise 0. */
   readonly instanceCount: number;
-  /** For a single consumer, whether an instance holds it. For a shared consumer, whether any message is in flight. */
+  /** For an exclusive consumer, whether an instance holds it. For a shared consumer, whether any message is in flight. */
   readonly isActive: boolean;
   /** Whether retention has deleted messages that the consumer has not handled. The consumer must then be reset. */
   readonly hasLostMessages: boolean;
@@ -207,7 +207,7 @@ export interface PublishResult {
   readonly duplicates: readonly { readonly index: number; readonly offset: number }[];
 }
 
-/** The result of acquiring a single consumer. */
+/** The result of acquiring an exclusive consumer. */
 export interface Acquired {
   readonly epoch: number;
   readonly offset: number;

@@ -211,7 +211,7 @@ describe('at a full disk', () => {
     '%s counts for the quota of the consumers',
     (name) => {
       const { ann } = start();
-      const consumer = 'single';
+      const consumer = 'exclusive';
       const { epoch } = ann.call<{ epoch: number }>(...valid('aeron.acquire', { consumer }));
       const changes: Record<string, object> = { acquire: { consumer }, commit: { consumer, epoch, offset: 0 } };
       const messages = [messageFor(ann, `aeron.${name}`, changes[name]), messageFor(ann, 'aeron.take')];

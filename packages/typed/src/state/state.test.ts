@@ -110,7 +110,7 @@ function publish({ topics }: ServiceState, count: number): void {
     });
     topics.leaderEntries.add({ owner: 'shop', topic: 't', consumer: 'billing' });
     topics.addConsumer(topic, {
-      kind: 'single',
+      kind: 'exclusive',
       name: 'journal',
       ...named,
       initialOffset: 0,

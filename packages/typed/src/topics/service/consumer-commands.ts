@@ -27,12 +27,12 @@ import {
   consumerOwnerOf,
   deadLetterCountOf,
   deadLettersOf,
+  type ExclusiveConsumer,
   offsetOf,
   type RootTopic,
   rejectEvicted,
   rejectKind,
   type SharedConsumer,
-  type SingleConsumer,
   sharedConsumerOf,
   type Topic,
 } from '../store/topic.ts';
@@ -55,7 +55,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       return rejectKind(topic, existing);
     }
     const consumer =
-      existing ?? newSingleConsumer(checkNewConsumer(call, topic, name, from), topics.scalars.lastToken + 1);
+      existing ?? newExclusiveConsumer(checkNewConsumer(call, topic, name, from), topics.scalars.lastToken + 1);
     return () => {
       consumer.hasOtherUsers ||= call.guard.caller !== consumer.owner;
       if (consumer.sessionId !== null && consumer.instance !== instance) {
@@ -82,7 +82,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   ) {
     const topic = topics.get(topicName);
     const current = consumerOf(topic, name);
-    if (isLast && current.kind === 'single' && current.isReset && current.epoch === epoch) {
+    if (isLast && current.kind === 'exclusive' && current.isReset && current.epoch === epoch) {
       return () => {
         topics.sessions.assign(current, null);
         topics.changed.add(topic);
@@ -201,14 +201,14 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const topic = topics.get(topicName);
     const consumer = consumerOf(topic, name);
     const offset = offsetOf(topic, from);
-    if (consumer.kind === 'single' && consumer.hasOwnCheckpoint && !isForced) {
+    if (consumer.kind === 'exclusive' && consumer.hasOwnCheckpoint && !isForced) {
       const problem = 'consumer not reset, because its application resumes from its own stored checkpoint';
       const advice = 'Stop the application, delete its checkpoint, and retry with force (--force)';
       reject('INVALID_INPUT', `${problem}: topic=${topicName} consumer=${name}. ${advice}`);
     }
     return () => {
       consumer.offset = offset;
-      if (consumer.kind === 'single') {
+      if (consumer.kind === 'exclusive') {
         consumer.initialOffset = offset;
         consumer.firstEpoch = topics.scalars.lastToken + 1;
         consumer.lateOffset = 0;
@@ -304,9 +304,9 @@ function requireWithin({ log: { nextOffset } }: Topic, offset: number): void {
   }
 }
 
-function newSingleConsumer(info: NewConsumer, firstEpoch: number): SingleConsumer {
+function newExclusiveConsumer(info: NewConsumer, firstEpoch: number): ExclusiveConsumer {
   return {
-    kind: 'single',
+    kind: 'exclusive',
     ...info,
     initialOffset: info.offset,
     epoch: 0,

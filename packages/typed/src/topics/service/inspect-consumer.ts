@@ -13,7 +13,7 @@ import {
   type WaitingMessage,
 } from '@aeron/service-protocol/internal';
 import { BEHIND, DEAD_LETTERING, DELAYED, ENDED, HELD, IS_REDRIVEN, RETRY } from '../store/message-table.ts';
-import type { Consumer, SharedConsumer, SingleConsumer, Topic } from '../store/topic.ts';
+import type { Consumer, ExclusiveConsumer, SharedConsumer, Topic } from '../store/topic.ts';
 import type { TopicReader } from '../store/topic-reader.ts';
 import type { Topics } from '../store/topics.ts';
 import { MAX_READ_LENGTH } from './read-messages.ts';
@@ -37,11 +37,11 @@ export function inspectConsumer(
   { nowMs, maxBytes }: { readonly nowMs: number; readonly maxBytes: number },
 ): Inspection {
   const listed =
-    consumer.kind === 'single'
-      ? nextOfSingle(topic, consumer)
+    consumer.kind === 'exclusive'
+      ? nextOfExclusive(topic, consumer)
       : oldestOfShared(consumer, nowMs, topics.scalars.timeAheadMs);
   const messageReader = topics.readerOf(topic);
-  const deadLetterReader = consumer.kind === 'single' ? messageReader : topics.readerOf(consumer.dead);
+  const deadLetterReader = consumer.kind === 'exclusive' ? messageReader : topics.readerOf(consumer.dead);
   const described = listed
     .slice(0, MAX_INSPECTED_MESSAGES)
     .map((each) => ({ ...each, ...infoAt(each.isRedriven ? deadLetterReader : messageReader, each.offset) }));
@@ -72,7 +72,7 @@ function instancesOf(consumer: Consumer): InstanceInfo[] {
     : [{ id, host: origin.host, pid: origin.pid, inFlightCount: null, isConnected: true }];
 }
 
-function nextOfSingle(topic: Topic, consumer: SingleConsumer): ListedMessage[] {
+function nextOfExclusive(topic: Topic, consumer: ExclusiveConsumer): ListedMessage[] {
   const { offset: first, sessionId, instance, origin, isReset } = consumer;
   const isLost = sessionId === null && origin !== null && !isReset;
   const lastError = consumer.lastError ?? (isLost ? 'its last instance was lost or evicted' : null);

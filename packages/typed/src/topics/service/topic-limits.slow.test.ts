@@ -616,7 +616,7 @@ describe('removing a caller', () => {
 it('a command makes only those resources grow that its row names', () => {
   const { callerOf, requests, state } = start();
   const { codeOf, take } = callerOf('member');
-  const named = { ...OF, consumer: 'single' };
+  const named = { ...OF, consumer: 'exclusive' };
   const grant = { caller: 'eve', topics: '*', permissions: ['read'] };
   const records = Buffer.concat(range(999).map((index) => recordOf(0, `${index}`)));
   let taken: ReturnType<typeof take>['messages'] = [];

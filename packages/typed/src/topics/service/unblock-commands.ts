@@ -52,7 +52,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     const topic = topics.get(input.topic);
     const consumer = consumerOf(topic, input.consumer);
     const isNext = !isRedriven && offset === topic.log.skipLost(consumer.offset) && offset < topic.log.nextOffset;
-    const row = consumer.kind === 'single' || isNext ? NONE : rowOf(call, consumer, input);
+    const row = consumer.kind === 'exclusive' || isNext ? NONE : rowOf(call, consumer, input);
     const isFirst = consumer.kind === 'shared' && row !== NONE && consumer.deliveries.isNext(row);
     if (!isNext && !isFirst) {
       const isAhead = !isRedriven && offset >= topic.log.nextOffset;
@@ -62,7 +62,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
         : 'is already acknowledged';
       fail(isAhead ? 'the topic has no such message yet' : `this message ${waiting}`, input);
     }
-    if (consumer.kind === 'single') {
+    if (consumer.kind === 'exclusive') {
       const reset = CONSUMER_COMMANDS['aeron.reset'](
         { ...call, requireCapacity: () => undefined },
         { ...input, from: { offset: offset + 1 }, isForced: true },
@@ -92,7 +92,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     const topic = topics.get(topicName);
     const consumer = consumerOf(topic, name);
     const isKnown =
-      consumer.kind === 'single'
+      consumer.kind === 'exclusive'
         ? consumer.sessionId !== null && consumer.instance === id
         : consumer.deliveries.workers.instances.has(id);
     if (!isKnown) {
@@ -100,7 +100,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     }
     return () => {
       consumer.evicted = [...consumer.evicted, id].slice(-MAX_EVICTED_COUNT);
-      if (consumer.kind === 'single') {
+      if (consumer.kind === 'exclusive') {
         topics.sessions.assign(consumer, null);
         consumer.epoch = topics.nextToken(entryContext.nowMs);
         topics.changed.add(topic);

@@ -302,7 +302,7 @@ export class WaitingReaders {
         wait.call === 'aeron.read'
           ? info.nextOffset !== lastInfo.nextOffset || info.epoch !== lastInfo.epoch
           : wait.call === 'aeron.await'
-            ? consumer?.kind !== 'single' || consumer.sessionId === null
+            ? consumer?.kind !== 'exclusive' || consumer.sessionId === null
             : consumer?.kind !== 'shared' || mayHaveResponse(topics, consumer, wait, nowMs);
       const hasPermissionChange =
         info.settings !== lastInfo.settings || info.permissionChangeCount !== lastInfo.permissionChangeCount;
@@ -358,7 +358,7 @@ export class WaitingReaders {
     guard.requirePermission(wait.call, { topic: topic.name, consumer: wait.consumer });
     if (wait.call === 'aeron.await') {
       const consumer = consumerOf(topic, wait.consumer);
-      reader.isWoken = consumer.kind === 'single' ? consumer.sessionId === null : rejectKind(topic, consumer);
+      reader.isWoken = consumer.kind === 'exclusive' ? consumer.sessionId === null : rejectKind(topic, consumer);
       return reader.isWoken ? DONE : undefined;
     }
     if (wait.call === 'aeron.receive') {
@@ -455,6 +455,6 @@ function groupKeyOf({ wait }: Reader): string {
 
 function waitInfoOf({ permissionChangeCount }: Topics, topic: Topic, name: string | null): WaitInfo {
   const consumer = name === null ? undefined : topic.consumers.get(name);
-  const epoch = consumer?.kind === 'single' && !consumer.isReset ? consumer.epoch : undefined;
+  const epoch = consumer?.kind === 'exclusive' && !consumer.isReset ? consumer.epoch : undefined;
   return { nextOffset: topic.log.nextOffset, settings: rootOf(topic).settings, permissionChangeCount, epoch };
 }

@@ -6,12 +6,12 @@
  * replicated state may depend on that order.
  */
 import { Multimap } from '../../machine/multimap.ts';
-import type { Consumer, SingleConsumer } from './topic.ts';
+import type { Consumer, ExclusiveConsumer } from './topic.ts';
 
 /** An instance whose session has ended. */
 export interface Disconnected {
   readonly consumer: Consumer;
-  /** The id of the worker; null for the active instance of a single consumer. */
+  /** The id of the worker; null for the active instance of an exclusive consumer. */
   readonly instance: number | null;
 }
 
@@ -31,7 +31,7 @@ export class ConsumerSessions {
   }
 
   /** Makes a session the consumer's active session, or releases the consumer if `sessionId` is null. */
-  assign(consumer: SingleConsumer, sessionId: number | null): void {
+  assign(consumer: ExclusiveConsumer, sessionId: number | null): void {
     if (consumer.sessionId !== sessionId) {
       this.#index('delete', consumer);
       Object.assign(consumer, { sessionId });

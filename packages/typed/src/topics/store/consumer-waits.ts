@@ -12,7 +12,7 @@ import type { Topics } from './topics.ts';
 export function timedInfoOf(topics: Topics, topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
   const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
   const info = { ...consumerInfo(topic, consumer), lagMs };
-  if (consumer.kind === 'single') {
+  if (consumer.kind === 'exclusive') {
     return { ...info, overdueMs: lagMs, retryingCount: 0, delayedCount: 0 };
   }
   const { dueMs, ...counts } = waitsOf(topics, consumer, nowMs);

@@ -30,7 +30,7 @@ function topicWith(settings: Settings, consumerOffsets: readonly number[] = [], 
   for (let offset = 0; offset < 12; offset++) {
     log.append(RECORD, 1, { nowMs: timeMsOf(offset), logPosition: offset }, { maxAgeMs: DAY_MS, maxBytes: null });
   }
-  const consumers = new Map(consumerOffsets.map((offset) => [`at ${offset}`, { kind: 'single', offset }]));
+  const consumers = new Map(consumerOffsets.map((offset) => [`at ${offset}`, { kind: 'exclusive', offset }]));
   const allSettings = { ...DEFAULT_SETTINGS, maxAgeMs: null, maxBytes: null, keepUnread: false, ...settings };
   return {
     kind: 'messages',

@@ -233,7 +233,7 @@ function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow)
 function consumerRowOf(consumer: Consumer) {
   const { name, owner, hasOtherUsers, evicted, offset } = consumer;
   const common = { name, owner, hasOtherUsers, evicted, offset };
-  if (consumer.kind === 'single') {
+  if (consumer.kind === 'exclusive') {
     const { kind, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId } = consumer;
     const { hasOwnCheckpoint, skipped, lastError } = consumer;
     const holder = { epoch, firstEpoch, instance, origin, sessionId, hasOwnCheckpoint };
@@ -255,7 +255,7 @@ function consumerRowOf(consumer: Consumer) {
 }
 
 function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
-  if (row.kind === 'single') {
+  if (row.kind === 'exclusive') {
     topics.addConsumer(topic, row);
   } else {
     const dead = deadLettersOf(topic, row.name) ?? throwMissing(deadLetterTopicOf(topic.name, row.name));

@@ -41,8 +41,8 @@ interface ConsumerBase {
 }
 
 /** A consumer of which only one instance is active at a time. */
-export interface SingleConsumer extends ConsumerBase {
-  readonly kind: 'single';
+export interface ExclusiveConsumer extends ConsumerBase {
+  readonly kind: 'exclusive';
   /** The offset at which the consumer started, or was last reset to. */
   initialOffset: number;
   /** The fencing token, which increases whenever an instance becomes active. Only its holder can move the offset. */
@@ -84,7 +84,7 @@ export interface SharedConsumer extends ConsumerBase {
   isAtLimit: boolean;
 }
 
-export type Consumer = SingleConsumer | SharedConsumer;
+export type Consumer = ExclusiveConsumer | SharedConsumer;
 
 interface TopicBase {
   readonly name: string;
@@ -152,9 +152,9 @@ export function consumerOf(topic: Topic, name: string): Consumer {
 }
 
 /** @throws Rejection FENCED or UNKNOWN_CONSUMER. */
-export function activeConsumerOf(topic: Topic, name: string, epoch: number): SingleConsumer {
+export function activeConsumerOf(topic: Topic, name: string, epoch: number): ExclusiveConsumer {
   const consumer = consumerOf(topic, name);
-  if (consumer.kind !== 'single' || consumer.epoch !== epoch || consumer.isReset) {
+  if (consumer.kind !== 'exclusive' || consumer.epoch !== epoch || consumer.isReset) {
     const details = `topic=${topic.name} consumer=${name}`;
     reject('FENCED', `another instance took over, or the consumer was reset: ${details}`);
   }
@@ -175,7 +175,7 @@ export function rejectEvicted(topic: Topic, name: string, instance: number): voi
 }
 
 export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
-  const origin = kind === 'single' ? 'consume(), so it has no workers or dead letters' : 'work()';
+  const origin = kind === 'exclusive' ? 'consume(), so it has no workers or dead letters' : 'work()';
   const details = `topic=${topic.name} consumer=${name}`;
   return reject(
     'INVALID_INPUT',
@@ -185,7 +185,7 @@ export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
 
 /** The offset of the oldest message that the consumer may still need. */
 export function neededOffsetOf(consumer: Consumer): number {
-  return consumer.kind === 'single' || consumer.deliveries.scalars.isReset
+  return consumer.kind === 'exclusive' || consumer.deliveries.scalars.isReset
     ? consumer.offset
     : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
 }
@@ -215,7 +215,7 @@ function countFrom(log: TopicLog, offset: number): number {
 /** The number of messages that a consumer has not completed. */
 export function lagOf({ log }: Topic, consumer: Consumer): number {
   const unseenCount = countFrom(log, consumer.offset);
-  return consumer.kind === 'single'
+  return consumer.kind === 'exclusive'
     ? unseenCount
     : unseenCount + consumer.dead.redriveOffset - consumer.deadOffset + consumer.deliveries.table.count;
 }
@@ -247,11 +247,12 @@ export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerProgress
     kind,
     offset,
     lagMessages: lagOf(topic, consumer),
-    isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.workers.inFlightCount > 0,
-    instanceCount: kind === 'single' ? Number(consumer.sessionId !== null) : consumer.deliveries.workers.runningCount,
+    isActive: kind === 'exclusive' ? consumer.sessionId !== null : consumer.deliveries.workers.inFlightCount > 0,
+    instanceCount:
+      kind === 'exclusive' ? Number(consumer.sessionId !== null) : consumer.deliveries.workers.runningCount,
     hasLostMessages: consumer.offset < log.firstOffset,
     deadLetterCount: deadLetterCountOf(topic, name),
-    expiredCount: kind === 'single' ? 0 : consumer.deliveries.scalars.expiredCount,
+    expiredCount: kind === 'exclusive' ? 0 : consumer.deliveries.scalars.expiredCount,
     isAtLimit: kind === 'shared' && consumer.isAtLimit,
   };
 }

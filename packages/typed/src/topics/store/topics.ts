@@ -43,7 +43,7 @@ export interface TopicScalars extends WallTimeScalars {
   readonly reserveBytes: number;
   resultHash: number;
   lastTopicId: number;
-  /** The last number that was issued as the epoch of a single consumer, or as the lease of a shared consumer. */
+  /** The last number that was issued as the epoch of an exclusive consumer, or as the lease of a shared consumer. */
   lastToken: number;
   /** When the timer of the topics expires; null if it is not set. */
   topicTimerMs: number | null;
