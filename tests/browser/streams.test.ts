@@ -103,7 +103,7 @@ describe.each(drivers)('with the driver %s', (kind) => {
       await farTraffic.subscribe('trader', channel, 20);
       await traffic.publish('feed', channel, 20, 0.5);
       await viewer.open(driver.directory, '--connect', `london=${await viewer.serve(far.directory)}`);
-      await viewer.press('Switch between light and dark');
+      await viewer.press('Switch between light and dark mode');
       await viewer.sees(/trader .* on london/);
       await viewer.page.getByRole('button', { name: 'Stream 20 · quotes', exact: true }).click();
       await viewer.sees(/Stream 20 is losing packets/);
@@ -138,7 +138,7 @@ describe.each(drivers)('with the driver %s', (kind) => {
       await viewer.open(`${driver.directory}-missing`);
       await viewer.sees(/Cannot read .*-missing/);
       await openFile(saved.replace('"streamId":10,', '"streamId":{"type":"script"},'));
-      await viewer.sees(/Can't open a\.json: .*streamId/);
+      await viewer.sees(/Cannot open a\.json: .*streamId/);
       await openFile(saved);
       await viewer.sees(/Snapshot of .*Stream 10 · alias-\d+ UDP address-\d+/);
       const plot = page.locator('.u-over').first();

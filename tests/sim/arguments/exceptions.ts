@@ -62,7 +62,7 @@ export const ALSO_VALID: Readonly<Record<string, readonly BadValue[]>> = {
     timeoutNs, connectResponseTimeoutNs, NodeDisk durationMs`,
     [...HUGE, 'fraction'],
   ),
-  ...each('durationMs, delayMs, offsetMs, maxAgeMs, nowNs, answer, DriverDirectory driverTimeoutMs', ['fraction']),
+  ...each('durationMs, delayMs, offsetMs, maxAgeMs, nowNs, decision, DriverDirectory driverTimeoutMs', ['fraction']),
   ...each(
     `recordCount, subscriptionCount, fragmentLimit, blockLengthLimit, maxMessages, maxConcurrentRequests, maxSpins,
     maxYields, dump limit, NodeDisk count, limitPosition, deadline, end, AeronArchive length`,
@@ -77,7 +77,7 @@ export const ALSO_VALID: Readonly<Record<string, readonly BadValue[]>> = {
     ['text'],
   ),
   ...each(
-    `ArchiveClient.addRecordedPublication options, ArchiveClient.extendRecording options, resume, objectMode,
+    `ArchiveClient.addRecordedPublication options, ArchiveClient.extendRecording options, autoRecover, objectMode,
     readableStream options, defaultValue, script, ReadableCounter counterId`,
     ['undefined'],
   ),

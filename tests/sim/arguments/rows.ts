@@ -120,7 +120,7 @@ async function openFixture(simulated: SimulatedCluster<ProbedService>) {
       `streamId liveStreamId replayStreamId srcControlStreamId sessionId initialTermId termId registrationId
       correlationId clientId subscriptionId replicationId clusterSessionId recordCount subscriptionCount count
       fragmentLimit value delta expected proposed referenceId idOrHandler idOrAddress channelStatus channelStatusId
-      deadline n share seed nowNs nowMs totalGaps maxSpins maxYields minParkPeriodNs maxParkPeriodNs answer result
+      deadline n share seed nowNs nowMs totalGaps maxSpins maxYields minParkPeriodNs maxParkPeriodNs decision result
       durationMs delayMs offsetMs initialRttNs channelTag entityTag tag groupTag minGroupSize match limitCounterId`,
       1,
     ),
@@ -136,7 +136,7 @@ async function openFixture(simulated: SimulatedCluster<ProbedService>) {
     ...each('label suffix reason name alias channelFragment key defaultValue text', 'text'),
     ...each('handler consumer delegate errorHandler program read open write act transform check', doNothing),
     ...each('print confirm promptToContinue script onRtt onWindow', doNothing),
-    ...each('isForced isDryRun measureRtt tcpMode isTagged objectMode resume extend', true),
+    ...each('isForced isDryRun measureRtt tcpMode isTagged objectMode autoRecover extendLatest', true),
     ...each('message first second buffer source metadata values', buffer),
     ...each('endpoint resolvedEndpoint address', 'node0:7777'),
     ...each('counters reader', aeron.countersReader),

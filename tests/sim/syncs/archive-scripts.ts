@@ -87,7 +87,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
 
   inModes(
     'the loss of confirmed messages is reported as damage',
-    { protected: ['recording-sync.ts #confirm startSync'] },
+    { protected: ['recording-sync.ts #pollMarker startSync'] },
     async (archive, cuts) => {
       await archive.begin();
       await archive.store('a');

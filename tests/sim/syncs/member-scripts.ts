@@ -254,7 +254,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: "an interrupted copy of a service's file never looks whole",
-    needs: ['copy-files.ts #complete startDirectorySync'],
+    needs: ['copy-files.ts #repairFile startDirectorySync'],
     async run(cuts) {
       const directory = serviceFilesDirectory(DIRECTORY, 0);
       const { world, host, file, source } = watchServiceFile(cuts, directory);
@@ -269,7 +269,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
   },
   {
     title: "a service's file that a copy has found intact survives",
-    needs: ['copy-files.ts #complete startFileSync', 'copy-files.ts copyAvailable startDirectorySync'],
+    needs: ['copy-files.ts #repairFile startFileSync', 'copy-files.ts copyAvailable startDirectorySync'],
     async run(cuts) {
       const directory = serviceFilesDirectory(DIRECTORY, 0);
       const { world, platform, files, file, bytes } = watchServiceFile(cuts, directory);

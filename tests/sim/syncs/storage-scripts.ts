@@ -243,7 +243,11 @@ export const STORAGE_SCRIPTS: readonly Script[] = [
   },
   {
     title: 'the migration of an old directory can be completed, and survives when it has ended',
-    needs: ['migrate.ts take replaceFile', 'migrate.ts updateCatalog replaceFile', 'migrate.ts writeMarkVersion sync'],
+    needs: [
+      'migrate.ts runStep replaceFile',
+      'migrate.ts updateCatalog replaceFile',
+      'migrate.ts writeMarkVersion sync',
+    ],
     async run(cuts) {
       const { host, platform, files } = newMachine();
       openCatalog(platform).add(RECORDING);

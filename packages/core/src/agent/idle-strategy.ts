@@ -29,18 +29,18 @@ export interface IdleStrategy {
 /** Always returns the same decision when idle: noop, spin, yield and the sleeping strategies. */
 export class FixedIdleStrategy implements IdleStrategy {
   readonly alias: string;
-  private readonly response: number;
+  private readonly decision: number;
 
-  /** @param response IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns. */
-  constructor(alias: string, response: number) {
+  /** @param decision IDLE_CONTINUE, IDLE_YIELD, or how long to park in ns. */
+  constructor(alias: string, decision: number) {
     checkArgument('alias', alias, Expect.text);
-    checkArgument('response', response, Expect.number(IDLE_YIELD, Number.MAX_SAFE_INTEGER));
+    checkArgument('decision', decision, Expect.number(IDLE_YIELD, Number.MAX_SAFE_INTEGER));
     this.alias = alias;
-    this.response = response;
+    this.decision = decision;
   }
 
   idle(workCount: number): number {
-    return workCount > 0 ? IDLE_CONTINUE : this.response;
+    return workCount > 0 ? IDLE_CONTINUE : this.decision;
   }
 
   reset(): void {}
