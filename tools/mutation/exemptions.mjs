@@ -5,8 +5,8 @@
  */
 
 const NO_ROW = 'At the index NONE, a typed array ignores a write and reads undefined, which has the same result.';
-const IS_OUT = 'It is only slower. takeOut does nothing to a row in the state BEHIND.';
-const IS_DEAD_LETTERING = 'Each row in the state DYING has an entry.';
+const IS_OUT = 'It is only slower. dequeue does nothing to a row in the state BEHIND.';
+const IS_DEAD_LETTERING = 'Each row in the state DEAD_LETTERING has an entry.';
 const IS_COMMAND = 'Only a command is entitled without a row. The check narrows the type for the compiler.';
 
 const TOPICS = {
@@ -21,7 +21,7 @@ const TOPICS = {
   'deliveries.ts': [
     { within: 'end', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: 'isOpen', from: 'row !== NONE', to: 'true', reason: NO_ROW },
-    { within: 'giveBack', from: 'row !== NONE', to: 'true', reason: NO_ROW },
+    { within: 'releaseUnread', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: '#isHeld', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: '#lastDeliveredBy', from: 'row !== NONE', to: 'true', reason: NO_ROW },
     { within: 'done', from: 'row === NONE', to: 'false', reason: NO_ROW },
@@ -29,15 +29,15 @@ const TOPICS = {
     { within: 'done', from: 'next[row] !== NONE', to: 'true', reason: NO_ROW },
     { within: 'hold', from: 'state[row] !== BEHIND', to: 'true', reason: IS_OUT },
     { within: 'end', from: 'state[row] !== BEHIND', to: 'true', reason: IS_OUT },
-    { within: 'takeOut', from: "''", to: '"Stryker was here!"', reason: IS_DEAD_LETTERING },
+    { within: 'dequeue', from: "''", to: '"Stryker was here!"', reason: IS_DEAD_LETTERING },
     {
-      within: 'takeOut',
-      from: 'this.dying.get(id[row])?.error',
-      to: 'this.dying.get(id[row]).error',
+      within: 'dequeue',
+      from: 'this.pendingDeadLetters.get(id[row])?.error',
+      to: 'this.pendingDeadLetters.get(id[row]).error',
       reason: IS_DEAD_LETTERING,
     },
     {
-      within: 'takeOut',
+      within: 'dequeue',
       from: "'a message is in flight without a lease'",
       to: '""',
       reason: 'This is the wording of an assertion.',
@@ -50,7 +50,7 @@ const TOPICS = {
     },
     { within: 'end', from: 'error[row] !== 0', to: 'true', reason: 'It is only slower. The number 0 has no text.' },
     {
-      within: 'giveBack',
+      within: 'releaseUnread',
       from: 'mark[row] < 0',
       to: 'mark[row] <= 0',
       reason: 'The mark is the number of a lease or its negation, and no lease has the number 0.',
@@ -134,14 +134,14 @@ const TOPICS = {
     { within: '#needsSpace', from: 'request?.type', to: 'request.type', reason: IS_COMMAND },
     {
       within: '#rejectionAtFullDisk',
-      from: "verdict.kind === 'entitled'",
+      from: "decision.kind === 'entitled'",
       to: 'true',
       reason: 'The row of any other verdict is undefined.',
     },
     {
       within: '#rejectionAtFullDisk',
-      from: "row?.right === 'consume'",
-      to: "row?.right !== 'consume'",
+      from: "row?.permission === 'consume'",
+      to: "row?.permission !== 'consume'",
       reason: 'It swaps two quotas that have the same limit.',
     },
   ],
@@ -164,8 +164,8 @@ const CONSENSUS = {
   'configuration.ts': [
     {
       within: 'replaces',
-      from: '(other.termId - own.termId || other.changeTermId - own.changeTermId) > 0',
-      to: '(other.termId - own.termId || other.changeTermId - own.changeTermId) >= 0',
+      from: '(other.termId - current.termId || other.changeTermId - current.changeTermId) > 0',
+      to: '(other.termId - current.termId || other.changeTermId - current.changeTermId) >= 0',
       reason: 'The changes differ, so the difference is never 0.',
     },
   ],
@@ -335,13 +335,13 @@ const CONSENSUS = {
       reason: 'A configuration has a member. The check narrows the type for the compiler.',
     },
     {
-      within: 'NEW_INCARNATION_RULES.COUNTED',
+      within: 'NEW_INCARNATION_RULES.INITIAL_DISK',
       from: '[]',
       to: '["Stryker was here"]',
       reason: 'The list is not used without such a disk.',
     },
     {
-      within: 'NEW_INCARNATION_RULES.LATE',
+      within: 'NEW_INCARNATION_RULES.LATE_DISK',
       from: 'incarnationId !== undefined',
       to: 'true',
       reason: 'No disk has an undefined id, so `runs` is false then. The check narrows the type for the compiler.',
@@ -418,21 +418,21 @@ const DATA = {
     { within: 'reachedAgeLimitsOf', from: '[]', to: '["Stryker was here"]', reason: IS_NO_LIMIT },
   ],
   'tokens.ts': [
-    { within: 'check', from: 'hasNewProviderKeys && pass.key === undefined', to: 'true', reason: IS_CHECKED_AGAIN },
+    { within: 'check', from: 'hasNewProviderKeys && verified.key === undefined', to: 'true', reason: IS_CHECKED_AGAIN },
     {
       within: 'check',
-      from: 'hasNewProviderKeys && pass.key === undefined',
-      to: 'hasNewProviderKeys || pass.key === undefined',
+      from: 'hasNewProviderKeys && verified.key === undefined',
+      to: 'hasNewProviderKeys || verified.key === undefined',
       reason: IS_CHECKED_AGAIN,
     },
-    { within: 'check', from: 'pass.key === undefined', to: 'true', reason: IS_CHECKED_AGAIN },
+    { within: 'check', from: 'verified.key === undefined', to: 'true', reason: IS_CHECKED_AGAIN },
     {
       within: '#verifyByProvider',
-      from: 'this.#plan.provider === undefined || this.#providerKeys === undefined',
-      to: 'this.#plan.provider === undefined && this.#providerKeys === undefined',
+      from: 'this.#config.provider === undefined || this.#providerKeys === undefined',
+      to: 'this.#config.provider === undefined && this.#providerKeys === undefined',
       reason: HAS_BOTH,
     },
-    { within: '#verifyByProvider', from: 'this.#plan.provider === undefined', to: 'false', reason: HAS_BOTH },
+    { within: '#verifyByProvider', from: 'this.#config.provider === undefined', to: 'false', reason: HAS_BOTH },
     { within: '#verifyByProvider', from: 'this.#providerKeys === undefined', to: 'false', reason: HAS_BOTH },
     {
       within: 'parseRevocations',

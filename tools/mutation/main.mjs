@@ -79,13 +79,13 @@ async function mutatePermissions(group) {
   const { tests, table } = await loadPassingSuite(group);
   const mutants = [];
   for (const [within, row] of Object.entries(table.BUILT_IN_CALLS)) {
-    const from = row.right;
-    for (const to of Object.keys(table.REQUIRED_PERMISSIONS).filter((right) => right !== from)) {
-      row.right = to;
+    const from = row.permission;
+    for (const to of Object.keys(table.REQUIRED_PERMISSIONS).filter((each) => each !== from)) {
+      row.permission = to;
       const isKilled = (await firstFailureOf(tests)) !== undefined;
       mutants.push({ file: basename(group.tablePath), within, from, to, isKilled });
     }
-    row.right = from;
+    row.permission = from;
   }
   return mutants;
 }

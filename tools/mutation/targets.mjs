@@ -136,7 +136,7 @@ const topics = {
         '#runCheck',
         'runBuiltIn',
         'allows',
-        '#ask',
+        '#evaluate',
         '#requirePermission',
         '#call',
         '#permittedInput',
@@ -173,7 +173,7 @@ function withOwnTests(target, suffix = 'test.ts') {
 const durability = withOwnTests({ path: 'packages/archive/src/server/base/durability.ts' });
 
 /** Which messages a recovering publication counts as acknowledged, which it keeps, and which recording it continues. */
-const resuming = withOwnTests({ path: 'packages/archive/src/client/recording/recovery-rules.ts' });
+const recovering = withOwnTests({ path: 'packages/archive/src/client/recording/recovery-rules.ts' });
 
 /** The order in which a member writes the two copies of its record. */
 const record = withOwnTests(
@@ -184,7 +184,7 @@ const record = withOwnTests(
       'change',
       'changeWithOneSync',
       'poll',
-      '#promise',
+      '#commitChange',
       '#advance',
       '#plan',
       '#interruptBackground',
@@ -203,7 +203,7 @@ const windows = {
     { path: `${CONDUCTOR}/publication-flow.ts`, only: ['update', 'neededPosition', 'lowerLimit', 'isWindowClean'] },
     {
       path: `${CONDUCTOR}/publisher-flow.ts`,
-      only: ['maxWritablePosition', 'hold', 'discardAhead', 'setWindow', 'cleanBehind'],
+      only: ['maxWritablePosition', 'setPaused', 'discardAhead', 'setWindow', 'cleanBehind'],
     },
     { path: 'packages/codecs/src/logbuffer/term-cleaner.ts' },
   ],
@@ -251,7 +251,7 @@ export const GROUPS = {
   consensus,
   topics,
   durability,
-  resuming,
+  recovering,
   record,
   windows,
   retention,
