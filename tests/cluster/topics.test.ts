@@ -116,7 +116,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and redriv
   await until(hasLines, () => text, LIMIT_MS / 2);
   const elsewhere = [
     ...['aeron_archive_up', 'aeron_archive_ready'], // of aeron-archive
-    ...['aeron_cluster_follower_lag_bytes', 'aeron_cluster_follower_last_contact_seconds'], // of a leader with followers
+    ...['aeron_cluster_follower_lag_bytes', 'aeron_cluster_follower_last_contact_seconds'], // only on a leader
     'aeron_backup_success_timestamp_seconds', // of the cron job of the guide
     'aeron_service_errors_total', // appears with the first failed call
   ];

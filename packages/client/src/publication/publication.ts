@@ -391,7 +391,7 @@ export abstract class Publication {
     let next = from;
     while (next < messages.length) {
       if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {
-        break; // Don't throw now, because the caller needs to know how many messages were published. Its next call throws.
+        break; // The caller needs the count of published messages, so only its next call throws.
       }
       const result = this.offerNext(messages, next);
       if (result < 0) {

@@ -174,7 +174,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Sends a message and waits for its response. Requests are sent in the order of the calls. One response settles one
    * request. Do not change the bytes until the promise settles.
    *
-   *     const client = await ClusterClient.connect({ ingressEndpoints, correlationIdOf: ({ data }) => orderIdOf(data) });
+   *     const client = await ClusterClient.connect({ ingressEndpoints, correlationIdOf: orderIdOf });
    *     const response = await client.request(order, orderId);
    *
    * @param match the key that `correlationIdOf` reads from the response, or a function that recognises the response.

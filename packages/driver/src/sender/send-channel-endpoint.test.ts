@@ -570,7 +570,7 @@ describe('a unicast name', () => {
       peer.sendStatusMessage();
       requested.push(...times(harness, 1));
     }
-    expect(requested).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // so that any address is new
+    expect(requested).toEqual([expect.objectContaining({ address: undefined, endpoint })]); // any address is new
     resolve(RECEIVER_ADDRESS);
     end();
     expect([harness.take('send-endpoint-moved'), changes()]).toEqual([[moved(true)], 1]);

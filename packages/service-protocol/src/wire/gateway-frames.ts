@@ -3,7 +3,7 @@
  * The frames between a thin client and a gateway. Each is one binary WebSocket message: a byte for its kind, and then
  * either a message of the envelope or a MessagePack map. See docs/internals/typed-services.md#the-gateway.
  *
- *     client ── OPEN ──▶ ◀── READY ── BEGIN ──▶ MESSAGE, QUERY ──▶ ◀── RESPONSE … ◀── UNAVAILABLE … ◀── READY ── BEGIN ──▶ …
+ *     client ── OPEN ──▶ ◀── READY ── BEGIN ──▶ MESSAGE, QUERY ──▶ ◀── RESPONSE … ◀── UNAVAILABLE … ◀── READY …
  *
  * A round is the time in which one session reaches one leader. Requests of an earlier round may be lost. So the gateway
  * drops requests from the end of a round until the client starts the next one. Otherwise a late request could overtake

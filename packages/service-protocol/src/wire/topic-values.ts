@@ -157,7 +157,7 @@ export interface ConsumerInfo {
   readonly delayedCount: number;
   /** The number of connected workers. For an exclusive consumer, 1 while a loop holds it, and otherwise 0. */
   readonly instanceCount: number;
-  /** For an exclusive consumer, whether an instance holds it. For a shared consumer, whether any message is in flight. */
+  /** Whether an instance holds an exclusive consumer, or whether a shared consumer has a message in flight. */
   readonly isActive: boolean;
   /** Whether retention has deleted messages that the consumer has not handled. The consumer must then be reset. */
   readonly hasLostMessages: boolean;

@@ -28,7 +28,7 @@ export interface OutageOptions {
 }
 
 /**
- * Reports each outage once. A transport may call `onLost` and `onRecovered` repeatedly, without causing further reports.
+ * Reports each outage once. A transport may call `onLost` and `onRecovered` repeatedly, without further reports.
  */
 export class OutageReport {
   isLost = false;

@@ -119,7 +119,7 @@ export interface AdminCalls {
     options?: CallOptions & { readonly offset?: number | undefined; readonly isRedriven?: boolean | undefined },
   ): Promise<number>;
   /**
-   * Makes a consumer skip a message, which does not become a dead letter. An exclusive consumer (one that uses `consume`)
+   * Makes a consumer skip a message, which does not become a dead letter. An exclusive consumer (see `consume`)
    * can skip only its next message.
    *
    * @throws CallError INVALID_INPUT if the message is done, or waits for an earlier one.
