@@ -18,7 +18,7 @@ const settings = settingsTable({
   }),
   timeoutMs: durationInMs({
     default: '5s',
-    doc: 'Timeout for the response of the process, in ms or with a unit.',
+    doc: 'Timeout for the target process to respond, in ms or with a unit.',
   }),
 });
 

@@ -122,7 +122,7 @@ const outputSettings = settingsTable(
     eventLogReader: text({
       property: 'aeron.event.log.reader.classname',
       default: 'default',
-      doc: "Event reader: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. Also accepts Java Aeron's class names, or a module that exports `createEventWriter`.",
+      doc: "Event reader: `default` writes log lines, `collecting` keeps them in memory, `counting` only counts them. Also accepts Java Aeron's class names, or a module that exports `createEventWriter`.",
     }),
     eventLogRenderData: boolean({
       property: 'aeron.event.log.render.data',
@@ -152,12 +152,12 @@ const extensionSettings = settingsTable(
       property: 'aeron.event.log.style',
       default: '1.53',
       aliases: { cbor: '1.53', classic: '1.52', c: '1.52', ndjson: 'json' },
-      doc: 'Line format: Java Aeron 1.53 and later, earlier Java Aeron and the C driver, or JSON with one document per line.',
+      doc: 'Log line format: that of Java Aeron 1.53 and later, that of earlier Java Aeron and the C driver, or JSON with one document per line.',
     }),
     eventLogExtensions: list({
       property: 'aeron.event.log.extensions',
       default: '',
-      doc: 'Modules that export `eventTables`, which define custom events. Paths or URLs. Each table has its own property to select events.',
+      doc: 'Modules that export `eventTables`, which define custom events. Paths or URLs. Each event table has its own setting that selects the events to log.',
     }),
   },
   'Our extensions',

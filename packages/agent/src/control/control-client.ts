@@ -93,7 +93,7 @@ async function awaitResponse(call: ControlCall, file: ControlFile, generation: n
   const deadlineMs = call.platform.clock.epochMs() + call.timeoutMs;
   while (file.responseGeneration !== generation) {
     if (file.requestGeneration !== generation) {
-      throw new AeronError('AERON', 'interrupted by another command, try again');
+      throw new AeronError('AERON', 'interrupted by another aeron-agent command, try again');
     }
     await sleep(call, deadlineMs);
   }

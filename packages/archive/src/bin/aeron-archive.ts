@@ -96,7 +96,9 @@ async function launch(context: ProgramContext<typeof settings>): Promise<Running
  */
 function rejectInvoker(property: string, threadingMode: string): void {
   if (threadingMode === 'INVOKER') {
-    throw new ConfigurationError(`${property}=INVOKER requires an application that calls the invoker: use SHARED`);
+    throw new ConfigurationError(
+      `${property}=INVOKER requires an embedding application that calls the agent invoker: use SHARED`,
+    );
   }
 }
 

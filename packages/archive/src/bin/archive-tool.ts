@@ -26,10 +26,10 @@ const settings = settingsTable({
   checksum: text({ doc: 'Checksum algorithm for verify: CRC-32, CRC-32C, or a custom module.' }),
   yes: boolean({ default: false, doc: 'Answer yes to all questions.' }),
   force: boolean({ default: false, doc: 'Modify files even if an archive is running. This may corrupt recordings.' }),
-  dryRun: boolean({ default: false, doc: 'Only print what retain or migrate would do.' }),
-  maxAgeNs: duration({ doc: 'Maximum age of the data to keep, such as 7d.' }),
-  maxBytes: size({ doc: 'Maximum number of recorded bytes to keep, such as 10g.' }),
-  maxCount: integer({ min: 0, doc: 'Maximum number of recordings to keep.' }),
+  dryRun: boolean({ default: false, doc: 'Only print what the retain or migrate command would do.' }),
+  maxAgeNs: duration({ doc: 'Maximum age of the data to retain, such as 7d.' }),
+  maxBytes: size({ doc: 'Maximum number of recorded bytes to retain, such as 10g.' }),
+  maxCount: integer({ min: 0, doc: 'Maximum number of recordings to retain.' }),
 });
 
 /** One stdin reader for all questions, because closing a reader would discard the answers that it has buffered. */

@@ -92,7 +92,7 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
   EMPTY_RECORDING: {
     value: 15,
     doc: 'The recording has no data to replay.',
-    advice: 'Follow the recording to wait for data.',
+    advice: 'To wait for data, follow the recording instead of replaying it.',
   },
   INVALID_POSITION: {
     value: 16,

@@ -12,4 +12,4 @@ export interface PositionReport {
 }
 
 /** The error message for a wait during which the recording was truncated. */
-export const TRUNCATED = 'the recording was truncated, so the position may hold different data';
+export const TRUNCATED = 'the recording was truncated, so the position may hold other data than was published there';

@@ -65,7 +65,7 @@ export const controlSettings = settingsTable(
       property: 'aeron.archive.all.peers.max.sessions',
       default: 1024,
       min: 1,
-      doc: 'Total number of control sessions above which only members with keys and local clients can connect.',
+      doc: 'Total number of control sessions above which only local clients and cluster members with keys can connect.',
     }),
     connectTimeoutNs: duration({
       property: 'aeron.archive.connect.timeout',
@@ -73,7 +73,7 @@ export const controlSettings = settingsTable(
       min: '1ms',
       doc:
         'Timeout for reaching a client when connecting, sending a response, or starting a replay. ' +
-        'It is also the lifetime of a replay token.',
+        'This value is also the lifetime of a replay token.',
     }),
     sessionLivenessCheckIntervalNs: duration({
       property: 'aeron.archive.session.liveness.check.interval',
@@ -107,15 +107,15 @@ export const controlSettings = settingsTable(
       default: 'ALLOW_ALL',
       doc:
         'Authorises client requests: ALLOW_ALL, DENY_ALL, or a module (package, URL or path) whose export ' +
-        "`createAuthorisationService` returns an AuthorisationService. With keys, it can only restrict a key's permissions.",
+        "`createAuthorisationService` returns an AuthorisationService. If the driver has keys, this service can restrict a key's permissions, but not extend them.",
     }),
     grants: list({
       property: 'aeron.archive.grants',
       isBasic: true,
       default: '',
       doc:
-        "Permissions of client keys for other owners' recordings, if the driver has keys. Each is KEY:read:SCOPE or KEY:change:SCOPE, " +
-        'where SCOPE is stream=ID, owner=KEY or all. The KEY (keyless) means all clients without a key.',
+        "Permissions of client keys for other owners' recordings, if the driver has keys. Each grant is KEY:read:SCOPE or KEY:change:SCOPE, " +
+        'where SCOPE is stream=ID, owner=KEY or all. As KEY, the literal (keyless) means all clients without a key.',
     }),
   },
   'Control sessions',

@@ -29,7 +29,7 @@ export const recordingSettings = settingsTable(
       min: '64k',
       max: '1g',
       check: powerOfTwo,
-      doc: "Length of a recording's segment files. If the term length is larger, it is used instead.",
+      doc: "Length of a recording's segment files. If the term length is larger, the term length is used instead.",
     }),
     fileIoMaxLength: size({
       property: 'aeron.archive.file.io.max.length',
@@ -44,12 +44,12 @@ export const recordingSettings = settingsTable(
       isBasic: true,
       min: 0,
       max: 2,
-      doc: 'Determines when data counts as recorded. 0: after the write. 1: after syncing the data. 2: after syncing data and metadata. Unset: 1 for protected recordings, else 0.',
+      doc: 'Determines when data counts as recorded. 0: after the write. 1: after syncing the data. 2: after syncing data and metadata. Unset: 1 for protected recordings (see protectRecordings), otherwise 0.',
     }),
     protectRecordings: boolean({
       property: 'aeron.archive.protect.recordings',
       isBasic: true,
-      doc: 'Store a checksum with each frame and catalog entry, verify all reads, and sync at level 1. Recordings made by @aeron/cluster are always protected. Unset: true on macOS and Windows above sync level 0, unless a record checksum is set; else false.',
+      doc: 'Whether to protect recordings: store a checksum with each frame and catalog entry, verify all reads, and sync at level 1. Recordings made by @aeron/cluster are always protected. Unset: true on macOS and Windows if fileSyncLevel is above 0 and recordChecksum is unset; otherwise false.',
     }),
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
@@ -87,12 +87,12 @@ export const recordingSettings = settingsTable(
     peerMaxRecordings: integer({
       property: 'aeron.archive.peer.max.recordings',
       min: 0,
-      doc: 'Maximum number of concurrent recordings per client key or address. Default: 90% of the total, or 100% for 127.0.0.1 and ::1.',
+      doc: 'Maximum number of concurrent recordings per client key or address. Default: 90% of maxConcurrentRecordings, or 100% for 127.0.0.1 and ::1.',
     }),
     peerMaxReplays: integer({
       property: 'aeron.archive.peer.max.replays',
       min: 0,
-      doc: 'Maximum number of concurrent replays per client key or address. Default: 90% of the total, or 100% for 127.0.0.1 and ::1.',
+      doc: 'Maximum number of concurrent replays per client key or address. Default: 90% of maxConcurrentReplays, or 100% for 127.0.0.1 and ::1.',
     }),
     replayLingerTimeoutNs: duration({
       property: 'aeron.archive.replay.linger.timeout',
@@ -107,7 +107,7 @@ export const recordingSettings = settingsTable(
     }),
     recordChecksum: text({
       property: 'aeron.archive.record.checksum',
-      doc: 'Payload checksum that is stored with each recorded frame, in place of its session id: CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. In a protected recording, only the first two replace the frame checksum, which also covers the header. Unset: none.',
+      doc: 'Payload checksum that is stored with each recorded frame, in place of its session id: CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. In a protected recording, only CRC-32 and CRC-32C replace the built-in frame checksum, which covers both header and payload. Unset: none.',
     }),
     replayChecksum: text({
       property: 'aeron.archive.replay.checksum',
@@ -148,12 +148,12 @@ export const retentionSettings = settingsTable(
     retentionMaxBytes: size({
       property: 'aeron.archive.retention.max.bytes',
       isBasic: true,
-      doc: 'Maximum total size of all recordings, in bytes. Above it, the oldest segment files are deleted. Unset: no limit.',
+      doc: 'Maximum total size of all recordings, in bytes. Above this size, the oldest segment files are deleted. Unset: no limit.',
     }),
     retentionMaxCount: integer({
       property: 'aeron.archive.retention.max.count',
       min: 0,
-      doc: 'Maximum number of recordings. Above it, the least recently written stopped recordings are deleted. Unset: no limit.',
+      doc: 'Maximum number of recordings. Above this number, stopped recordings are deleted, least recently written first. Unset: no limit.',
     }),
     retentionStreamIds: list({
       property: 'aeron.archive.retention.stream.ids',
@@ -199,7 +199,7 @@ export const directorySettings = settingsTable(
     strictRecovery: boolean({
       property: 'aeron.archive.recovery.strict',
       default: false,
-      doc: 'Refuse to start after a crash if a recording has an incomplete frame or has lost its end. By default the recording is truncated at that point.',
+      doc: 'Refuse to start after a crash if a recording has an incomplete frame or is missing data at its end. By default the recording is truncated at that point.',
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
@@ -232,7 +232,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.archive.catalog.file.sync.level',
       min: 0,
       max: 2,
-      doc: 'Sync level for catalog changes, with the same values as fileSyncLevel. It must not be lower than fileSyncLevel, which is the default.',
+      doc: 'Sync level for catalog changes, with the same values as fileSyncLevel. It must not be lower than fileSyncLevel. Default: the value of fileSyncLevel.',
     }),
     errorBufferLength: size({
       property: 'aeron.archive.error.buffer.length',

@@ -28,7 +28,7 @@ export const threadSettings = settingsTable(
       property: 'aeron.archive.threading.mode',
       default: 'DEDICATED',
       doc:
-        'DEDICATED has a thread for each agent: conductor, recorder and replayer. SHARED runs all agents in one. INVOKER has none: ' +
+        'DEDICATED has a thread for each agent: conductor, recorder and replayer. SHARED runs all agents in one thread. INVOKER has no threads: ' +
         'the application calls the invoker.',
     }),
     threadNaming: choice(['classic', 'new'], {

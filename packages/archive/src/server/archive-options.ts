@@ -135,7 +135,10 @@ function withoutWorkerThreads(
   if (threadingMode === 'INVOKER' || dependencies.callingThread !== undefined) {
     return dependencies;
   }
-  logger.log('THREAD_MODULE_MISSING', `the archive runs in this event loop, because ${reason}`);
+  logger.log(
+    'THREAD_MODULE_MISSING',
+    `the archive runs in the application's event loop instead of its own threads, because ${reason}`,
+  );
   return { ...dependencies, callingThread: 'cooperative' };
 }
 

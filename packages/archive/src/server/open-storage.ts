@@ -125,7 +125,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
     if (catalog.find(recordingId) === undefined) {
       logger.log(
         'ARCHIVE',
-        withFields`recording cannot be repaired and is hidden until the next start: recordingId=${recordingId}: ${loss}`,
+        withFields`recording cannot be repaired and is hidden from clients until the archive restarts: recordingId=${recordingId}: ${loss}`,
       );
     } else if (catalog.commitRecords.get(recordingId)?.corruption === undefined) {
       logger.log(loss === undefined ? 'RECOVERED' : 'FILE_CORRUPT', repairText(repair));
@@ -168,7 +168,8 @@ function deleteRecordings(files: Files, archiveDirectory: string): void {
 }
 
 function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): MessageText {
-  const outcome = loss === undefined ? 'it ends at its last complete frame' : `trailing data was truncated: ${loss}`;
+  const outcome =
+    loss === undefined ? 'the recording now ends at its last complete frame' : `trailing data was truncated: ${loss}`;
   const previousState =
     oldStopPosition === NULL_POSITION ? withFields`wasActive=${true}` : withFields`oldStopPosition=${oldStopPosition}`;
   return withFields`recording repaired: recordingId=${recordingId} stopPosition=${stopPosition} ${previousState}: ${outcome}`;

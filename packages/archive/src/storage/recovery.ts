@@ -209,8 +209,9 @@ class Recovery {
   /** In strict mode, rejects the repair of a corrupt or truncated recording. Call it before any change. */
   #checkTruncation({ recordingId, stopPosition }: RecordingDescriptor, { position, corruption }: IntactEnd): void {
     if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {
-      const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'its end is missing'}`;
-      const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
+      const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'data at the end of the recording is missing'}`;
+      const advice =
+        "Copy the recording's files if you need them, then start the archive once without aeron.archive.recovery.strict.";
       throw new ArchiveError('GENERIC', withFields`recording is corrupt: ${details}. ${advice}`);
     }
   }

@@ -177,7 +177,9 @@ function invalidateRecording(
   }
   catalog.makeDurable();
   catalog.commitRecords.remove(recordingId);
-  return wasProtected ? 'recording removed from the catalog because it has no intact descriptor' : undefined;
+  return wasProtected
+    ? 'recording removed from the catalog because its recording descriptor is corrupt or missing'
+    : undefined;
 }
 
 /**

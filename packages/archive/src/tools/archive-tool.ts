@@ -82,7 +82,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   verify: {
     group: 'Check and repair',
     usage: '[recordingId]',
-    doc: 'Verifies the last segment of each recording, or all segments with -a. Hides faulty recordings; mark-valid undoes that.',
+    doc: 'Verifies the last segment of each recording, or all segments with -a. Hides corrupt recordings from clients; mark-valid makes them visible again.',
     options: ['all', 'checksum', 'yes', 'force'],
     run: (context, [id], { isComplete, checksum }) =>
       verify(context, { recordingId: parseOptionalId(id), isComplete, checksum }),
@@ -111,7 +111,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   retain: {
     group: 'Free disk space',
-    doc: 'Deletes the oldest data beyond the limits.',
+    doc: 'Deletes the oldest data that exceeds --max-age, --max-bytes or --max-count.',
     options: ['maxAgeNs', 'maxBytes', 'maxCount', 'dryRun', 'yes', 'force'],
     run: (context, _args, { isDryRun, maxAgeMs, maxBytes, maxCount }) =>
       retain(context, { isDryRun, maxAgeMs, maxBytes, maxCount }),
@@ -138,7 +138,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   migrate: {
     group: 'Change the catalog',
-    doc: 'Upgrades a directory from an older version.',
+    doc: 'Upgrades an archive directory that an older version wrote.',
     options: ['dryRun', 'yes', 'force'],
     run: (context, _args, options) => migrate(context, options),
   },

@@ -106,7 +106,7 @@ function printInterrupted(context: ArchiveToolContext, recordings: readonly Reco
   for (const recording of active) {
     const position = findStopPosition(segmentStoreOf(context), recording);
     context.print(
-      `(recordingId=${recording.recordingId}) active, but the archive is not running: stopPosition=${position} after the next start`,
+      `(recordingId=${recording.recordingId}) marked as active, but the archive is not running. It will have stopPosition=${position} after the archive's next start`,
     );
   }
 }

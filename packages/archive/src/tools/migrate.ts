@@ -147,7 +147,7 @@ function readJournal({ platform }: ArchiveToolContext, journal: string): readonl
   try {
     for (const [from, to] of renames) {
       if (!(parseSegmentFileName(from) && parseSegmentFileName(to))) {
-        throw new Error(`the journal renames a file that is not a segment: from=${from} to=${to}`);
+        throw new Error(`the migration journal renames a file that is not a segment: from=${from} to=${to}`);
       }
     }
     return renames;

@@ -104,7 +104,7 @@ class Verifier {
     if (problem !== undefined) {
       this.#context.print(problem, { recordingId, isValid: false, problem });
       const undo = `archive-tool ${this.#context.directory} mark-valid ${recordingId}`;
-      const effect = `the recording is hidden from clients, and compact would delete it. To read its intact part, run: ${undo}`;
+      const effect = `the recording is hidden from clients, and the compact command would delete it. To read its intact part, run: ${undo}`;
       this.#change(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
     }

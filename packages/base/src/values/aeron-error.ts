@@ -18,7 +18,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
     category: 'ERROR',
     doc: 'A setting is missing, malformed, out of range, or conflicts with another setting.',
   },
-  REGISTRATION: { category: 'ERROR', doc: 'The driver rejected a command. `errorCode` has the reason.' },
+  REGISTRATION: { category: 'ERROR', doc: 'The driver rejected a command. `errorCode` gives the reason.' },
   DRIVER_TIMEOUT: { category: 'FATAL', doc: 'No media driver is running, or the driver did not respond in time.' },
   CLIENT_TIMEOUT: {
     category: 'FATAL',
@@ -32,10 +32,10 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
     category: 'ERROR',
     doc: 'A publisher disconnected without ending its stream. Its last messages may be missing.',
   },
-  ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` has the reason.' },
+  ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` gives the reason.' },
   NOT_RECORDED: {
     category: 'ERROR',
-    doc: 'A recorded publication lost its recording and was closed.',
+    doc: 'The recording of a recorded publication stopped or failed, so the publication was closed.',
   },
   ARCHIVE_DISCONNECTED: {
     category: 'ERROR',
@@ -47,11 +47,11 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_RESTART: {
     category: 'ERROR',
-    doc: 'The `cause` of the error with which a member stops in order to rebuild its state. Relaunch its consensus module with new service instances.',
+    doc: "A cluster member stopped in order to rebuild its state. This code appears as the `cause` of the member's error. Relaunch its consensus module with new service instances.",
   },
   CLUSTER_SERVICE: {
     category: 'ERROR',
-    doc: 'A replicated service threw the error in `cause`. The changes that it made before the error remain, and it continues with the next entry.',
+    doc: 'A replicated service threw the error in `cause`. State changes made before the error are not rolled back, and the service continues with the next log entry.',
   },
   CLUSTER_NOT_STANDBY: {
     category: 'ERROR',
@@ -67,7 +67,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_PEER_REJECTED: {
     category: 'ERROR',
-    doc: 'A peer belongs to another cluster, or its settings differ. Correct the settings of one side.',
+    doc: "A peer belongs to another cluster, or its settings differ from this member's. Correct the settings of one side.",
   },
   CLUSTER_DIVERGED: {
     category: 'ERROR',
@@ -75,11 +75,11 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_VERSIONS_DIVERGED: {
     category: 'ERROR',
-    doc: 'Members that run different service versions have diverged in state or output. They keep their data. Roll back the last deployment: start each member with its previous version.',
+    doc: 'Members that run different service versions have diverged in state or output. No data is discarded. Roll back the last deployment: start each member with its previous version.',
   },
   CLUSTER_APP_VERSION: {
     category: 'ERROR',
-    doc: 'The leader, a snapshot or the log has an incompatible service version. Run a compatible version.',
+    doc: 'The leader, a snapshot or the log has a service version that is incompatible with the deployed version. Deploy a compatible version.',
   },
   CLUSTER_CALL_NOT_ALLOWED: {
     category: 'ERROR',
@@ -95,7 +95,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   SNAPSHOT_UNUSABLE: {
     category: 'ERROR',
-    doc: 'A snapshot is incomplete or of the wrong type. If no repair follows, run `cluster-tool invalidate-latest-snapshot`.',
+    doc: 'A snapshot is incomplete or of the wrong type. If the member does not repair itself, run `cluster-tool invalidate-latest-snapshot`.',
   },
   AUTHENTICATION_REJECTED: { category: 'ERROR', doc: "The cluster rejected this client's credentials." },
   CHANNEL_ENDPOINT: {
@@ -146,7 +146,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   TERMINATED: { category: 'FATAL', doc: 'An agent terminated itself.' },
   BROADCAST_LAPPED: {
     category: 'FATAL',
-    doc: 'Messages from the driver were overwritten before the client read them.',
+    doc: 'The client fell behind: messages from the driver were overwritten in the broadcast buffer before the client read them.',
   },
   BROADCAST_CORRUPT: { category: 'ERROR', doc: 'A broadcast buffer had an invalid record, which was dropped.' },
   RING_BUFFER_CORRUPT: {

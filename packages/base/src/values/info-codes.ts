@@ -8,17 +8,19 @@ import { widenStrings } from './widen-strings.ts';
  */
 export const INFO_CODES = /* @__PURE__ */ widenStrings({
   // Any component.
-  STARTED: 'A component started. The message gives its version, addresses and directories.',
+  STARTED: "A component started. The message gives the component's version, addresses and directories.",
   STOPPING: 'A process or a member began a graceful shutdown. The message gives the reason.',
   STOPPED: 'A component stopped. If it failed, an error precedes this log message.',
   SETTINGS: 'The settings were printed on request, or a setting has an effect that may be unexpected.',
   PREVIOUS_RUN: 'At startup, a component found state from the previous run in its directory.',
-  WAITING: 'A component is waiting, as is normal during startup or shutdown. The message says what it is waiting for.',
-  PROBLEM_RESOLVED: 'A problem was resolved. `problem` is the code that reported it, and `durationMs` is its duration.',
+  WAITING:
+    'A component is waiting, as is normal during startup or shutdown. The message says what the component is waiting for.',
+  PROBLEM_RESOLVED:
+    'A problem was resolved. `problem` is the code that reported it, and `durationMs` is how long it lasted.',
 
   // The media driver.
-  KEY_ACCEPTED: 'A driver accepted a key from a new address.',
-  KEYS_CHANGED: 'A driver applied a change to its peers file.',
+  KEY_ACCEPTED: 'A driver accepted a trusted peer key from a new network address.',
+  KEYS_CHANGED: 'A driver applied a change to its peers file, which lists the trusted keys.',
 
   // The archive.
   RECORDING_STARTED: 'An archive started or extended a recording.',
@@ -40,17 +42,18 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   SNAPSHOT_TAKEN: 'A member stored a snapshot.',
   STATE_LOADED: 'A starting member loaded its state from disk. The message gives its snapshot and the end of its log.',
   EMPTY_START: 'A member started without data, because it is new or lost its disk.',
-  RESTORED: 'A member started for the first time with data that a tool restored into its directory.',
-  REPAIR_PROGRESS: 'A member completed a step of its repair.',
+  RESTORED: 'A member started for the first time with data that a tool restored from a backup into its directory.',
+  REPAIR_PROGRESS: 'A member completed a step in repairing its corrupt or missing data.',
   BACKUP_PROGRESS: 'A backup requested data from a member, or copied some data.',
-  BACKUP_STATE: 'A backup started following the log, or is querying the members again.',
+  BACKUP_STATE: 'A backup changed state: it started following the log, or is querying the members again.',
   PAUSES:
     'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. A summary is logged once a minute.',
-  CODE_CHANGED: "In development, a service's code was edited, or its replay of the log differs from the previous run.",
+  CODE_CHANGED:
+    "In development, a service's code was edited, or replaying the log produced results that differ from those of the previous run.",
   PATCH_VERSION_MISMATCH:
-    'A service is applying log entries from a different patch version, as in a rolling upgrade or a rollback.',
-  FEATURE_LEVEL: 'The feature level of a typed service was raised.',
+    'A service is applying log entries that were written under another patch version than its own, as in a rolling upgrade or a rollback.',
+  FEATURE_LEVEL: 'The feature level (the version of the built-in behaviour) of a typed service was raised.',
   PERMISSIONS_CHANGED:
-    "A caller granted or revoked permissions, changed a topic's access, or removed another caller. The event is logged again on replay.",
-  TOPIC_DELETED: 'A caller deleted a topic. The event is logged again on replay.',
+    "A caller granted or revoked permissions, changed a topic's access, or removed another caller. This message is logged again whenever the cluster log is replayed.",
+  TOPIC_DELETED: 'A caller deleted a topic. This message is logged again whenever the cluster log is replayed.',
 });

@@ -20,20 +20,22 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
 
   // Startup and shutdown of any component.
   SETTING_NOT_APPLIED:
-    'A setting or a default has no effect, or a different value is used. The message gives the reason.',
-  THREAD_MODULE_MISSING: "A thread's module is missing from the bundle, so the thread's work runs in the event loop.",
+    'A setting or a default has no effect, or was replaced by another value. The message gives the reason.',
+  THREAD_MODULE_MISSING:
+    "A thread's module is missing from the bundle, so the thread's work runs in the application's event loop.",
   DIRECTORY_EXISTS: 'The driver directory already existed at startup, and `aeron.dir.warn.if.exists` is set.',
   PREVIOUS_RUN_ERRORS: 'The previous run in this directory logged errors.',
   CLEANUP_FAILED: 'A cleanup step failed during driver shutdown. The message names the step.',
   LOG_DROPPED: 'Log messages were dropped because the output was full or closed, or the logger threw or was blocked.',
   ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
   WEAK_DURABILITY:
-    "The archive is not known to sync and verify the cluster's recordings, or a majority is not known to have recorded a new `minReaderVersion`.",
-  PUBLIC_WITHOUT_KEYS: 'A driver without keys is listening on a public address.',
+    "Durability is not guaranteed. Either the archive may not sync and verify the cluster's recordings, or a majority of members has not confirmed storing a new `minReaderVersion`.",
+  PUBLIC_WITHOUT_KEYS: 'A driver without encryption keys is listening on a public address.',
 
   // The media driver.
   LARGE_DATAGRAMS_DROPPED: 'A large datagram was lost repeatedly, while small ones arrived.',
-  SUBSCRIBER_BLOCKING: 'A subscriber has not read for 30 s, and its window is at least three quarters full.',
+  SUBSCRIBER_BLOCKING:
+    'A subscriber has not read for 30 s, and its flow control window is at least three quarters full.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel became unavailable, or is available again.',
   IMAGE_REJECTED: 'A receiver rejected a stream from this driver.',
   NAME_UNRESOLVED: 'The latest lookup of a host name failed.',
@@ -45,7 +47,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
     'Transport security rejected a peer or a channel, or a key file has a problem. The message says what to do.',
   SECURITY_PLAINTEXT_PEER: 'An unencrypted datagram arrived on a secure channel.',
   SECURITY_ENCRYPTED_PEER: 'An encrypted datagram arrived on a channel without security.',
-  SECURITY_KEY_MISMATCH: "Handshakes keep arriving from an address, but none of them is for this driver's key.",
+  SECURITY_KEY_MISMATCH:
+    "Handshakes keep arriving from an address, but none of them is addressed to this driver's public key.",
   SECURITY_UNKNOWN_KEY: "A peer's key is not listed in this driver's peers file.",
   SECURITY_REJECTED: "The peers file does not allow a peer's key on this channel, or from this address.",
   SECURITY_MISDIRECTED: 'A handshake was sent to an address or port that this driver does not recognise as its own.',
@@ -56,10 +59,11 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   // The archive and its client.
   ARCHIVE_REACHABLE: 'The archive is reachable again after ARCHIVE_DISCONNECTED.',
   READER_AHEAD:
-    "A reader's position is beyond the end of its recording. It is waiting for the publisher to extend the recording.",
+    "A reader's position is beyond the end of its recording. The reader is waiting for the publisher to extend the recording.",
   RECORDING_INTERRUPTED:
-    'The recording of a publication with `autoRecover` stopped, or the archive failed to acknowledge it. Offers wait in the meantime.',
-  LIVE_NOT_JOINED: 'A reader caught up with a recording, but its live channel has not delivered the recorded stream.',
+    'The recording of a publication with `autoRecover` stopped, or the archive failed to acknowledge it. Offers are blocked until the recording resumes.',
+  LIVE_NOT_JOINED:
+    'A reader caught up with a recording, but cannot switch to the live stream, because that stream has not arrived on the live channel.',
   NO_FILE_LOCKS: "The file system that holds a consumer's checkpoint does not support locks.",
   REQUEST_REJECTED: 'A server rejected an invalid or unauthorised request. It continues to serve other requests.',
   CONTROL_SESSION_CLOSED: 'An archive closed a control session that the client had not closed.',
@@ -70,36 +74,38 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   ADDRESS_MISCONFIGURED:
     'At startup, a member or backup found a misconfigured address, such as its own host name resolving to loopback. The `doctor` command runs the same checks before startup.',
   WAITING_FOR_MEMBERS:
-    'Startup or an election cannot complete without the members in `memberIds`. No committed entry is known to be lost.',
+    'Startup or an election cannot complete without the members in `memberIds`. There is no sign of data loss.',
   WAITING_FOR_RESTORE:
-    'This member was restored, and has not yet reached a majority that was restored from the same backup.',
+    'This member was restored from a backup, and is waiting for contact with a majority of members restored from the same backup.',
   RESTORE_MISMATCH:
-    'This member was restored, but so many voters are running without its backup that the rest cannot form a majority.',
-  MAJORITY_LOST: 'A majority of the voters lost their data. Waiting does not help.',
-  NO_INTACT_COPY: "This member's data is corrupt. All other voters responded, and none can repair it.",
+    'This member was restored from a backup, but too many voters are running without having been restored from that backup, so the restored members cannot form a majority.',
+  MAJORITY_LOST: 'A majority of the voters lost their data. The cluster cannot recover without an operator.',
+  NO_INTACT_COPY:
+    "This member's data is corrupt. All other voters responded, and none has an intact copy to repair it from.",
   QUORUM_UNREACHABLE:
     'For 5 s, this member had no contact with a leader or with the voters in `unreachableIds`, and the remaining voters are not a majority.',
   NO_LEADER:
-    'For 5 s, this member had contact with a majority of the voters, but not with a leader. The message says what it is waiting for.',
-  MOVED_MEMBER_ISOLATED: 'This member has a new address, and has not reached any other member since it started.',
+    'For 5 s, this member had contact with a majority of the voters, but not with a leader. The message says what the member is waiting for.',
+  MOVED_MEMBER_ISOLATED: 'This member changed its address, and has not reached any other member since it started.',
   JOIN_UNKNOWN_MEMBER: 'A new member was contacted by a member that `aeron.cluster.join` does not list.',
 
   // A running member.
   DEV_NODE_FAILED: 'A node of a development cluster was killed, or exited with an error.',
   MEMBER_FAILING: 'This member keeps throwing errors and is making no progress.',
   CLUSTER_CLOCK:
-    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If the clock is correct, an earlier clock skew left cluster time ahead. Also logged when cluster time jumps ahead by more than a day, which needs no action after real downtime.",
+    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If its clock is correct, cluster time is still ahead because of an earlier clock skew. Also logged when cluster time jumps ahead by more than a day, which needs no action if the cluster was down for that long.",
   CLUSTER_ELECTION: 'A member started an election. The message gives the reason. Investigate if this happens often.',
   MEMBER_UNREACHABLE:
     'The leader cannot reach the member `peerId`, and that member did not shut down gracefully within the last minute.',
   LONG_PAUSE: 'A member or a service paused for 1 s or more. The message gives the measured causes.',
-  SETTINGS_MISMATCH: 'Another member has different settings for responding to clients.',
+  SETTINGS_MISMATCH:
+    "Another member's client-facing settings, such as authentication or session limits, differ from this member's.",
   LOG_STALLED: "This member's log should be advancing, but has stalled for half of the leader heartbeat timeout.",
   QUORUM_LAGGING:
-    'The members that the leader can reach have acknowledged less of the log than the leader has committed.',
+    "The reachable followers are behind the leader's commit position, so new commits wait until they catch up.",
   LEADER_MISSING_ENTRIES: 'This member has committed entries that the leader does not have.',
-  SESSIONS_NEAR_LIMIT: '90 % of the allowed sessions are open.',
-  SESSIONS_LOST: 'At least 20 sessions timed out within 10 s.',
+  SESSIONS_NEAR_LIMIT: 'The number of open client sessions reached 90 % of the limit.',
+  SESSIONS_LOST: 'At least 20 client sessions timed out within 10 s.',
   RECORDING_STOPPED: 'The archive stopped recording a stream that a member or a backup still needs.',
   REPAIR_NEEDED: "This member's data is corrupt, incomplete, or too old to catch up from the log.",
   COPY_FAILED: 'An attempt to copy snapshots or files from another member failed.',
@@ -107,28 +113,29 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   DATA_DISCARDED:
     'A member is discarding its own log or snapshots, and rebuilding its state from older data or from other members.',
   FILE_CORRUPT: 'A file was unreadable or corrupt. The message says whether it was replaced.',
-  BACKUP_NO_SOURCE: 'No member is currently sending the log to a backup.',
+  BACKUP_NO_SOURCE: 'No member is currently sending the log to this backup.',
 
   // A service.
   SERVICE_STALLED: 'A service exceeded its time limit for one log entry. It may still finish.',
   SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
-    'A member is loading a snapshot or replaying a log that requires a newer version, because `aeron.cluster.accept.snapshot.version` allows it.',
+    'A member is loading a snapshot or replaying a log that requires a newer service version, because `aeron.cluster.accept.snapshot.version` allows it.',
   SERVICE_VERSION_MISMATCH:
-    'A service is applying entries that were appended under a different service version. This is a warning only if the major or minor version differs.',
-  SERVICE_UNKNOWN_SESSION: 'The log closes a session that the service does not have open.',
-  SERVICE_NOT_ANNOUNCED: 'A member could not yet announce its typed service version to the cluster.',
-  SERVICE_HEAP_SMALL: "The limits of a typed service allow more state than fits in this member's heap.",
+    'A service is applying entries that were appended under another service version than its own. It is logged as a warning only if the major or minor version differs.',
+  SERVICE_UNKNOWN_SESSION: 'The log contains a close event for a session that is not open in the service.',
+  SERVICE_NOT_ANNOUNCED: 'A member could not yet announce the deployed version of its typed service to the cluster.',
+  SERVICE_HEAP_SMALL:
+    "The configured limits of a typed service allow its state to grow larger than this member's heap.",
   SERVICE_NEAR_LIMIT: 'A typed service is close to one of its limits.',
 
   // Topics.
   TOPIC_SETTINGS_DIFFER: 'A topic already exists with settings that differ from those the application specified.',
   CONSUMER_TAKEN_OVER:
-    'A consumer instance lost ownership of its name before it finished. Messages may be redelivered.',
+    'A consumer instance lost its exclusive consumer to another instance before it stopped cleanly. Messages may be redelivered.',
   MESSAGE_FAILED:
     'A worker or a sink failed to process a message. The warning says whether the message will be redelivered.',
   MESSAGES_EXPIRED: 'Retention deleted messages that workers had not acknowledged.',
-  SINK_INTERRUPTED: 'A call by a sink failed, and the sink is retrying.',
+  SINK_INTERRUPTED: 'A call from a sink to the cluster failed, and the sink is retrying.',
 
   // The gateway.
   TOKENS_REJECTED: 'The gateway rejected tokens, or requests without a token. A summary is logged once a minute.',

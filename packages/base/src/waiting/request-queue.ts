@@ -229,7 +229,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
         request.list !== this.#unsent &&
         waitedNs >= POISON_QUERY_AFTER_NS
       ) {
-        const problem = 'the leader stopped without responding to this query, so it is not retried on the next leader';
+        const problem =
+          'the leader stopped without responding to this query, so the query is not retried on the next leader';
         this.#calls.fail(
           request,
           new AeronError('TIMEOUT', withFields`${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
@@ -329,7 +330,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     const maxLength = this.#dependencies.maxLength();
     if (maxLength !== undefined && length > maxLength) {
       const problem = withFields`message is too large for this cluster: length=${length} maxLength=${maxLength}`;
-      const reason = 'The limit is an eighth of the term length, which is smaller on hosts with little shared memory';
+      const reason =
+        'The limit is 1/8 of the term length. The default term length is smaller on hosts with little shared memory';
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${reason}`);
     }
   }

@@ -47,7 +47,7 @@ export const clientSettings = settingsTable(
       property: 'aeron.client.idle.sleep.duration',
       default: '16ms',
       max: '1s',
-      doc: 'Sleep time of the idle conductor, and interval between its timeout checks. If the driver sends wake-ups, the conductor sleeps for a quarter of the keep-alive interval if that is longer.',
+      doc: 'Sleep time of the idle conductor, and interval between its timeout checks. If the driver sends wake-ups, the sleep time is the maximum of this value and 1/4 of the keep-alive interval.',
     }),
     keepAliveIntervalNs: duration({
       default: '500ms',
@@ -57,22 +57,22 @@ export const clientSettings = settingsTable(
     resourceLingerDurationNs: duration({
       property: 'aeron.client.resource.linger.duration',
       default: '3s',
-      doc: 'Time for which a log stays mapped after its image becomes unavailable or the client closes because of an error.',
+      doc: 'Time for which a log buffer stays mapped after its image becomes unavailable or the client closes because of an error.',
     }),
     closeTimeoutNs: duration({
       property: 'aeron.client.close.timeout',
-      doc: 'Timeout on close for connected receivers to receive all offered messages. Default: 3 s, and 0 with `useConductorAgentInvoker`.',
+      doc: 'Maximum time that `close` waits for connected receivers to receive all offered messages. Default: 3 s, and 0 with `useConductorAgentInvoker`.',
     }),
     closeLingerDurationNs: duration({
       property: 'aeron.client.close.linger.duration',
       default: '0ns',
-      doc: 'Delay before `close` unmaps the logs.',
+      doc: 'Delay before `close` unmaps the log buffers.',
     }),
     preTouchMappedMemory: boolean({
       property: 'aeron.pre.touch.mapped.memory',
       environment: 'AERON_CLIENT_PRE_TOUCH_MAPPED_MEMORY',
       default: false,
-      doc: 'Touch every page of a log after mapping it, so that no later access causes a page fault. The sparse logs of `aeronmd` are skipped, because they may use only reserved memory.',
+      doc: 'Touch every page of a log buffer after mapping it, so that no later access causes a page fault. The sparse log buffers of `aeronmd` are skipped, because they may use only the memory that the driver has reserved for them.',
     }),
     enableExperimentalFeatures: ignored(
       boolean({

@@ -142,7 +142,7 @@ function finalError(reason: AeronError, config: ClientConfig): AeronError {
 
 function adviceFor(reason: AeronError, { platform, aeronDirectory }: ClientConfig): string {
   if (isPermissionError(reason)) {
-    return 'the driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
+    return "the driver runs as another user. Use the same user, or join that user's group and start the driver with aeron.file.access=group";
   }
   const siblings = siblingDriverDirectories(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
   const others = siblings.length === 0 ? '' : `. Other driver directories: ${siblings.join(' ')}`;

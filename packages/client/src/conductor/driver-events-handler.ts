@@ -60,7 +60,7 @@ export class DriverEventsHandler implements EventHandlers {
     if (correlationId !== registrationId) {
       const ids = withFields`correlationId=${correlationId} registrationId=${registrationId}`;
       this.#facade.reportError(
-        new AeronError('CONTROL_PROTOCOL', withFields`exclusive publication has a shared log: ${ids}`),
+        new AeronError('CONTROL_PROTOCOL', withFields`exclusive publication has a shared log buffer: ${ids}`),
       );
     }
     this.#openPublication(command, event, (parameters) => new ExclusivePublication(parameters));

@@ -260,7 +260,10 @@ function throwOutsideClaim(offset: number, length: number, claimed: number): nev
 }
 
 function throwNotActive(): never {
-  throw new AeronError('INVALID_ARGUMENT', 'no active claim: it was already committed or aborted, or tryClaim failed');
+  throw new AeronError(
+    'INVALID_ARGUMENT',
+    'no active buffer claim: it was already committed or aborted, or tryClaim failed',
+  );
 }
 
 /** Validates a claim object up front, because a frame that is never committed would block its stream. */

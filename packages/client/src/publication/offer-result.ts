@@ -37,13 +37,13 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     name: 'BACK_PRESSURED',
     isRetryable: true,
     advice:
-      "usually a subscriber polls too slowly or not at all. backlog-stat shows which one, when run on the subscriber's machine",
+      "usually a subscriber polls too slowly or not at all. backlog-stat shows which subscriber, when run on the subscriber's machine",
   },
   {
     code: ADMIN_ACTION,
     name: 'ADMIN_ACTION',
     isRetryable: true,
-    advice: 'the log rotated to its next term. Offer the message again',
+    advice: 'the log buffer rotated to its next term. Offer the message again',
   },
   {
     code: CLOSED,
@@ -56,7 +56,7 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     name: 'MAX_POSITION_EXCEEDED',
     isRetryable: false,
     advice:
-      'the stream reached its maximum position. Add a new publication, with a larger term length if this happened quickly',
+      'the stream reached its maximum position. Add a new publication, with a larger term length if the stream reached the limit quickly',
   },
 ];
 

@@ -101,7 +101,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
       if (type !== undefined && actionId === undefined) {
         throw new AeronError(
           'INVALID_ARGUMENT',
-          withFields`a rule for a type requires an actionId: protocolId=${protocolId} type=${String(type)}`,
+          withFields`an authorisation rule that specifies a type also requires an actionId: protocolId=${protocolId} type=${String(type)}`,
         );
       }
       const key = ruleKey(encodedPrincipal, protocolId, actionId, type);

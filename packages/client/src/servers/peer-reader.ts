@@ -345,7 +345,10 @@ class PeerAssembler {
   /** Rejects an image whose message is longer than any publication can send. @cold */
   #rejectOversized(image: Image): void {
     const maxLength = computeMaxMessageLength(image.termBufferLength);
-    this.#reject(image, `message exceeds the maximum for its term length: maxMessageLength=${maxLength}`);
+    this.#reject(
+      image,
+      `message exceeds the maximum message length for its stream's term length: maxMessageLength=${maxLength}`,
+    );
   }
 
   /**

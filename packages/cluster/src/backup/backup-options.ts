@@ -178,7 +178,7 @@ export const clusterBackupSettings = settingsTable(
     sourceType: choice(['ANY', 'LEADER', 'FOLLOWER'], {
       property: 'aeron.cluster.backup.source.type',
       default: 'ANY',
-      doc: 'Which member to copy from.',
+      doc: 'Role of the member to copy from.',
     }),
     initialReplayStart: choice(['BEGINNING', 'LATEST_SNAPSHOT'], {
       property: 'cluster.backup.initial.replay.start',
@@ -219,7 +219,7 @@ export const clusterBackupSettings = settingsTable(
     clusterId: integer({
       property: 'aeron.cluster.id',
       default: 0,
-      doc: 'Distinguishes the counters of backups that share a media driver.',
+      doc: 'Cluster id, which distinguishes the counters of backups that share a media driver.',
     }),
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',

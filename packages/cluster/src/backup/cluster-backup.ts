@@ -319,7 +319,7 @@ class BackupAgent implements Agent {
   #reset(error: Error, nowNs: number): void {
     const { config, emit, enter, onError } = this.#dependencies;
     if (isDiskFailure(error)) {
-      throw new AgentTerminationError(`the backup cannot write: ${error.message}`, { cause: error });
+      throw new AgentTerminationError(`the backup cannot write its data: ${error.message}`, { cause: error });
     }
     const session = this.#session;
     this.#session = undefined;

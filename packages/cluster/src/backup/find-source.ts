@@ -61,7 +61,7 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
         return source;
       }
       problems.push(
-        withFields`the member has the wrong role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`,
+        withFields`the member has the wrong role to be a backup source: endpoint=${endpoint} role=${role} sourceType=${sourceType}`,
       );
       // Also query the leader that a follower reports, so that a backup needs to know only one running member.
       const leader = parseClusterMembers(clusterMembers).find(({ id }) => id === leaderMemberId);

@@ -60,11 +60,11 @@ const settings = settingsTable({
   }),
   watch: boolean({
     default: false,
-    doc: 'Restart the services when one of their files changes. The new code replays the log.',
+    doc: 'Restart the services when one of their source files changes. The new code replays the log.',
   }),
   inspect: boolean({
     default: false,
-    doc: 'Let a debugger attach to the services. They may pause at a breakpoint for up to an hour.',
+    doc: 'Let a debugger attach to the services. A service may pause at a breakpoint for up to an hour.',
   }),
   inspectAddress: text({
     doc: `Like --inspect, but at another address than ${DEFAULT_INSPECT_ADDRESS}. Each additional service and node uses the next port. Anyone who can connect can run arbitrary code.`,

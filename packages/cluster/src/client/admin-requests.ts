@@ -101,7 +101,7 @@ export class AdminRequests {
     const { action, target } = request;
     const details = withFields`action=${action === 'find' ? 'remove' : action}${target && withFields` member=${target}`}`;
     const outcome = (): string =>
-      isSent && action !== 'find' ? 'the change may still happen' : 'the membership is unchanged';
+      isSent && action !== 'find' ? 'the change may still take effect' : 'the membership is unchanged';
     const what = (): string =>
       `the membership response (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${details}`;
     const { code, message, payload } = await this.#exchange(what, step, { signal, timeoutMs });

@@ -424,7 +424,9 @@ export class AeronCluster {
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
       this.#end(
-        from === 'AWAIT_NEW_LEADER' ? 'no new leader contacted this client' : 'timed out connecting to the new leader',
+        from === 'AWAIT_NEW_LEADER'
+          ? 'the leader was lost, and no new leader contacted this client'
+          : 'timed out connecting to the new leader',
       );
     }
     return from === this.state ? 0 : 1;

@@ -358,7 +358,7 @@ export class ClientPoller {
   /** Returns an error message suffix that explains why no responses arrive. It is empty if the cause is unknown. */
   #unavailableReason(): MessageText {
     if (this.#isThrottled()) {
-      return '; it is blocked by unread messages in a messages() loop: read them, or do not await requests inside the loop';
+      return '; the client is blocked by unread messages in a messages() loop: read them, or do not await requests inside the loop';
     }
     return this.status.unavailableReason();
   }

@@ -100,7 +100,7 @@ function egressChannel(configured: string | undefined, ingress: ChannelUri, targ
  */
 export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): MessageText {
   if (ChannelUri.parse(ingress).isIpc) {
-    return "; IPC ingress requires aeron.cluster.ingress.ipc.allowed=true on the members, and works only on the leader's media driver";
+    return "; IPC ingress requires aeron.cluster.ingress.ipc.allowed=true on the members, and works only for clients that use the leader's media driver";
   }
   if (endpoints === undefined) {
     return connectionAdvice(ingress);
@@ -114,7 +114,7 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
     return addressAdvice;
   }
   return [...endpoints.values()].every(isLoopbackEndpoint)
-    ? "; members in containers cannot reach this client's loopback address, so they need replyEndpoints"
+    ? "; members in containers cannot reach this client's loopback address, so set replyEndpoints"
     : '; egressChannel is a loopback address, which members on other machines cannot reach';
 }
 

@@ -42,20 +42,20 @@ export const clusterClientSettings = settingsTable(
       property: 'aeron.cluster.egress.channel',
       doc:
         'Channel on which the cluster sends to this client. Unset: IPC for a cluster that is reached over IPC, and an ephemeral port on localhost ' +
-        'for members on localhost. For any other cluster, set an address at which the members can reach this client.',
+        'for members on localhost. For a remote cluster, set an address at which the members can reach this client.',
     }),
     replyEndpoints: text({
       property: 'aeron.cluster.reply.endpoints',
       check: endpointsProblem,
       doc:
-        "The members' reply endpoints, with the same ids as `ingressEndpoints`. The client sends to each first, so that responses pass NAT and firewalls. " +
-        'A member without a reply endpoint sends to `egressChannel`. `connect` derives them from `members`, unless `egressChannel` is set.',
+        "The members' reply endpoints, with the same ids as `ingressEndpoints`. The client first sends a datagram to each of them, so that responses pass NAT and firewalls. " +
+        'A member without a reply endpoint sends to `egressChannel`. `connect` derives the reply endpoints from `members`, unless `egressChannel` is set.',
     }),
     egressStreamId: integer({
       property: 'aeron.cluster.egress.stream.id',
       doc:
         'Stream id of messages from the cluster. Unset: 102 if the client has a dedicated port and no `replyEndpoints`, and otherwise a random id. ' +
-        'Clients that share a channel and a stream id all wait for the slowest of them.',
+        'Clients that share a channel and a stream id are all back pressured by the slowest of those clients.',
     }),
     readFromStandby: boolean({
       default: false,
@@ -76,7 +76,7 @@ export const clusterClientSettings = settingsTable(
     debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     newLeaderTimeoutNs: duration({
       min: '1ms',
-      doc: "Timeout for finding a new leader. The session closes if no session on its Aeron client is notified of one in this time. Unset: twice the cluster's heartbeat timeout.",
+      doc: "Timeout for finding a new leader. The session closes if no session on the same Aeron client is notified of a new leader within this time. Unset: twice the cluster's heartbeat timeout.",
     }),
     keepAliveIntervalNs: duration({
       property: 'aeron.cluster.client.keep.alive.interval',

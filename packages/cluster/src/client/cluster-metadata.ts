@@ -96,7 +96,8 @@ export class ClusterMetadata {
       this.#foreignMembers,
       ([endpoint = 'ingress', incarnationId]) => `${endpoint}(${incarnationId})`,
     );
-    const rule = 'The client switches to it only when no member of the current incarnation responds';
+    const rule =
+      'The client switches to another incarnation (a restored or re-bootstrapped cluster) only when no member of its current one responds';
     return foreignMembers.length === 0
       ? ''
       : withFields`; members of another incarnation responded: ownIncarnationId=${this.incarnationId} others=${foreignMembers}. ${rule}`;

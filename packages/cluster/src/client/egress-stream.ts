@@ -159,7 +159,7 @@ export class EgressStream {
         const details = withFields`schemaId=${sbe.schemaId(buffer, offset)} expected=${id}`;
         throw new AeronError(
           'CLUSTER',
-          withFields`a message with another schema requires an onForeignMessage listener: ${details}`,
+          withFields`a message with an SBE schema other than the cluster protocol's requires an onForeignMessage listener: ${details}`,
         );
       }
       return this.#actionOf(this.#listener.onForeignMessage(buffer, offset, length, header));

@@ -8,7 +8,7 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.members',
       isBasic: true,
       doc:
-        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all of them: a member contacts the others at these addresses, ' +
+        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all members: a member contacts the others at these addresses, ' +
         "and rejects a peer with a different list. After a membership change, only this member's entry is used. A member is " +
         '`id,ingress,consensus,log,catchup,archive`, each endpoint as host:port. An archive response endpoint and an egress response ' +
         'endpoint may follow.',
@@ -16,7 +16,7 @@ export const channelSettings = settingsTable(
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: "Which parts of another member's member list must match this member's: ids and consensus endpoints, or only ids. Setting `ids` on one side is enough. Use it while a Java member moves to another address. A leader with `ids` rejects membership changes.",
+      doc: 'Which parts of the member list must be equal between this member and its peers: ids and consensus endpoints, or only ids. Setting `ids` on one side is enough. Use `ids` while you change the address of a Java member. A leader with `ids` rejects membership changes.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
@@ -27,7 +27,7 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.join',
       isBasic: true,
       default: '',
-      doc: 'Ingress endpoints of one or more members of a running cluster. A member with an empty directory sends them a join request, and receives its id from the cluster.',
+      doc: 'Ingress endpoints of one or more members of a running cluster. A member with an empty directory sends a join request to these endpoints, and receives its id from the cluster.',
     }),
     isStandby: boolean({
       property: 'aeron.cluster.standby',
@@ -58,8 +58,8 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.reply.endpoint',
       check: (endpoint) => (/^([^|,\s]+:[1-9]\d*)?$/.test(endpoint) ? undefined : 'expected host:port'),
       doc:
-        "The `host:port` from which this member responds to clients that have `replyEndpoints`, even behind NAT. It requires this implementation's media driver. " +
-        "A typed service uses the member's address. Unset or empty: the member sends to each client's egress endpoint.",
+        'The `host:port` from which this member responds to clients that have `replyEndpoints`, even behind NAT. It does not work with the Java or C media driver. ' +
+        "A typed service uses the member's address by default. Unset or empty: the member sends to each client's egress endpoint.",
     }),
     consensusChannel: text({
       property: 'aeron.cluster.consensus.channel',
@@ -94,12 +94,12 @@ export const channelSettings = settingsTable(
     enableControlOnConsensusChannel: boolean({
       property: 'aeron.cluster.consensus.control.enable',
       default: true,
-      doc: 'Whether messages to other members are sent from the host of the consensus endpoint.',
+      doc: "Whether messages to other members are sent from the local address of this member's consensus endpoint.",
     }),
     enableControlOnLogControl: boolean({
       property: 'aeron.cluster.log.control.enable',
       default: true,
-      doc: 'Whether the log is sent from the host of the log endpoint.',
+      doc: "Whether the log is sent from the local address of this member's log endpoint.",
     }),
     replayChannel: text({
       property: 'aeron.cluster.replay.channel',
@@ -129,7 +129,7 @@ export const channelSettings = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the consensus module writes its snapshots to the archive. Without a term length, one is chosen to fit the snapshot.',
+      doc: 'Channel on which the consensus module writes its snapshots to the archive. If it has no term length, a term length is chosen to fit the snapshot.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',

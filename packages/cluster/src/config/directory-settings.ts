@@ -52,8 +52,8 @@ export const directorySettings = settingsTable(
       isBasic: true,
       default: '0',
       doc:
-        'Free disk space that each member reserves. Unless a majority has this much, the cluster rejects messages; a typed service still allows reads, acknowledgements and deletions. A leader with less transfers leadership to a follower that has enough. Below twice this value a member warns, and takes a snapshot if retention is enabled. ' +
-        '0: no reserve. If `aeron-cluster` runs the archive too, the default is its low storage threshold plus four segments. Add the size of a snapshot to that.',
+        'Free disk space that each member reserves. Unless a majority of members has this much free space, the cluster rejects messages; a typed service still allows reads, acknowledgements and deletions. A leader with less free space transfers leadership to a follower that has enough. When free space falls below twice this value, a member logs a warning, and takes a snapshot if retention is enabled. ' +
+        "0: no reserve. If `aeron-cluster` runs the archive too, the default is the archive's low storage threshold plus four segment files. When you set it, also allow for the size of a snapshot.",
     }),
     storageDirectoryName: text({
       property: 'aeron.cluster.storage.dir',
@@ -61,7 +61,7 @@ export const directorySettings = settingsTable(
     }),
     deleteClusterOnStart: boolean({
       default: false,
-      doc: 'Delete the cluster directory when the member starts. A member that loses its votes may harm the cluster: for tests only.',
+      doc: "Delete the cluster directory when the member starts. A member that loses its stored votes can break the cluster's consistency, so use this only in tests.",
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
@@ -87,7 +87,7 @@ export const directorySettings = settingsTable(
       default: 1,
       min: 0,
       max: MAX_SERVICES,
-      doc: 'Number of services on each member. Their ids are 0 to serviceCount - 1. With an extension it must be 0.',
+      doc: 'Number of services on each member. Their ids are 0 to serviceCount - 1. With a consensus module extension, the number must be 0.',
     }),
     extensionModule: text({
       property: 'aeron.cluster.consensus.module.extension',
@@ -96,21 +96,21 @@ export const directorySettings = settingsTable(
     appVersion: semanticVersion({
       property: 'aeron.cluster.app.version',
       default: '0.0.1',
-      doc: "Version of the services, such as 1.0.1. Java Aeron's numeric form, major * 65536 + minor * 256 + patch, is also accepted. Raise the patch version with each release, the minor version when results change, and the major version when old snapshots cannot be read.",
+      doc: "Version of the services, such as 1.0.1. Java Aeron's numeric form, major * 65536 + minor * 256 + patch, is also accepted. Raise the patch version with each release, the minor version when the same log entries produce different results than before, and the major version when old snapshots cannot be read.",
     }),
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
       default: true,
-      doc: 'Whether a member rejects peers and log entries of another minor version, unless it has a validator. If false, it applies them, as Java Aeron does, which can change acknowledged results.',
+      doc: 'Whether a member rejects peers and log entries of another minor version, unless an app version validator is set. If false, the member applies such entries, as Java Aeron does, which can change the results of already acknowledged calls.',
     }),
     acceptedSnapshotVersion: semanticVersion({
       property: 'aeron.cluster.accept.snapshot.version',
-      doc: 'Lets a member load the snapshots and replay the log of versions up to this one, whatever their `minReaderVersion` is. Use it only for a rollback to code that reads the whole snapshot and gives the same results, because acknowledged writes are lost otherwise.',
+      doc: 'Lets a member load the snapshots and replay the log written by service versions up to this value, whatever their `minReaderVersion` is. Use it only for a rollback to code that reads the whole snapshot and produces the same results as the newer version. Otherwise acknowledged writes are lost.',
     }),
     acceptsChangedCode: boolean({
       property: 'aeron.cluster.accept.changed.code',
       default: false,
-      doc: 'For development only: edited code may replay the log with different results, schemas or service messages. `aeron-cluster dev` sets it.',
+      doc: 'For development only: allows edited service code to replay the log even if its results, schemas or service messages differ from the original run. `aeron-cluster dev` sets it.',
     }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',

@@ -21,15 +21,15 @@ export function requireFeatureLevel({ build, oldestLevel, newestLevel }: Support
   const levels = `${oldestLevel}..${newestLevel}`;
   const details = withFields`featureLevel=${featureLevel} build=${build} levels=${levels}`;
   if (featureLevel > newestLevel) {
-    const advice = 'Install the newer release again: a level that was activated cannot be rolled back';
+    const advice = 'Install the newer release again: an activated feature level cannot be rolled back';
     throw new AgentTerminationError(
-      withFields`this release is too old for the feature level of the data: ${details}. ${advice}`,
+      withFields`this release is too old for the feature level of the stored data: ${details}. ${advice}`,
     );
   }
   if (!(featureLevel >= oldestLevel)) {
     const advice = 'Upgrade one release at a time, and let the feature level advance after each upgrade';
     throw new AgentTerminationError(
-      withFields`this release is too new for the feature level of the data: ${details}. ${advice}`,
+      withFields`this release is too new for the feature level of the stored data: ${details}. ${advice}`,
     );
   }
 }

@@ -22,7 +22,7 @@ export const ignoredSettings = settingsTable(
     ),
     consensusEndpoints: ignored(
       text({ property: 'aeron.cluster.consensus.endpoints', doc: 'Members to contact.' }),
-      'only a backup reads it',
+      'only a backup reads this setting',
     ),
     dynamicJoinInterval: ignored(
       text({ property: 'aeron.cluster.dynamic.join.interval', doc: 'Interval of requests to join.' }),

@@ -15,13 +15,13 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.startup.canvass.timeout',
       doc:
         'Time that a starting member waits for all other members before it starts an election with only a quorum. ' +
-        'Unset: 60s, or 3s if the member has a log, no member runs Java Aeron, and the heartbeat timeout is also unset.',
+        'Unset: 60s. The default is 3s instead if the member already has a log, no member runs Java Aeron, and the leader heartbeat timeout is also unset.',
     }),
     bootstrapDelayNs: duration({
       property: 'aeron.cluster.bootstrap.delay',
       default: '1s',
       min: '1s',
-      doc: 'Time that a member listens for a running cluster that lists its address before it bootstraps a new cluster, starts a new incarnation, or leads as the only voter.',
+      doc: 'Time that a member waits to be contacted by an existing cluster that lists its address. Only then does it bootstrap a new cluster, start a new incarnation, or lead as the only voter.',
     }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',
@@ -41,7 +41,7 @@ export const electionSettings = settingsTable(
       min: '1ms',
       doc:
         'Timeout after which a new leader is elected if the leader is unreachable, has no contact with a majority, or commits nothing. Unset: 10s, ' +
-        'but without Java members, a lack of heartbeats is detected after 1.5s (7.5 heartbeat intervals), or later under overload.',
+        'but in a cluster without Java members, missing heartbeats are detected after 1.5s (7.5 heartbeat intervals), or later under overload.',
     }),
     leaderHeartbeatIntervalNs: duration({
       property: 'aeron.cluster.leader.heartbeat.interval',
@@ -63,7 +63,7 @@ export const electionSettings = settingsTable(
     serviceJoinTimeoutNs: duration({
       default: '60s',
       min: '1ms',
-      doc: 'Timeout for the services to join a new log. When it expires, the member starts an election.',
+      doc: 'Timeout for the services to subscribe to the log of a new leadership term. When it expires, the member starts an election.',
     }),
   },
   'Elections',
@@ -88,25 +88,25 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.snapshot.log.bytes',
       isBasic: true,
       default: '0',
-      doc: 'Log growth since the last snapshot, in bytes, at which the leader takes a snapshot. 0: never. `serve` defaults to 128m, as does `aeron-cluster node` if it runs all services and they take snapshots.',
+      doc: 'Log growth since the last snapshot, in bytes, at which the leader takes a snapshot. 0: never. The default is 128m with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     snapshotIntervalNs: duration({
       property: 'aeron.cluster.snapshot.interval',
       isBasic: true,
       default: '0',
-      doc: 'Age of the last snapshot at which the leader takes a new one, if the log has grown. 0: never. `serve` defaults to one hour, as does `aeron-cluster node` if it runs all services and they take snapshots.',
+      doc: 'Age of the last snapshot at which the leader takes a new one, if the log has grown. 0: never. The default is one hour with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     snapshotReplayTimeNs: duration({
       property: 'aeron.cluster.snapshot.replay.time',
       default: '0',
-      doc: 'The leader takes a snapshot when its Node services have spent this much time applying the log since the last snapshot, and three times as long as that snapshot took. 0: never. `serve` defaults to 4s, as does `aeron-cluster node` if it runs all services and they take snapshots.',
+      doc: 'Time spent applying the log since the last snapshot at which the leader takes a new one. The effective threshold is the maximum of this value and three times the duration of the last snapshot. Only Node services count. 0: never. The default is 4s with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',
       isBasic: true,
       default: 0,
       min: 0,
-      doc: 'Number of snapshot sets to keep. Older sets and the log before them are deleted once that many exist. Up to twice as many are kept for a member that is catching up. 0: nothing is deleted. `serve` defaults to 2, as does `aeron-cluster node` if it runs all services and they take snapshots.',
+      doc: 'Number of snapshot sets to retain (a set is one snapshot of the consensus module and of each service). Older sets and the log before them are deleted once that many exist. Up to twice as many are retained while a member is catching up. 0: nothing is deleted. The default is 2 with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     retentionIntervalNs: duration({
       property: 'aeron.cluster.retention.interval',
@@ -117,7 +117,7 @@ export const operatingSettings = settingsTable(
     rejoinEnabled: boolean({
       property: 'aeron.cluster.rejoin.enabled',
       default: true,
-      doc: 'Whether a member with an empty, corrupt or outdated directory first queries the other members and copies their snapshots. If false, a corrupt member stops, and an empty member votes immediately, which can lose committed entries.',
+      doc: 'Whether a member with an empty, corrupt or outdated directory first queries the other members and copies their snapshots. If false, a corrupt member stops, and a member with an empty directory votes immediately, which can lose committed entries.',
     }),
   },
   'Leadership transfer, retention and disk replacement',

@@ -13,7 +13,7 @@ import {
   text,
 } from '@aeron/core/internal';
 
-const ALWAYS_HEAP = 'timers are always kept in a heap';
+const ALWAYS_HEAP = 'timers are always stored in a priority heap';
 
 export const sessionSettings = settingsTable(
   {
@@ -27,12 +27,12 @@ export const sessionSettings = settingsTable(
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',
       min: 1,
-      doc: 'Maximum number of sessions per client key, or per address without keys. Default: 90% of the total but at most 90, or 100% for 127.0.0.1 and ::1.',
+      doc: 'Maximum number of sessions per client key, or per address without keys. Default: the minimum of 90 and 90% of maxConcurrentSessions, or 100% for 127.0.0.1 and ::1.',
     }),
     peerMaxAssemblyBytes: size({
       property: 'aeron.cluster.peer.max.assembly.bytes',
       default: '32m',
-      doc: 'Maximum memory for reassembling large messages, per client key or address. Above it, messages are reassembled one at a time.',
+      doc: "Maximum memory for reassembling large messages, per client key or address. Above this limit, that client's messages are reassembled one at a time.",
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
@@ -85,7 +85,7 @@ export const sessionSettings = settingsTable(
     }),
     clusterClockSupplier: text({
       property: 'aeron.cluster.clock.supplier',
-      doc: "A module whose export `createClusterClock` returns a ClusterClock. The leader's clock alone then determines cluster time. Unset: it is derived from the wall clocks of a quorum.",
+      doc: "A module whose export `createClusterClock` returns a ClusterClock. The leader's clock alone then determines cluster time. Unset: cluster time is derived from the wall clocks of a quorum.",
     }),
     timerServiceSupplier: ignored(
       choice(['wheel', 'heap'], {

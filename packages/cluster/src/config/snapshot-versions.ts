@@ -73,7 +73,7 @@ export function declaredVersions(appVersion: number, owner: SnapshotOwner | unde
     throw new AeronError(
       'INVALID_ARGUMENT',
       joinMessages([
-        withFields`minReaderVersion is newer than this code: minReaderVersion=${formatVersion(minReaderVersion)}`,
+        withFields`minReaderVersion is newer than the deployed service version: minReaderVersion=${formatVersion(minReaderVersion)}`,
         withFields`appVersion=${formatVersion(appVersion)}. Set aeron.cluster.app.version to the version of this release`,
       ]),
     );
@@ -99,13 +99,13 @@ export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotRead
       'CLUSTER_APP_VERSION',
       joinMessages([
         withFields`the snapshot requires a newer version of the service: ${versions}. Start this member with version ${writerVersion} again.`,
-        `If you have verified that this code reads the whole snapshot, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
+        `If you have verified that the deployed service version reads the whole snapshot, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
     );
   }
   logger.log(
     'SNAPSHOT_VERSION_OVERRIDDEN',
-    withFields`loading a snapshot of a newer version, because aeron.cluster.accept.snapshot.version allows it: ${versions}. Keep that setting until this version has taken two snapshots`,
+    withFields`loading a snapshot of a newer service version, because aeron.cluster.accept.snapshot.version allows it: ${versions}. Keep that setting until the deployed version has taken two snapshots`,
   );
 }
 
@@ -122,13 +122,13 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
       'CLUSTER_APP_VERSION',
       joinMessages([
         withFields`the log requires a newer version of the service: ${details}. Start this member with version ${writerVersion} again.`,
-        'To roll back, then disable the feature flag and take a snapshot.',
-        `If you have verified that this code gives the same results, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
+        'If you still want to roll back, first disable the feature flag in that version and take a snapshot.',
+        `If you have verified that the deployed service version produces the same results as the newer one, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
     );
   }
   logger.log(
     'SNAPSHOT_VERSION_OVERRIDDEN',
-    withFields`replaying the log of a newer version, because aeron.cluster.accept.snapshot.version allows it: ${details}. Keep that setting until this version has taken two snapshots`,
+    withFields`replaying the log of a newer service version, because aeron.cluster.accept.snapshot.version allows it: ${details}. Keep that setting until the deployed version has taken two snapshots`,
   );
 }

@@ -47,7 +47,7 @@ export const CANVASS: StateRules = {
   tick: (member) => {
     canvass(member);
     if (!member.isPaused && canCampaign(member)) {
-      member.enter('NOMINATE', 'has an electable log');
+      member.enter('NOMINATE', 'has a log that is recent enough to lead');
     }
   },
 };
@@ -59,7 +59,7 @@ export const NOMINATE: StateRules = {
   },
   tick: (member) => {
     if (!hasPreVotes(member)) {
-      member.enter('CANVASS', 'lost its support');
+      member.enter('CANVASS', 'no longer has the support of a majority');
     } else if (
       (member.hasBeenInStateFor(nominationDelayMs(member)) && !defersToTransferee(member)) ||
       transfereeId(member) === member.memberId
@@ -339,7 +339,7 @@ function truncate(member: Member, message: NewLeadershipTerm, suffix: Conflictin
     startElection(member, `has entries that member ${leaderMemberId} does not have`, suffix);
   } else if (elector.rejection?.leadershipTermId !== leadershipTermId) {
     const reason = joinMessages([
-      withFields`the leader is missing committed entries, which this member keeps: leaderMemberId=${leaderMemberId}`,
+      withFields`the leader is missing committed entries, which this member has and will not discard: leaderMemberId=${leaderMemberId}`,
       withFields`leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`,
     ]);
     elector.rejection = { leadershipTermId, reason };

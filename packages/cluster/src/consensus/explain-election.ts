@@ -41,7 +41,8 @@ export interface ElectionWait {
   readonly text: MessageText;
 }
 
-const UNREACHABLE_CAUSES = 'They may be down or partitioned, or may follow a leader that this member cannot reach';
+const UNREACHABLE_CAUSES =
+  'The unreachable members may be down or partitioned, or may follow a leader that this member cannot reach';
 
 /** What a member with a leader waits for in each state. The states without a leader are undefined. */
 const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined>> = {
@@ -86,7 +87,7 @@ export function explainElection(info: ElectionInfo): ElectionWait {
     return wait;
   }
   // The rejected peer may not be a member at all, so the message also names the members whose votes are missing.
-  const text = withFields`it is missing votes (memberIds=${unreachableIds}), and ${rejection}`;
+  const text = withFields`it has no votes from some members (memberIds=${unreachableIds}), and ${rejection}`;
   return { code: 'CLUSTER_PEER_REJECTED', text };
 }
 
@@ -109,7 +110,7 @@ function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, 
     return unreachableIds.length > 0
       ? {
           code: 'WAITING_FOR_MEMBERS',
-          text: withFields`${waitText}. They may have committed entries, and the rest form a majority only with ${rejoiningText}`,
+          text: withFields`${waitText}. Those members may hold committed entries, and the reachable members form a majority only by counting ${rejoiningText}`,
         }
       : {
           code: 'NO_LEADER',
@@ -117,7 +118,7 @@ function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, 
         };
   }
   const causes =
-    'The others may follow a leader that this member cannot reach, or may be waiting for aeron.cluster.startup.canvass.timeout';
+    'The other members may follow a leader that this member cannot reach, or may be waiting for aeron.cluster.startup.canvass.timeout';
   return {
     code: 'NO_LEADER',
     text:

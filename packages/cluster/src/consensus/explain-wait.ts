@@ -60,7 +60,7 @@ export function explainWait(info: WaitInfo): Wait {
       ...idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION || disk.hasLostData),
     ];
     const details = withFields`lostIds=${lostIds}${unreachableIds.length > 0 ? withFields` unreachableIds=${unreachableIds}` : ''}`;
-    const text = withFields`a majority of the voters have empty directories or an unfinished repair, so the others may be missing acknowledged writes: ${details}`;
+    const text = withFields`a majority of the voters have empty directories or an unfinished repair, so the remaining voters may be missing acknowledged writes: ${details}`;
     return { code: 'MAJORITY_LOST', text };
   }
   if (incarnationIds.size > 1) {
@@ -101,7 +101,7 @@ function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachabl
   if (voters.ids.length - otherIds.length < voters.quorum) {
     return {
       code: 'RESTORE_MISMATCH',
-      text: withFields`this member was restored, but too many voters are running without this backup:${others}`,
+      text: withFields`this member was restored, but too many voters are running without having been restored from the same backup:${others}`,
     };
   }
   const details = withFields`memberIds=${unreachableIds.length > 0 ? unreachableIds : voters.otherIds}${others}`;

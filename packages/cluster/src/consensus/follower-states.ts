@@ -129,7 +129,8 @@ export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
   logJoined: (member) => member.enter('FOLLOWER_READY', 'joined the live log'),
   // The log grew while this follower was subscribing, because the leader waits only for a quorum. So catch up.
-  liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log moved ahead'),
+  liveLogMissed: (member) =>
+    member.enter('FOLLOWER_CATCHUP_INIT', "the live log advanced beyond this member's position"),
   logFailed: (member, { reason }) => {
     member.missedLiveLogTermId = member.leadershipTermId;
     failElection(member, reason);

@@ -124,7 +124,7 @@ export function findLeaderProblem(member: Member): Problem | undefined {
     return { code: 'LEADER_MISSING_ENTRIES', text: role.rejection.reason };
   }
   if (member.diskLevel !== DISK_OK && electionState !== 'CLOSED') {
-    const text = `member ${member.memberId} is low on disk space (aeron.cluster.storage.reserve.bytes), which may keep it from joining a leader. Add disk space`;
+    const text = `member ${member.memberId} is low on disk space (aeron.cluster.storage.reserve.bytes), which may prevent it from following a leader. Add disk space`;
     return { code: 'STORAGE_SPACE', text };
   }
   if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {

@@ -124,7 +124,10 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
   }
   const { ids, includesSelf } = votersOf(configuration, transfereeId);
   const changedIds = [...ids, ...voters.ids].filter((id) => ids.includes(id) !== voters.ids.includes(id));
-  assert(includesSelf && changedIds.length <= 1, `a change adds or removes at most one other voter: voterIds=${ids}`);
+  assert(
+    includesSelf && changedIds.length <= 1,
+    `a membership change adds or removes at most one other voter: voterIds=${ids}`,
+  );
   member.asLeader.pendingTransfer = {
     type: 'transferLeadership',
     transfereeId,
@@ -250,7 +253,7 @@ function awaitTransferee(member: Member): void {
     role.pendingTransfer = undefined;
     member.effects.push({
       type: 'leadershipTransferFailed',
-      reason: withFields`no transfer target caught up in time: logPosition=${logPosition}`,
+      reason: withFields`no follower caught up in time to take over leadership: logPosition=${logPosition}`,
     });
   }
 }

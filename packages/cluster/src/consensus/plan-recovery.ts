@@ -155,7 +155,7 @@ const RULES = {
     return stored && needsRepair('LOST', `recording.log and the log disagree about leadership terms: ${text}`);
   },
   NO_BASE: ({ base, log: { startPosition, stopPosition } = EMPTY_LOG, unusable }) => {
-    const missing = `the log from ${startPosition} to ${stopPosition} has no intact snapshot set to start from`;
+    const missing = `the log from ${startPosition} to ${stopPosition} has no intact snapshot set from which to recover`;
     return base === undefined && needsRepair('CORRUPT', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
   },
   // The log has a later term than the member has stored. The member must remember that term. Otherwise it could follow

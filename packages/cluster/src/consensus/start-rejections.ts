@@ -7,7 +7,7 @@
 import { ConfigurationError } from '@aeron/core';
 
 export const FIXES = {
-  JOIN: 'To add it to the running cluster, start it with empty directories and join (aeron.cluster.join); if that cluster does not list its address, first run on a member: cluster-tool CLUSTER_DIR add-member ADDRESS',
+  JOIN: 'To add this member to the running cluster, start it with empty directories and the join setting (aeron.cluster.join); if that cluster does not list its address, first run on an existing member: cluster-tool CLUSTER_DIR add-member ADDRESS',
   RESTORE:
     'To roll back to a backup, stop all members, and restore the same backup into empty directories on each: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR',
   RESTORE_AGAIN:
@@ -15,26 +15,29 @@ export const FIXES = {
   LIST_MEMBERS:
     'To use other members or addresses, restore again on each member, and list all members: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR ADDRESSES',
   FORCE:
-    'To continue from the data of one member or standby, stop all members, and run on that node: cluster-tool CLUSTER_DIR force-new-cluster',
+    'To continue from the data of one member or standby, stop all members, and run on the chosen node: cluster-tool CLUSTER_DIR force-new-cluster',
   SALVAGE:
     "To continue with the intact part of this member's data, stop all members, and run salvage (--dry-run only reports what would be lost)",
   BOOTSTRAP:
     'For a new cluster without data, stop all members, empty their directories, and give them all the same member list',
   OWN_DIRECTORIES:
-    'Give this member its own directories, or empty directories, which it then restores from the other members',
+    'Give this member its own directories, or empty directories, in which case it copies the data from the other members',
   OWN_ARCHIVE:
     "If this member's archive directory is not mounted or was swapped, stop the member, and put the directory back",
-  OWN_ADDRESS: 'To keep its data, start it at the address that the cluster lists',
-  UNSET_JOIN: 'To continue alone, unset join (aeron.cluster.join)',
-  UPDATE_JOIN: 'If that is its cluster, list the current members in join (aeron.cluster.join)',
-  LIST_INITIAL_MEMBERS: 'To continue with the other members, list all of them in members (aeron.cluster.members)',
-  LIST_NEW_ADDRESSES: 'If all members have new addresses, list them in members (aeron.cluster.members) on each member',
+  OWN_ADDRESS: "To keep this member's data, start it at the address that the cluster configuration lists for it",
+  UNSET_JOIN: 'To continue as a separate cluster, unset the join setting (aeron.cluster.join)',
+  UPDATE_JOIN:
+    "If this member should join that cluster, list the cluster's current members in the join setting (aeron.cluster.join)",
+  LIST_INITIAL_MEMBERS:
+    'To continue with the other members, list all of them in the members setting (aeron.cluster.members)',
+  LIST_NEW_ADDRESSES:
+    'If all members have new addresses, list them in the members setting (aeron.cluster.members) on each member',
 } as const;
 
 export type Fix = keyof typeof FIXES;
 
 export const REJECTIONS = {
-  REMOVED: { problem: 'the directory belongs to a member that was removed', fixes: ['JOIN'] },
+  REMOVED: { problem: 'the directory belongs to a member that was removed from the cluster', fixes: ['JOIN'] },
   IS_BACKUP: { problem: 'the directory is a backup, and cannot be used to run a member', fixes: ['RESTORE'] },
   RESTORE_INCOMPLETE: {
     problem: 'the restore into this directory was interrupted',
@@ -63,7 +66,8 @@ export const REJECTIONS = {
     fixes: ['JOIN', 'BOOTSTRAP'],
   },
   CLUSTER_RUNNING: {
-    problem: 'refusing to start a new incarnation: a member of another incarnation is running, and may have newer data',
+    problem:
+      'refusing to start a new incarnation: a member of another incarnation of the cluster is running, and may have newer data',
     fixes: ['JOIN', 'RESTORE', 'FORCE'],
   },
   NOT_LISTED: {

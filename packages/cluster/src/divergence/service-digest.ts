@@ -21,7 +21,7 @@ export interface ServiceDigest {
 }
 
 export const DIFFERENCES = {
-  entryHash: 'the entries differ',
+  entryHash: 'the log entries differ',
   actionHash: 'state changes, failed callbacks, timers or offered messages differ',
   snapshotHash: 'the snapshots differ',
   responseHash: 'the messages to clients differ',

@@ -460,7 +460,7 @@ export class MemberFiles {
       membership !== undefined && votersOf(membership.configuration, membership.memberId).otherIds.length === 0;
     if (isLost && (!canRepair || isAlone)) {
       const paths = COPY_NAMES.map((name) => this.#pathOf(name)).join(' and ');
-      const advice = `To trust the other files, and accept losing whatever they are missing, copy the directories, and then delete ${paths}. ${FIXES.RESTORE}`;
+      const advice = `To continue from the remaining files and accept possible data loss, back up the directories, and then delete ${paths}. ${FIXES.RESTORE}`;
       throw new AeronError('FILE_ACCESS', withFields`${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
@@ -607,7 +607,7 @@ export class MemberFiles {
 
   #reportRestored(names: readonly Name[]): void {
     for (const name of names) {
-      const text = withFields`a corrupt file was restored: path=${this.#pathOf(name)}`;
+      const text = withFields`a corrupt file was repaired: path=${this.#pathOf(name)}`;
       this.#onError(new AeronError('FILE_CORRUPT', text));
     }
   }

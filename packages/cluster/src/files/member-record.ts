@@ -163,7 +163,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   if (intact.some((copy) => copy.diskId !== stored.diskId)) {
     return markLost(
       { ...stored, incarnationId: undefined, origin: undefined },
-      'the copies of the member record are from different disks',
+      'the copies of the member record do not belong together: they come from different disks',
     );
   }
   const change = classifyChange(recordingLog, stored);

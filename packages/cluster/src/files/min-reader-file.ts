@@ -47,7 +47,7 @@ export class MinReaderFile {
         'FILE_ACCESS',
         joinMessages([
           withFields`the file that stores the log's minReaderVersion is corrupt: path=${path}.`,
-          'Delete that file, and start the newest version that this member has run, which recreates it',
+          'Delete that file, and start the member with the newest service version that it has ever run, which recreates the file',
         ]),
       );
     }

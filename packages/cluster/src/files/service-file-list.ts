@@ -208,7 +208,8 @@ export function* findIncompleteFiles(
 /** Describes the incomplete files for an error message. @returns undefined if there are none. */
 export function missingDataText(directory: string, incomplete: readonly IncompleteFile[]): string | undefined {
   const [first] = incomplete;
-  const countSuffix = incomplete.length > 1 ? `; it is the first of fileCount=${incomplete.length}` : '';
+  const countSuffix =
+    incomplete.length > 1 ? `; this is the first of the affected files: fileCount=${incomplete.length}` : '';
   return first && `${fileCorruptionText(directory, first.file.name, foundText(first))}${countSuffix}`;
 }
 

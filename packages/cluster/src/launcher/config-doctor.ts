@@ -55,7 +55,11 @@ function checkMemberCount({ members: { length }, clusterMemberId, join }: Consen
     return { level: 'ok', check: 'settings', text: `this member joins the cluster at ${join}` };
   }
   return length % 2 === 0
-    ? { level: 'warning', check: 'settings', text: `${length} members tolerate no more failures than ${length - 1}` }
+    ? {
+        level: 'warning',
+        check: 'settings',
+        text: `${length} members tolerate no more failures than ${length - 1} members would`,
+      }
     : { level: 'ok', check: 'settings', text: `this is member ${clusterMemberId} of ${length}` };
 }
 
@@ -168,7 +172,7 @@ function checkChannels(config: ConsensusModuleConfig): Finding[] {
     const security = ChannelUri.parse(config[name]).get('security', 'members');
     return security === 'members'
       ? []
-      : [found('warning', `${name} has security=${security}. Non-members can use it.`)];
+      : [found('warning', `${name} has security=${security}. Hosts that are not members can use this channel.`)];
   });
 }
 
@@ -248,8 +252,12 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   const isLimitLower = limit !== undefined && limit.freeBytes <= freeBytes;
   const advice = `Raise ${isLimitLower ? 'the memory limit' : 'shm_size'}, or reduce the term length in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.`;
   return freeBytes < needed
-    ? { level: 'error', check: 'shared memory', text: `insufficient to run: ${details}. ${advice}` }
-    : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${details}. ${advice}` };
+    ? { level: 'error', check: 'shared memory', text: `insufficient to run the node: ${details}. ${advice}` }
+    : {
+        level: 'warning',
+        check: 'shared memory',
+        text: `elections and snapshots may run out of shared memory: ${details}. ${advice}`,
+      };
 }
 
 function streamLength(channel: string, driver: DriverConfig): number {

@@ -48,7 +48,7 @@ function firstExit(parts: readonly Part[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {
       await closed;
-      throw new Error('the node cannot start: one of its parts stopped');
+      throw new Error('the node cannot start: one of its components stopped');
     }),
   );
 }

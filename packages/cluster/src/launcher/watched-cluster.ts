@@ -54,7 +54,7 @@ export class WatchedCluster {
   }
 
   async #run(): Promise<boolean> {
-    this.#logger.log('SETTINGS', 'the services restart when one of their files changes');
+    this.#logger.log('SETTINGS', 'the services restart when one of their source files changes');
     this.#start();
     while (!this.#isClosing) {
       await realTime.sleep(POLL_INTERVAL_MS);
@@ -62,7 +62,7 @@ export class WatchedCluster {
       if (changed !== undefined) {
         this.#logger.log(
           'CODE_CHANGED',
-          `${relative('.', changed)} changed, restarting the services. The state is kept: the new code replays the log`,
+          `${relative('.', changed)} changed, restarting the services. The stored data is retained: the new code replays the log`,
         );
         await this.#restart();
       }

@@ -202,7 +202,7 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
     const details = withFields`join=${join} members=${membership.members.map(addressOf)}`;
     logger.log(
       'SETTING_NOT_APPLIED',
-      withFields`the member stays in the cluster stored in its directory, although join lists none of that cluster's members: ${details}`,
+      withFields`the member stays in the cluster stored in its directory, although aeron.cluster.join lists none of that cluster's members: ${details}`,
     );
   }
   const id = membership.memberId;

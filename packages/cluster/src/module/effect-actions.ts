@@ -40,7 +40,8 @@ import { StallFreeClock } from './peers/clock-synchroniser.ts';
 import type { MemberLinks } from './peers/member-links.ts';
 import type { ClientFrontend } from './sessions/client-frontend.ts';
 
-const REJECTION_ADVICE = 'its directories may hold the last copy. To discard those entries, move the directories away';
+const REJECTION_ADVICE =
+  "this member's directories may hold the last copy of those entries. To discard those entries, move the directories away";
 /** If more time than this passes between two duty cycles, the member counts as stalled. */
 const MAX_CYCLE_NS = 250_000_000;
 
@@ -388,7 +389,7 @@ export class EffectActions {
     recordingLog.commitLogPosition(leadershipTermId, logPosition);
     recordingLog.sync();
     if (this.#hasShutdownSnapshotFailed) {
-      const advice = 'The log is complete. Start the same release again, and fix the cause before you upgrade';
+      const advice = 'No log entries were lost. Start the same release again, and fix the cause before you upgrade';
       throw new AgentTerminationError(
         withFields`the cluster was shut down, but this member's snapshot failed: logPosition=${logPosition}. ${advice}`,
       );

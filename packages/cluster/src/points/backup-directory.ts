@@ -79,7 +79,7 @@ export class BackupDirectory {
     });
     if (this.#lock?.tryLock() === 'busy') {
       const advice =
-        'Wait for it, or stop it. A backup with --follow prunes according to its own --keep-last and --keep-within';
+        'Wait for that command, or stop it. A backup with --follow prunes according to its own --keep-last and --keep-within';
       throw new AeronError(
         'ACTIVE_MARK_FILE',
         withFields`another command is modifying this backup: path=${this.path}. ${advice}`,
@@ -168,10 +168,10 @@ export class BackupDirectory {
   *sweep(isInUse = (_name: string): boolean => false): Task<number | string> {
     const [corruptId] = this.corruptIds;
     if (corruptId !== undefined) {
-      return `a corrupt manifest may reference them: path=${this.manifestPath(corruptId)}. Replace that file, or delete it`;
+      return `a corrupt manifest may reference these files: path=${this.manifestPath(corruptId)}. Replace that file, or delete it`;
     }
     if (this.#hasReader()) {
-      return 'another command is reading the backup. The next run deletes them';
+      return 'another command is reading the backup. The next run deletes the unused files';
     }
     // Syncs the manifest deletions first, so that a power failure cannot restore a manifest without its parts.
     this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));

@@ -63,19 +63,22 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
       candidates.toSorted((a, b) => rangeOf(a)[0] - rangeOf(b)[0]).find((point) => rangeOf(point)[0] > target),
     ].flatMap((point) =>
       point
-        ? `point ${point.id} covers ${rangeOf(point)
+        ? `restore point ${point.id} covers ${rangeOf(point)
             .map((each) => format(each))
             .join(' to ')}`
         : [],
     );
     const problem = `the log in the backup does not cover --to=${format(target)}`;
     const advice =
-      'A range ends with its last entry, and list-points shows all ranges. Choose a time or position within a range, or a point with --point';
-    throw new AeronError('INVALID_ARGUMENT', `${problem}. Nearest to it, ${nearest.join(', and ')}. ${advice}`);
+      'A range ends at its last log entry, and list-points shows all ranges. Choose a time or position within a range, or a restore point with --point';
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `${problem}. Closest to that target, ${nearest.join(', and ')}. ${advice}`,
+    );
   }
   const other = covering.find(({ incarnation }) => incarnation !== chosen.incarnation);
   if (other !== undefined) {
-    const problem = `points of different incarnations cover --to=${format(target)}`;
+    const problem = `restore points of different cluster incarnations cover --to=${format(target)}`;
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Add --point ${chosen.id} or --point ${other.id}`);
   }
   return position === undefined ? chosen : endingAt(chosen, position);
@@ -100,12 +103,12 @@ export function checkNoGap(
     if (point.incarnation === restored.incarnation) {
       const regression = point.clockRegressions?.find((each) => each.position > stopPosition && each.timeMs <= timeMs);
       if (regression !== undefined) {
-        const problem = `cluster time moved backwards, so the log passes ${to} more than once`;
+        const problem = `cluster time moved backwards, so the log reaches the time ${to} more than once`;
         const details = withFields`firstPassPosition=${stopPosition} stepBackPosition=${regression.position}`;
         throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details}. Pass a log position to --to`);
       }
     } else if (pointId === undefined && restored.timeMs < point.timeMs && point.timeMs <= timeMs) {
-      const problem = `point ${point.id} of another incarnation has later entries before ${to} than point ${restored.id}`;
+      const problem = `restore point ${point.id}, from another cluster incarnation, has entries before ${to} that are newer than those of restore point ${restored.id}`;
       const advice = `Use --point ${point.id} instead of --to, or add --point ${restored.id} to exclude those entries`;
       throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
     }
@@ -115,8 +118,8 @@ export function checkNoGap(
     (point) => point.id < restored.id && point.incarnation !== restored.incarnation && point.timeMs > timeMs,
   );
   if (pointId === undefined && predecessor !== undefined) {
-    const problem = `point ${predecessor.id} shows that an earlier incarnation was still running at ${to}, but the backup is missing its log for that time`;
-    const advice = `Choose a time that list-points shows for it, or add --point ${restored.id} for the state of ${timeText(restored.timeMs)}`;
+    const problem = `restore point ${predecessor.id} shows that an earlier cluster incarnation was still running at ${to}, but the backup is missing that incarnation's log for that time`;
+    const advice = `Choose a time that list-points shows for that incarnation, or add --point ${restored.id} to restore the state as of ${timeText(restored.timeMs)}`;
     throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
   }
 }

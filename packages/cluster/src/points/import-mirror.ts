@@ -37,7 +37,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   const logId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
   const stored = storedRecordings(files, archiveDirectory)?.get(logId);
   if (stored === undefined) {
-    const advice = 'If its archive is elsewhere, specify it with --archive-dir';
+    const advice = 'If the archive directory is elsewhere, specify it with --archive-dir';
     throw new AeronError(
       'FILE_ACCESS',
       withFields`the backup's log was not found: path=${archiveDirectory}. ${advice}`,

@@ -138,7 +138,10 @@ export class PartStore {
     } catch (error) {
       problem = this.#files.kind(path) === 'none' ? 'it is missing' : toError(error).message;
     }
-    throw new CorruptPartError('FILE_ACCESS', withFields`a backup part is corrupt: path=${path}: ${problem}`);
+    throw new CorruptPartError(
+      'FILE_ACCESS',
+      withFields`a data file of the backup is corrupt: path=${path}: ${problem}`,
+    );
   }
 
   /** Reads a part without verifying it, for callers with their own checksums. Unreadable bytes are zeros. */

@@ -50,8 +50,8 @@ export function nextLineage(
       : 'the cluster differs from the one in the previous backup';
   const sentences = [
     withFields`${problem}: incarnation=${incarnation} lastIncarnation=${last.incarnation}`,
-    'It may have been restored, it may have lost its disks, or the address may be wrong',
-    `If it has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
+    'The cluster may have been restored or lost its disks, or the address may be wrong',
+    `If the cluster has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
   ];
   throw new OtherIncarnationError('CLUSTER', joinMessages(sentences, '. '));
 }
@@ -61,9 +61,9 @@ export function describeUnverified({ points, corruptIds }: BackupDirectory): str
   const { incarnation, unverifiedIds = [] } = points.at(-1) ?? {};
   const ids = unverifiedIds.filter((id) => corruptIds.includes(id) || points.some((point) => point.id === id));
   const sentences = [
-    `the cluster cannot be compared with earlier restore points, so they are not pruned: ids=[${ids}]`,
+    `the cluster cannot be compared with earlier restore points, so those restore points are not pruned: ids=[${ids}]`,
     'The log needed to verify that the cluster contains their data is purged or corrupt',
-    `If it has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
+    `If the cluster has the data that you expect, run the backup with --accept-incarnation ${incarnation} once`,
   ];
   return ids.length > 0 ? sentences.join('. ') : undefined;
 }

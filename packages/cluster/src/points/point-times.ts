@@ -68,7 +68,7 @@ export function checkClusterTime(
   const aheadMs = reportedMsOf(skewedPoint) || aheadOfBackupMs(skewedPoint);
   const text = joinMessages(
     [
-      withFields`entries from before --to=${timeText(toMs)} may have a later time: point=${skewedPoint.id} aheadMs=${aheadMs}`,
+      withFields`entries written before --to=${timeText(toMs)} may have a later timestamp: point=${skewedPoint.id} aheadMs=${aheadMs}`,
       `By cluster time, that moment is --to ${stopPosition}`,
       `If you took the time from a correct clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a restore point`,
     ],

@@ -114,7 +114,7 @@ export class SnapshotAndLogReader {
     // Skips the position check at position 0: such a snapshot comes from an earlier log and may have any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const details = withFields`serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
-      throw new AeronError('SNAPSHOT_UNUSABLE', withFields`a snapshot does not belong to its set: ${details}`);
+      throw new AeronError('SNAPSHOT_UNUSABLE', withFields`a snapshot does not belong to its snapshot set: ${details}`);
     }
     const [first] = body;
     this.isTyped ||= first !== undefined && isTypedSnapshot(first.data);

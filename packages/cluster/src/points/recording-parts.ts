@@ -113,7 +113,7 @@ export function* readPartFrames(
       if (frameLength < DATA_HEADER_BLOCK_LENGTH || termOffset !== position % recording.stream.termBufferLength) {
         throw new AeronError(
           'FILE_ACCESS',
-          withFields`a backup part has an invalid frame: name=${part.name} position=${position}`,
+          withFields`a data file of the backup has an invalid frame: name=${part.name} position=${position}`,
         );
       }
       const isPadding = isPaddingFrame(buffer, offset);

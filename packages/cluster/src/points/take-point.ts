@@ -136,7 +136,7 @@ export class RestorePointTaker {
       ) {
         throw new AeronError(
           'CLUSTER',
-          withFields`the endpoint now belongs to another member or log: endpoint=${endpoint}`,
+          withFields`the endpoint now belongs to another member, or serves another log, than when the backup connected: endpoint=${endpoint}`,
         );
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
@@ -278,7 +278,7 @@ export class RestorePointTaker {
   }
 
   #reachTarget(): Task<void> {
-    const timeoutMessage = 'no log data arrived, or the member has no majority to commit it:';
+    const timeoutMessage = 'no log data arrived, or the member has no majority to commit new entries:';
     return this.#log.reach(this.#targetPosition, this.#dependencies.config.progressTimeoutNs, timeoutMessage);
   }
 

@@ -99,7 +99,7 @@ const channels = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the service writes its snapshots to the archive. Without a term length, one is chosen to fit the largest message, if known.',
+      doc: 'Channel on which the service writes its snapshots to the archive. If it has no term length, a term length is chosen to fit the largest message, if known.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',
@@ -123,7 +123,7 @@ const work = settingsTable(
       property: 'aeron.cluster.service.egress.queue.bytes',
       default: '16m',
       min: '1k',
-      doc: 'Maximum memory for messages queued for a slow client, including 352 bytes of overhead per message. Above it, the session is closed. The limit for all sessions of one caller is four times this value. The limit for all callers is one eighth of the heap or twice this value, whichever is larger.',
+      doc: 'Maximum memory for messages queued for a slow client, including 352 bytes of overhead per message. Above this limit, the session is closed. The limit for all sessions of one caller is four times this value. The limit for all callers is the maximum of 1/8 of the heap and twice this value.',
     }),
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
@@ -133,7 +133,7 @@ const work = settingsTable(
     skipPositions: list({
       property: 'aeron.cluster.service.skip.positions',
       default: '',
-      doc: 'Log positions of entries on which the service hangs, separated by commas. The service skips them. Set the same value on all members.',
+      doc: 'Log positions of entries on which the service hangs, separated by commas. The service skips these entries. Set the same value on all members.',
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',

@@ -167,7 +167,10 @@ export class LogEntries {
     if (session === undefined) {
       const details = withFields`clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
       onError(
-        new AeronError('SERVICE_UNKNOWN_SESSION', withFields`the log closes a session that is not open: ${details}`),
+        new AeronError(
+          'SERVICE_UNKNOWN_SESSION',
+          withFields`the log contains a close event for a session that is not open: ${details}`,
+        ),
       );
       return;
     }
@@ -333,7 +336,8 @@ class VersionMonitor {
     if (this.#isNewlyReported) {
       this.#isNewlyReported = false;
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
-      const text = 'it is waiting for the other members to compare its results, because their versions differ';
+      const text =
+        'it is waiting for the other members to compare its results with theirs, because they run another service version';
       readiness.report(SUBJECT, 'SERVICE_VERSION_MISMATCH', text, true);
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;
@@ -357,7 +361,7 @@ class VersionMonitor {
     if (mayGiveOtherResults(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(
         joinMessages([
-          withFields`the service rejects entries from a different minor version, because acknowledged results could change: ${details}.`,
+          withFields`the service rejects entries from a different minor version, because the results of already acknowledged calls could change: ${details}.`,
           `To upgrade, ${UPGRADE_ADVICE}. If the other members are already upgraded and running, empty this member's directories`,
         ]),
       );
@@ -372,7 +376,7 @@ class VersionMonitor {
       );
       return;
     }
-    const text = withFields`the service is applying entries from a different version: ${details}. If its rules changed, acknowledged results will change. In that case, ${UPGRADE_ADVICE}`;
+    const text = withFields`the service is applying entries from a different version: ${details}. If the service's logic changed between the versions, the results of already acknowledged calls will change. In that case, ${UPGRADE_ADVICE}`;
     this.#onError(new AeronError('SERVICE_VERSION_MISMATCH', text));
   }
 }

@@ -207,7 +207,7 @@ export class OnlineFileRepair implements CorruptionListener {
 
   onNeeded(name: string, position: number): never {
     const { config, state, store, ioObserver } = this.#dependencies;
-    const problem = `the service needs a block that is corrupt: position=${position}`;
+    const problem = `the service needs a file block that is corrupt: position=${position}`;
     const text = fileCorruptionText(store.directory, name, problem);
     const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loaded ?? [], position) === undefined;
     const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);

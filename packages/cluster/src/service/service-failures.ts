@@ -153,7 +153,7 @@ export class EntryProgress {
         throw new AgentTerminationError(
           joinMessages([
             withFields`cannot skip an entry that this member already applied, because clients may have received its response: logPosition=${logPosition}.`,
-            'Remove it from aeron.cluster.service.skip.positions on all members',
+            'Remove that position from aeron.cluster.service.skip.positions on all members',
           ]),
         );
       }

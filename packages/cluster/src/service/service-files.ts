@@ -118,7 +118,7 @@ export class ServiceFiles {
     if (rangeAt(file.abandoned, position) !== undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`the block is unavailable because the service abandoned it: name=${name} position=${position}`,
+        withFields`the block is unavailable because the service abandoned it as permanently lost: name=${name} position=${position}`,
       );
     }
     const { end } =

@@ -252,7 +252,7 @@ export class ServiceLifecycle {
     const details = withFields`servicePosition=${state.logPosition} logPosition=${toPosition}`;
     if (this.#logRecordingId === -1) {
       throw new AgentTerminationError(
-        withFields`the service is behind, and the log's recording is unknown: ${details}`,
+        withFields`the service is behind the log and cannot catch up, because the log's recording id is unknown: ${details}`,
       );
     }
     const position = state.logPosition;

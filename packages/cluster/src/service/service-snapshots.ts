@@ -167,7 +167,7 @@ export class ServiceSnapshots {
     if (service.onTakeSnapshot === undefined) {
       throw new AeronError(
         'SNAPSHOT_FAILED',
-        'the service has no onTakeSnapshot; if it has no state, add one that returns []',
+        'the service has no onTakeSnapshot; if it has no state, add an onTakeSnapshot that returns []',
       );
     }
     const head = this.#head();

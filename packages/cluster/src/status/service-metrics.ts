@@ -18,17 +18,17 @@ export const SERVICE_METRICS = {
   ],
   consumer_lag_messages: [
     'gauge',
-    'Messages that a named consumer has not acknowledged. Limited to 100 consumers: those of each owner with the largest lag.',
+    "Messages that a named consumer has not acknowledged. Reported for at most 100 consumers, choosing each owner's consumers with the largest lag.",
   ],
   consumer_lag_seconds: ['gauge', "Age of a consumer's oldest unacknowledged message, in seconds."],
   consumer_overdue_seconds: [
     'gauge',
-    "Time for which a consumer's unacknowledged message has been due, in seconds. Scheduled delays do not count.",
+    "Time for which a consumer's unacknowledged message has been ready for delivery, in seconds. Scheduled delays do not count.",
   ],
   consumer_retrying_messages: ['gauge', 'Messages of a consumer that are waiting for a retry.'],
   consumer_delayed_messages: [
     'gauge',
-    'Messages of a consumer that are waiting for their delivery time, among those that its workers have reached.',
+    'Messages of a consumer that are waiting for their scheduled delivery time. Only messages that its workers have already reached in the topic count.',
   ],
   consumer_done_messages: [
     'gauge',
@@ -36,18 +36,27 @@ export const SERVICE_METRICS = {
   ],
   consumer_instances: [
     'gauge',
-    'Connected workers of a consumer. For an exclusive consumer, 1 while a loop holds its name.',
+    'Connected workers of a consumer. For an exclusive consumer, 1 while an instance holds the consumer.',
   ],
   consumer_dead_letters: [
     'gauge',
     'Dead letters of a consumer that have not been redriven. Consumers with dead letters are listed first.',
   ],
-  topic_messages_total: ['counter', 'Messages published to a topic. Limited to 100 topics: the largest of each owner.'],
+  topic_messages_total: [
+    'counter',
+    "Messages published to a topic. Reported for at most 100 topics, choosing each owner's largest topics.",
+  ],
   topic_bytes: ['gauge', "Disk space used by a topic's files on this member, in bytes."],
   rows: ['gauge', 'Number of rows in a table.'],
-  used: ['gauge', 'Current usage of a limit. For per-caller quotas, the usage of the caller closest to its quota.'],
-  limit: ['gauge', 'Maximum allowed usage of a limit.'],
-  version: ['gauge', "The active version of the service's rules."],
-  feature_level: ['gauge', "The cluster's feature level: the version of the built-in rules."],
-  feature_level_held: ['gauge', '1 while an operator holds the feature level at its current value.'],
+  used: [
+    'gauge',
+    'Current usage of a resource that has a service limit. For per-caller quotas, the usage of the caller closest to its quota.',
+  ],
+  limit: ['gauge', 'Maximum allowed usage of a resource that has a service limit.'],
+  version: ['gauge', 'The active version of the service definition.'],
+  feature_level: [
+    'gauge',
+    "The cluster's feature level: the version of the built-in behaviour of typed services and topics.",
+  ],
+  feature_level_held: ['gauge', '1 while an operator has pinned the feature level at its current value.'],
 } as const;

@@ -122,7 +122,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'add-member': {
     group: 'Change the membership',
     usage: '<address> [standby]',
-    doc: 'Adds a member. It votes when it has caught up, unless it is a standby.',
+    doc: 'Adds a member. The member becomes a voter once it has caught up, unless it is added as a standby.',
     options: ['timeoutNs'],
     run: withMark(addMember),
   },
@@ -150,7 +150,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   backup: {
     group: 'Back up and restore',
     usage: '<consensus-endpoints>',
-    doc: 'Adds a restore point to the directory. It copies only what is new.',
+    doc: 'Adds a restore point to the backup directory. Only new data is copied.',
     options: ['catchupEndpoint', 'follow', 'isQuick', 'keepLast', 'keepWithinMs', 'acceptedIncarnation'],
     takesPoints: true,
     run: takeBackup,
@@ -171,7 +171,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'verify-backup': {
     group: 'Back up and restore',
     usage: '[service...]',
-    doc: 'Verifies all restore points, or one. The services load and replay the newest in a temporary node.',
+    doc: 'Verifies all restore points, or one. If service modules are given, they load and replay the newest restore point in a temporary node.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId'],
     takesPoints: true,
     run: verifyBackup,
@@ -234,13 +234,13 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   salvage: {
     group: 'Repair',
-    doc: 'If no other member can repair a corrupt log or snapshot: keeps the intact part, and reports what is lost.',
+    doc: 'If no other member can repair a corrupt log or snapshot: retains the intact part, and reports what is lost.',
     options: ['archiveDirectoryName', 'isDryRun'],
     run: salvage,
   },
   reconfigure: {
     group: 'Repair',
-    doc: 'On each member: shuts the cluster down, and prepares a new log with a different term length or MTU.',
+    doc: 'Run on each member: shuts the cluster down, and prepares a new log with a new term length or MTU.',
     options: ['timeoutNs'],
     run: withMark(reconfigure),
   },
@@ -262,7 +262,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   'seed-recording-log-from-snapshot': {
     group: 'Repair',
-    doc: 'Drops the log, and keeps only the newest snapshot.',
+    doc: 'Drops the log, and retains only the newest snapshot.',
     run: seedRecordingLog,
   },
 };

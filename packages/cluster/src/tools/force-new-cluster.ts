@@ -83,7 +83,7 @@ function force(
   context.print(
     context.settings.isDryRun
       ? 'This was a dry run: nothing was changed.'
-      : `Member ${self.id} is now the only member of a new cluster. Start it, and then each other member in turn. ${FIXES.JOIN}`,
+      : `Member ${self.id} is now the only member of a new cluster. Start it, and then add the other members one at a time. ${FIXES.JOIN}`,
   );
   return EXIT_SUCCESS;
 }
@@ -104,15 +104,15 @@ function checkRecordings(context: ClusterToolContext, record: MemberRecord): num
   const recordings = recordingsOf(platform.files, directory, settings.archiveDirectoryName);
   const log = ownLogOf(recordings, entries, logOrigin);
   if (recordings === undefined || log === undefined) {
-    const advice = `If its archive is elsewhere, specify it with --archive-dir. ${CATALOG_ADVICE}`;
+    const advice = `If the archive directory is elsewhere, specify it with --archive-dir. ${CATALOG_ADVICE}`;
     return reject(`this member's log was not found: path=${directory}`, advice);
   }
-  const advice = `${CATALOG_ADVICE}. Otherwise choose another member, unless salvage keeps more. ${fixText('SALVAGE', directory)}`;
+  const advice = `${CATALOG_ADVICE}. Otherwise choose another member, unless the salvage command would recover more data from this one. ${fixText('SALVAGE', directory)}`;
   const extent = { startPosition: log.startPosition, stopPosition: stopOrInfinity(log) };
   const bases = recoveryBases(entries, extent, snapshotServiceCount(entries) ?? 0);
   const base = bases.find((each) => verifySnapshots(context, recordings, each));
   if (base === undefined) {
-    return reject(`this member's log has no intact snapshots to start from: path=${directory}`, advice);
+    return reject(`this member's log has no intact snapshots from which to recover: path=${directory}`, advice);
   }
   const logEndPosition = intactEndOf(context, log, base.logPosition);
   if (logEndPosition < commitPosition) {
@@ -128,7 +128,9 @@ function checkRecordings(context: ClusterToolContext, record: MemberRecord): num
   const end = { lastTermId, logEndPosition };
   print(`The log of member ${memberId} ends at: lastTermId=${lastTermId} logEndPosition=${logEndPosition}`, end);
   if (settings.isDryRun) {
-    print('Choose the survivor with the highest lastTermId, and among those the one with the highest logEndPosition.');
+    print(
+      'Choose the surviving member with the highest lastTermId, and among those the one with the highest logEndPosition.',
+    );
   }
   return EXIT_SUCCESS;
 }
@@ -173,7 +175,7 @@ function intactEndOf(
   } catch (error) {
     print(`The log is usable only up to an incomplete write or corruption: ${corruptionMessage(error)}`);
     const advice = 'Before you choose another member, check how much of this log can be saved';
-    print(`There may be acknowledged writes beyond that point. ${advice}. ${fixText('SALVAGE', directory)}`);
+    print(`There may be acknowledged writes beyond that log position. ${advice}. ${fixText('SALVAGE', directory)}`);
   }
   return position;
 }

@@ -110,7 +110,9 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
     ...(leaderId === null ? [`member ${queriedId} has no known leader`] : []),
   ];
   if (featureLevel !== undefined) {
-    lines.push(`the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which is held' : ''}`);
+    lines.push(
+      `the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which an operator is holding at this value' : ''}`,
+    );
   }
   context.print(lines.join('\n'), { queriedId, leaderId, members, ...(featureLevel && { featureLevel }) });
   return EXIT_SUCCESS;

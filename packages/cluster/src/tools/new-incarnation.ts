@@ -103,7 +103,7 @@ export function describeIncarnation(
     withFields`Calls acknowledged after logPosition=${logPosition} may be lost. Calls that were never acknowledged may take effect.`,
   );
   if (mayBeTyped) {
-    print('In a typed service, consumers that have read lost events get INCARNATION_CHANGED.');
+    print('In a typed service, consumers that had already read events that are now lost get INCARNATION_CHANGED.');
   }
   const stop = hasNewAddresses ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(

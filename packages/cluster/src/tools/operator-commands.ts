@@ -37,7 +37,7 @@ export function transferLeadership(
 
 export function purge(context: ClusterToolContext, [count]: readonly string[]): number | Promise<number> {
   if (count !== undefined && !/^[1-9]\d{0,8}$/.test(count)) {
-    throw new ConfigurationError(`expected the number of snapshot sets to keep, 1 or more: ${count}`);
+    throw new ConfigurationError(`expected the number of snapshot sets to retain, 1 or more: ${count}`);
   }
   const { isDryRun } = context.settings;
   return request(context, 'PurgeRequest', (correlationId) => ({
@@ -82,7 +82,7 @@ async function warnIfUnresolved(context: ClusterToolContext, address: string): P
   await waitFor(context, LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
   if (lookup.state !== 'resolved') {
     context.print(
-      withFields`warning: the name does not resolve on this machine: host=${host}. If it is mistyped, remove or move that member`,
+      withFields`warning: the name does not resolve on this machine: host=${host}. If the name is mistyped, remove that member, or change its address with move-member`,
     );
   }
 }
@@ -118,7 +118,7 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
     return fail(
       context,
       isSent
-        ? `${cause}, but the change may still happen: the member received the request, but has not responded`
+        ? `${cause}, but the change may still take effect: the member received the request, but has not responded`
         : `${cause}. The member did not receive the request, so nothing changed`,
     );
   }

@@ -48,7 +48,7 @@ export function listPoints(context: ClusterToolContext): number {
     context.print(`${head}${isCorrupt ? ' CORRUPT' : ''}\n${rangeText}`, { ...info, ...ranges, isCorrupt });
   }
   for (const id of backup.corruptIds) {
-    context.print(`point=${id} CORRUPT: its manifest cannot be read`, { point: id, isCorrupt: true });
+    context.print(`point=${id} CORRUPT: the restore point's manifest cannot be read`, { point: id, isCorrupt: true });
   }
   return EXIT_SUCCESS;
 }
@@ -62,13 +62,13 @@ export async function prunePoints(context: ClusterToolContext): Promise<number> 
   try {
     const ids = expiredIds(settings.isDryRun ? backup : backup.lockToWrite(), settings);
     if (settings.isDryRun) {
-      print(withFields`would delete points: count=${ids.length} ids=[${ids}]`);
+      print(withFields`would delete restore points: count=${ids.length} ids=[${ids}]`);
       return EXIT_SUCCESS;
     }
     const newest = backup.points.at(-1);
     const parts = newest === undefined || ids.length === 0 ? [] : partsOf(newest);
     const progress = createProgress(context);
-    progress.begin('checking the newest point', totalBytes(parts));
+    progress.begin('checking the newest restore point', totalBytes(parts));
     backup.parts.onCorruption = print;
     if ((await runPointTask(context, backup.parts.findCorrupt(parts, progress.advance), progress)).length > 0) {
       return fail(
@@ -77,7 +77,7 @@ export async function prunePoints(context: ClusterToolContext): Promise<number> 
       );
     }
     await runPointTask(context, prune(context, backup));
-    print(withFields`kept points: count=${backup.points.length}`);
+    print(withFields`retained restore points: count=${backup.points.length}`);
     return reportUnverified(context, backup);
   } finally {
     backup.close();
@@ -101,17 +101,17 @@ export function* prune(
   const freed = yield* backup.sweep(isInUse);
   if (ids.length > 0) {
     print(
-      withFields`deleted points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`,
+      withFields`deleted restore points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`,
     );
   }
   const oldIncarnations = earlierIncarnations(backup.points);
   if (oldIncarnations.length > 0 && (settings.keepLast ?? settings.keepWithinMs) !== undefined) {
     print(
-      `restore points of earlier incarnations are kept until prune-points --drop-incarnation deletes them: incarnations=[${oldIncarnations}]`,
+      `restore points of earlier incarnations are retained until prune-points --drop-incarnation deletes them: incarnations=[${oldIncarnations}]`,
     );
   }
   if (typeof freed === 'string') {
-    print(`unused parts are kept because ${freed}`);
+    print(`unused backup files are retained because ${freed}`);
   }
 }
 
@@ -161,7 +161,7 @@ export async function withBackup<Result>(
 export function rejectArchiveDirectory(directory: string, settings: ClusterToolContext['settings']): void {
   if (settings.archiveDirectoryName !== undefined) {
     throw new ConfigurationError(
-      withFields`--archive-dir applies only to a member or a mirror: directory=${directory}`,
+      withFields`--archive-dir applies only to a member or a ClusterBackup mirror: directory=${directory}`,
     );
   }
 }

@@ -173,7 +173,7 @@ export async function reconfigure(context: ClusterToolContext): Promise<number> 
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
     const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
     const advice =
-      'If no member is prepared yet, start the cluster and retry. Otherwise restore this member from a copy of a prepared one.';
+      'If reconfigure has not yet succeeded on any member, start the cluster and retry. Otherwise restore this member from a copy of a member on which it succeeded.';
     return fail(
       context,
       `nothing was changed, because the log does not end with a shutdown snapshot: ${details}. ${advice}`,

@@ -69,7 +69,7 @@ export async function repair(context: ClusterToolContext, [backup = '']: readonl
   context.print(`checked the files of the newest snapshot: ${fieldsText(total, ' ')}`, total);
   if (total.repairedBytes > 0) {
     context.print(
-      'While this member is running, other members that found the same corruption fetch the blocks within about 15 s.',
+      'While this member is running, other members that found the same corruption fetch the repaired blocks from it within about 15 s.',
     );
   }
   const lastResort = isTopicCorrupt
@@ -104,7 +104,7 @@ function* repairFile(
   if (left.length > 0) {
     const problem =
       problemsText(new Map(responses.slice(0, MAX_LISTED_SOURCES))) ||
-      'the backup has no copy that is known to be from this incarnation';
+      'the backup has no copy that is known to be from this incarnation of the cluster';
     const info = { path, corrupt: left.map(({ from, to }) => ({ from, to })), problem };
     print(`still corrupt: path=${path} ${rangesText(left)}; ${problem}`, info);
   }
@@ -144,7 +144,7 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
       const problem = withFields`the newest snapshot was not found: directory=${directory} recordingId=${recordingId}`;
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`${problem}. If its archive is elsewhere, specify it with --archive-dir`,
+        withFields`${problem}. If the archive directory is elsewhere, specify it with --archive-dir`,
       );
     }
     const listed: ListedFile[] = [];

@@ -132,7 +132,7 @@ async function writeMember(
   describeIncarnation(context, incarnation, reader.isTyped);
   if (reader.isTyped) {
     context.print(
-      'Grants and limits were also rolled back to that time: rerun each later revoke, remove-caller and set-limit.',
+      'Grants and limits were also rolled back to that time: repeat each revoke, remove-caller and set-limit command that you ran after that time.',
     );
   }
 }

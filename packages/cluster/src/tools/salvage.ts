@@ -52,7 +52,7 @@ class SalvageSource {
     { directory, platform: { clock, files }, printProgress, settings }: ClusterToolContext,
     { recordingLog, logOrigin }: MemberRecord,
   ) {
-    const archiveHint = 'If its archive is elsewhere, specify it with --archive-dir';
+    const archiveHint = 'If the archive directory is elsewhere, specify it with --archive-dir';
     this.archiveDirectory =
       archiveDirectoryOf(files, directory, settings.archiveDirectoryName) ??
       reject(withFields`the member's archive was not found: path=${directory}. ${archiveHint}. ${NOTHING_TO_SALVAGE}`);
@@ -72,7 +72,7 @@ class SalvageSource {
     );
     if (logOrigin !== undefined && unverified.length > 0) {
       reject(
-        withFields`a commit file is corrupt: recordingIds=${unverified}. Start the member once, which recreates it`,
+        withFields`a commit file is corrupt: recordingIds=${unverified}. Start the member once, which recreates the file`,
       );
     }
     this.log = log;
@@ -147,7 +147,7 @@ export function salvage(context: ClusterToolContext): Promise<number> {
     const isInLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
     const isIntact = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
     if (hasOthers && isIntact && record.repairCause === undefined) {
-      const advice = `Start it as it is, unless a majority of the voters is permanently lost. ${FIXES.FORCE}`;
+      const advice = `Start the member unchanged, unless a majority of the voters is permanently lost. ${FIXES.FORCE}`;
       return fail(context, `nothing was changed, because this member is intact: path=${directory}. ${advice}`);
     }
     const incarnation = singleMemberIncarnation(context, { ...record, configuration }, logPosition);
@@ -158,7 +158,9 @@ export function salvage(context: ClusterToolContext): Promise<number> {
       return EXIT_SUCCESS;
     }
     store(context, source, salvaged, incarnation, await runDiskTask(context, copySalvaged(context, source, salvaged)));
-    print(`The member is salvaged. Start it${hasOthers ? `, and then each other member in turn. ${FIXES.JOIN}` : '.'}`);
+    print(
+      `The member is salvaged. Start it${hasOthers ? `, and then add the other members one at a time. ${FIXES.JOIN}` : '.'}`,
+    );
     print('Starting the member deletes the discarded data. To keep it for analysis, copy the directories first.');
     return EXIT_SUCCESS;
   });
@@ -210,20 +212,20 @@ function describeSalvaged(
   const endPosition = Math.max(logPosition, commitPosition, source.log.stopPosition);
   const lostBytes = endPosition - logPosition;
   source.findings.forEach((finding) => void print(finding));
-  print(`kept: snapshotPosition=${snapshotPosition} logPosition=${logPosition} lastEntryTime=${lastEntryTime}`, {
+  print(`retained: snapshotPosition=${snapshotPosition} logPosition=${logPosition} lastEntryTime=${lastEntryTime}`, {
     logPosition,
     lastEntryTime,
     lostBytes,
   });
   if (lostBytes === 0) {
-    print('discarded: nothing that this member knows of');
+    print("discarded: nothing, as far as this member's files show");
     return;
   }
   print(withFields`discarded: lostBytes=${lostBytes} endPosition=${endPosition}`);
   const examples = ': commands, messages, consumer progress, deletions and revoked grants';
   print(`This includes every call after ${lastEntryTime}${reader.isTyped ? examples : ''}.`);
   print(
-    withFields`A backup whose newest restore point is beyond logPosition=${logPosition} loses less data. Check with list-points.`,
+    withFields`Restoring a backup loses less data if its newest restore point is beyond logPosition=${logPosition}. Check with list-points.`,
   );
 }
 

@@ -71,7 +71,7 @@ export class StoredLog {
     const recordings = recordingsOf(files, directory, settings.archiveDirectoryName);
     const log = recordings?.get(entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1);
     if (recordings === undefined || log === undefined) {
-      const advice = 'If its archive is elsewhere, specify it with --archive-dir';
+      const advice = 'If the archive directory is elsewhere, specify it with --archive-dir';
       throw new AeronError('INVALID_ARGUMENT', withFields`no log was found: directory=${directory}. ${advice}`);
     }
     const stopPosition = stopOrInfinity(log);
@@ -88,7 +88,7 @@ export class StoredLog {
     if (this.starts.length === 0) {
       throw new AeronError(
         'LOG_GAP',
-        withFields`neither the start of the log nor a snapshot in it was found: directory=${directory}`,
+        withFields`neither the start of the log nor a snapshot within the log was found: directory=${directory}`,
       );
     }
     const startPositions = this.starts.map(({ logPosition }) => logPosition);

@@ -50,7 +50,7 @@ export async function takeBackup(context: ClusterToolContext, [endpoints = '']: 
   const plan = await planFromArguments(context, endpoints);
   const backup = new BackupDirectory(platform.files, directory);
   backup.parts.isQuick = settings.isQuick;
-  backup.parts.onCorruption = (problem) => print(`${problem}. The new restore point does not rely on that copy`);
+  backup.parts.onCorruption = (problem) => print(`${problem}. The new restore point does not rely on the corrupt copy`);
   const addresses = new AddressCheck(plan.endpoints, platform);
   addresses.watch(plan.logger);
   try {
@@ -229,7 +229,7 @@ function adviceFor(error: unknown): string {
       "If an earlier backup contains the data, run on a member's host: cluster-tool CLUSTER_DIR repair BACKUP_DIR",
       ...(listsTopicFile(error.message)
         ? [
-            'If none does, aeron-topics verify lists the affected messages, and aeron-topics accept-loss TOPIC discards them permanently',
+            'If no backup does, aeron-topics verify lists the affected messages, and aeron-topics accept-loss TOPIC discards them permanently',
           ]
         : []),
       'Then back up again',

@@ -156,7 +156,7 @@ async function toggle(context: ClusterToolContext, node: LiveNode, { action }: T
       : `The member stopped before it completed ${action}. The outcome on other members is unknown.${detail}`;
   }
   const cause = outcome === 'aborted' ? 'Interrupted while' : `Timed out after ${timeoutMs}ms`;
-  return `${cause} waiting for ${action} to complete. It may still happen.`;
+  return `${cause} waiting for ${action} to complete. It may still take effect.`;
 }
 
 function latestSnapshotId({ platform, directory }: ClusterToolContext): number | undefined {

@@ -128,7 +128,7 @@ export const clusterToolSettings = settingsTable({
   timeoutNs: duration({
     property: 'aeron.cluster.tool.timeout',
     default: '0',
-    doc: "Timeout for a starting node to create its mark file. It also extends the timeouts for a node's responses, and for an election or a snapshot to finish.",
+    doc: "Timeout for a starting node to create its mark file. A larger value also extends the timeouts for a node's responses, and for an election or a snapshot to finish.",
   }),
   isDryRun: boolean({ default: false, doc: 'Only print what the command would do.' }),
   follow: boolean({ default: false, doc: 'Keep copying until the tool is stopped.' }),
@@ -140,14 +140,14 @@ export const clusterToolSettings = settingsTable({
   }),
   to: text({ doc: 'Stop at this log position. A restore also accepts a time, such as 2030-01-31T14:05:00Z.' }),
   pointId: integer({ min: 1, doc: 'The restore point, as shown by list-points. Unset: the newest.' }),
-  keepLast: integer({ min: 1, doc: 'Keep this many of the newest restore points, and delete the others.' }),
+  keepLast: integer({ min: 1, doc: 'Retain this many of the newest restore points, and delete the others.' }),
   keepWithinMs: durationInMs({
-    doc: 'Keep the restore points within this duration of the newest, such as 14d, and delete the others.',
+    doc: 'Retain the restore points that are at most this much older than the newest one, such as 14d, and delete the others.',
   }),
   acceptedIncarnation: text({
-    doc: 'Back up this incarnation, although the last restore point is from a different incarnation.',
+    doc: 'Id of a cluster incarnation to back up even though the last restore point is from another incarnation, as after a restore.',
   }),
-  droppedIncarnation: text({ doc: 'Delete all restore points of this earlier incarnation.' }),
+  droppedIncarnation: text({ doc: 'Delete all restore points of this earlier cluster incarnation.' }),
   isQuick: boolean({
     default: false,
     doc: 'Check only the lengths of files already in the backup, not their contents.',
@@ -160,7 +160,7 @@ export const clusterToolSettings = settingsTable({
   readsLocalFiles: boolean({
     property: 'aeron.cluster.tool.read.local.files',
     default: true,
-    doc: 'Whether backup reads service files directly, if the member runs on this machine.',
+    doc: 'Whether the backup command reads service files directly from disk, if the member runs on this machine.',
   }),
   isJson: boolean({ default: false, doc: 'Print the results as JSON, one object per line.' }),
   scratchDirectoryName: text({

@@ -69,7 +69,7 @@ async function readParts(context: ClusterToolContext, backup: BackupDirectory): 
   const details = `corruptPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
   const advice =
     idsOf(true).length > 0
-      ? 'Run backup again. It creates an intact restore point, and repairs the parts shared with it. Other corruption remains until its restore point is pruned'
+      ? 'Run backup again. It creates an intact restore point, and repairs the files that older restore points share with the new one. Other corruption remains until its restore point is pruned'
       : corrupt.size > 0
         ? "The corruption precedes a restore point's snapshot, so only a restore with --to can need that data"
         : 'The other restore points do not need that manifest';

@@ -34,10 +34,10 @@ export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
     doc: 'The driver does not recognise the command. The client may be newer than the driver.',
   },
   MALFORMED_COMMAND: { value: 7, doc: 'A command is too short or contains an invalid length.' },
-  NOT_SUPPORTED: { value: 8, doc: 'The driver does not support the request. Drivers of this project never send it.' },
+  NOT_SUPPORTED: { value: 8, doc: 'The driver does not support the request. Only the Java and C drivers may send it.' },
   UNKNOWN_HOST: {
     value: 9,
-    doc: 'A host name cannot be resolved. Drivers of this project send INVALID_CHANNEL instead.',
+    doc: "A host name cannot be resolved. This implementation's driver sends INVALID_CHANNEL instead.",
   },
   RESOURCE_TEMPORARILY_UNAVAILABLE: {
     value: 10,
@@ -47,9 +47,15 @@ export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
     value: 11,
     doc: 'Any other error. The message describes it, for example EADDRINUSE with the channel.',
   },
-  STORAGE_SPACE: { value: 12, doc: 'The file system of the driver’s directory has insufficient space for a log.' },
+  STORAGE_SPACE: {
+    value: 12,
+    doc: 'The file system of the driver’s directory has insufficient space for a log buffer.',
+  },
   IMAGE_REJECTED: { value: 13, doc: 'A subscriber rejected the image. The publisher receives the reason.' },
-  PUBLICATION_REVOKED: { value: 14, doc: 'A publication was revoked. Neither implementation sends it.' },
+  PUBLICATION_REVOKED: {
+    value: 14,
+    doc: "A publication was revoked. Neither this driver nor Java Aeron's sends this code.",
+  },
 } as const satisfies Readonly<Record<string, ErrorCodeRow>>);
 
 type Rows = typeof ERROR_CODE_ROWS;

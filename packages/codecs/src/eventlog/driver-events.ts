@@ -104,7 +104,7 @@ export const driverEvents = eventTable(
     TEXT_DATA: event(51, 'text from an embedding application; drivers never log it', VALUE, VALUE_FORM),
     NAME_RESOLUTION_LOOKUP: event(
       52,
-      'a name was looked up before its resolution',
+      'the name resolver looked up a name, before resolving it to an address',
       { resolverName: 'text', durationNs: 'i64', name: 'text', isReLookup: 'bool', resolvedName: 'text' },
       {
         body: 'isReLookup durationNs resolverName name resolvedName',

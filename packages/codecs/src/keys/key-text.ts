@@ -120,13 +120,13 @@ export function parsePeer(line: string): PeerEntry | string | undefined {
   }
   const role = KEY_ROLES.find((each) => each === word);
   if (role === undefined) {
-    return 'the first word must be member, replica or client';
+    return 'the first field must be member, replica or client';
   }
   if (!KEY_TEXT.test(key)) {
-    return 'the second word must be a public key, as printed by `aeron-key show`';
+    return 'the second field must be a public key, as printed by `aeron-key show`';
   }
   if (!NAME.test(name) || parseIpAddress(name) !== undefined) {
-    return 'the third word must be a name of 1 to 40 letters, digits and . _ @ -';
+    return 'the third field must be a name of 1 to 40 letters, digits and . _ @ -';
   }
   const cluster = rest[0]?.startsWith(CLUSTER_PREFIX) ? parseCluster(rest[0]) : '';
   if (cluster === undefined) {
@@ -135,5 +135,5 @@ export function parsePeer(line: string): PeerEntry | string | undefined {
   const addresses = rest.slice(cluster === '' ? 0 : 1);
   return addresses.every((address) => parseIpAddress(address) !== undefined)
     ? { role, key, name, cluster, addresses }
-    : 'the words after the name must be cluster=NAME, and then numeric IP addresses without a port';
+    : 'the fields after the name must be cluster=NAME, and then numeric IP addresses without a port';
 }

@@ -25,7 +25,7 @@ function throwNullValue(owner: string, field: string, value: unknown): never {
     owner,
     field,
     value,
-    "a different value or undefined, because this is the field's null value",
+    "any other value or undefined, because this value is reserved as the field's null value",
   );
 }
 

@@ -146,7 +146,7 @@ export const ARCHIVE_COUNTERS = {
     key: 'none',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Bytes by which the live stream was ahead of the replay when it was joined. The minimum int64 value until then.',
+    doc: 'Bytes by which the live stream was ahead of the replay when a PersistentSubscription joined it. Before the first join, the value is the minimum int64.',
   },
   PERSISTENT_SUBSCRIPTION_LIVE_LEFT_COUNT: {
     typeId: 116,
@@ -175,7 +175,7 @@ export const ARCHIVE_COUNTERS = {
     kind: 'gauge',
     key: 'agent',
     unit: 'ms',
-    doc: 'Time at which an archive thread last ran while its disk syncs were not stalled. Java Aeron has no such counter.',
+    doc: "Time of an archive thread's last heartbeat. It stops advancing while the thread's disk syncs are stalled. Java Aeron has no such counter.",
   },
   REQUESTS: {
     typeId: 192,

@@ -38,7 +38,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster node role',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Role of the member: 0 follower, 1 candidate, 2 leader. Its metric has one sample per role, which is 1 for the current role.',
+    doc: 'Role of the member: 0 follower, 1 candidate, 2 leader. The Prometheus metric has one sample per role, which is 1 for the current role.',
   },
   CONTROL_TOGGLE: {
     typeId: 202,
@@ -61,7 +61,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster recovery:',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Exists only while a member is starting. Its key tells the services which snapshots to load.',
+    doc: "Exists only while a member is starting. The counter's key tells the services which snapshots to load.",
   },
   SNAPSHOT_COUNT: {
     metric: 'SNAPSHOTS',
@@ -179,14 +179,14 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Maximum time for which a snapshot blocked the log.',
+    doc: 'Maximum time for which a snapshot blocked appends to the log.',
   },
   TOTAL_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED: {
     typeId: 235,
     label: 'Total max snapshot duration exceeded count',
     kind: 'count',
     owner: 'module',
-    doc: 'Number of snapshots that blocked the log for longer than the threshold in the label.',
+    doc: 'Number of snapshots that blocked appends to the log for longer than the threshold in the label.',
   },
   CONTAINER_MAX_SNAPSHOT_DURATION: {
     typeId: 236,
@@ -261,7 +261,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'count',
     unit: 'bytes',
     owner: 'module',
-    doc: 'Bytes of log that the member recorded while catching up. Its rate is the catch-up throughput.',
+    doc: "Bytes of log that the member recorded while catching up. The counter's rate of change is the catch-up throughput.",
   },
   SKIPPED_SERVICE_MESSAGES: {
     typeId: 10_203,
@@ -305,14 +305,14 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster member disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the member: 0 if the storage reserve is free; 1 if less than the reserve is free, or a repair does not fit; 2 if the disk is almost full.',
+    doc: 'Disk pressure of the member: 0 if free space is at least the storage reserve; 1 if it is less, or too little for a repair; 2 if the disk is almost full.',
   },
   CLUSTER_DISK_LEVEL: {
     typeId: 10_226,
     label: 'Cluster disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the cluster, on the leader: at 1, requests that need space are rejected; at 2, only reads and deletions are accepted. The label names the members that are low on space.',
+    doc: 'Disk pressure of the cluster, on the leader: at 1, requests that need disk space are rejected; at 2, only reads and deletions are accepted. The label names the members that are low on space.',
   },
   PROBLEMS: {
     typeId: 10_230,
@@ -333,7 +333,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster container entry steps',
     kind: 'count',
     owner: 'service',
-    doc: 'Number of steps executed for entries that span several duty cycles, such as migrations.',
+    doc: 'Number of steps executed for log entries that span several duty cycles, such as migrations.',
   },
   CONTAINER_REPLAY_TIME: {
     typeId: 10_242,
@@ -363,7 +363,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster incarnation id',
     kind: 'gauge',
     owner: 'module',
-    doc: "Id of the cluster's incarnation, identical on all members; 0 if there is none. It distinguishes clusters with the same cluster id.",
+    doc: "Id of the cluster's incarnation, which changes with each bootstrap or restore. It is identical on all members; 0 if there is none. It distinguishes clusters with the same cluster id.",
   },
   PAUSES: {
     typeId: 10_240,
@@ -377,7 +377,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster container corrupt bytes',
     kind: 'gauge',
     owner: 'service',
-    doc: "Bytes in a service's files that are known to be corrupt or missing, and are neither repaired nor abandoned.",
+    doc: "Bytes in a service's files that are known to be corrupt or missing, and are neither repaired nor accepted as lost.",
   },
   CONTAINER_PAUSES: {
     typeId: 10_241,
@@ -408,7 +408,7 @@ export const CLUSTER_COUNTERS = {
     unit: 'ns',
     isHistogram: true,
     owner: 'module',
-    doc: 'Time from the append of an entry until a quorum has it. The leader samples one entry at a time.',
+    doc: 'Time from the append of a log entry until a quorum has stored it. The leader samples one entry at a time.',
   },
   FOLLOWER_LAG: {
     typeId: 10_273,

@@ -142,7 +142,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
   LOG_MEMORY: position(
     10_002,
     'log-mem',
-    'Memory used by the log of a publication or an image. Updated periodically. Java Aeron has no such counter.',
+    'Memory used by the log buffer of a publication or an image. Updated periodically. Java Aeron has no such counter.',
   ),
 } as const satisfies Readonly<Record<string, DriverCounterRow>>);
 

@@ -55,12 +55,15 @@ export const LIMITS = {
     resource: 'streams',
     perPeer: { setting: 'aeron.driver.peer.max.streams', fallback: '4096' },
     allPeers: { setting: 'aeron.driver.all.peers.max.streams', fallback: '8192' },
-    doc: 'The stream is rejected, and the publisher of an image receives an error frame. Images count, as do the replies and replays that a peer requested, until their logs are deleted. A stream counts once per 16 MiB of term length.',
+    doc: "The stream is rejected, and the publisher of an image receives an error frame. A peer's images, and the reply and replay streams that it requested, count towards the limit until their log buffers are deleted. A stream counts once per 16 MiB of term length.",
   },
   INGRESS_IMAGES: {
     owner: 'driver',
     resource: 'images per subscription',
-    perPeer: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'for ingress, 200, or twice this setting,' },
+    perPeer: {
+      setting: 'aeron.cluster.peer.max.sessions',
+      fallback: 'for ingress, the maximum of 200 and twice this setting,',
+    },
     doc: 'The stream is rejected, and its publisher receives an error frame. An image counts once per 16 MiB of term length. The limit applies only to subscriptions with `peer-images`, which a cluster sets for its ingress. It does not apply to 127.0.0.1 and ::1.',
   },
   MEMORY: {
@@ -68,18 +71,21 @@ export const LIMITS = {
     resource: 'bytes of shared memory',
     perPeer: {
       setting: 'aeron.driver.peer.max.memory.bytes',
-      fallback: '1g, or half of the memory budget',
+      fallback: 'the minimum of 1g and half of the memory budget',
     },
     doc:
-      'Above half of the limit, streams stop growing and reuse their pages, which costs CPU time. Near the limit, large messages to the peer wait. ' +
+      'Above half of the limit, streams stop growing and reuse their pages, which costs CPU time. Near the limit, large messages to the peer are delayed. ' +
       'At the limit, new streams are rejected, and accepted streams keep flowing. An image uses at most four times the bytes that it received.',
   },
   PAGE_TABLES: {
     owner: 'driver',
     resource: 'bytes of page tables',
     perPeer: { setting: 'aeron.driver.peer.max.memory.bytes', fallback: '15/16 of the limit for all peers' },
-    allPeers: { fallback: '1/8 of the memory on small hosts, rising to 768m at 2g, and 1/4 of the memory from 3g' },
-    doc: 'The stream is rejected. Each stream reserves the page tables of its whole log, which take 1/57 of its term length. Page tables count against the memory of the container or the machine, and not against the file system.',
+    allPeers: {
+      fallback:
+        '1/8 of the memory on small hosts, rising to 768m on a host with 2g, and 1/4 of the memory on hosts with 3g or more',
+    },
+    doc: 'The stream is rejected. Each stream reserves the page tables of its whole log buffer, which take 1/57 of its term length. Page tables count against the memory of the container or the machine, and not against the file system.',
   },
   LARGE_TERMS: {
     owner: 'driver',
@@ -87,7 +93,7 @@ export const LIMITS = {
     perPeer: 1,
     allPeers: 2,
     periodMs: 750,
-    doc: 'Further streams are queued, because each such log can trigger a full garbage collection.',
+    doc: 'Further streams are queued, because each such log buffer can trigger a full garbage collection.',
   },
   NEW_STREAMS: {
     owner: 'driver',
@@ -95,7 +101,7 @@ export const LIMITS = {
     perPeer: 1024,
     allPeers: 8192,
     periodMs: 1000,
-    doc: 'Frames of further streams are ignored. Their senders resend them. A rejected stream counts eight times.',
+    doc: 'Frames of further streams are ignored. Their senders resend them. A rejected stream counts as eight new streams.',
   },
   FEEDBACK: {
     owner: 'driver',
@@ -108,7 +114,7 @@ export const LIMITS = {
     resource: 'unsolicited SETUP frames to an unresponsive address',
     perPeer: 10,
     periodMs: 10_000,
-    doc: "For each publication that a peer requested, the interval between SETUP frames doubles up to 1.6 s. With keys, only that peer's key is tried, four times in 10 s.",
+    doc: "For each publication that a peer requested, the interval between SETUP frames doubles up to 1.6 s. If the driver has keys, it attempts a handshake only with that peer's key, four times in 10 s.",
   },
   PENDING_LOOKUPS: {
     owner: 'driver',
@@ -123,14 +129,14 @@ export const LIMITS = {
     perPeer: 20,
     allPeers: 200,
     periodMs: 10_000,
-    doc: 'Further rejections are only counted. They get no error frame and no entry in the error log.',
+    doc: 'Further rejections are only counted. The driver sends no error frame for them, and does not write them to the error log.',
   },
   CONTROL_SESSIONS: {
     owner: 'archive',
     resource: 'control sessions',
     perPeer: { setting: 'aeron.archive.peer.max.sessions' },
     allPeers: { setting: 'aeron.archive.all.peers.max.sessions' },
-    doc: 'The client receives an error. While 16 more clients are waiting for that error, further requests are dropped.',
+    doc: 'The client receives an error. While 16 rejected clients are still waiting to receive that error, further requests are dropped.',
   },
   RECORDINGS: {
     owner: 'archive',
@@ -166,14 +172,14 @@ export const LIMITS = {
     resource: 'bytes of incomplete requests',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's requests are assembled one at a time. A request that is too large for its term length closes its image. At the limit for all peers, the peer that uses the most memory loses the image with its largest buffer.",
+    doc: "The peer's requests are assembled one at a time. A request that is too large for its term length closes its image. At the limit for all peers, the archive closes the image with the largest buffer of the peer that uses the most memory.",
   },
   POSITION_WAITS: {
     owner: 'archive',
     resource: 'long polls for positions',
     perPeer: 10_000,
     allPeers: 30_000,
-    doc: 'Further requests get an immediate response, and their clients poll again. A long poll counts until its client has capacity for the response.',
+    doc: 'Further requests get an immediate response, and their clients poll again. A long poll counts towards the limit until its response can be sent to the client.',
   },
   ARCHIVE_WARNINGS: {
     owner: 'archive',
@@ -188,20 +194,20 @@ export const LIMITS = {
     resource: 'cluster sessions',
     perPeer: {
       setting: 'aeron.cluster.peer.max.sessions',
-      fallback: '90 % of the limit for all peers and at most 90, or 100 % for 127.0.0.1 and ::1',
+      fallback: 'the minimum of 90 and 90 % of the limit for all peers, or 100 % for 127.0.0.1 and ::1',
     },
     allPeers: { setting: 'aeron.cluster.max.sessions' },
-    doc: 'The client is rejected with `concurrent session limit`. Clients that are being authenticated count, too.',
+    doc: 'The client is rejected with `concurrent session limit`. Clients that are being authenticated also count towards the limit.',
   },
   CONNECT_REQUESTS: {
     owner: 'module',
     resource: 'connect requests',
     perPeer: {
       setting: 'aeron.cluster.peer.max.sessions',
-      fallback: '200, but unlimited for 127.0.0.1 and ::1; or twice this setting,',
+      fallback: 'unlimited for 127.0.0.1 and ::1, otherwise the maximum of 200 and twice this setting,',
     },
     periodMs: 4000,
-    doc: "Each response needs a publication, so the peer's further requests are dropped if another peer has a session, or if they would be rejected. This implementation's client retries. A request counts once per 16 MiB of the term length of its responses.",
+    doc: "The peer's further connect requests are dropped if another peer has a session, or if they would be rejected anyway, because each response needs a publication. This implementation's client retries. A request counts once per 16 MiB of the term length of its responses.",
   },
   INGRESS_ASSEMBLY: {
     owner: 'module',
@@ -209,16 +215,16 @@ export const LIMITS = {
     perPeer: { setting: 'aeron.cluster.peer.max.assembly.bytes' },
     allPeers: {
       setting: 'aeron.cluster.peer.max.assembly.bytes',
-      fallback: 'a quarter of the heap, and at least 32m more than this setting',
+      fallback: 'the maximum of 1/4 of the heap and this setting plus 32m',
     },
-    doc: "The peer's messages are assembled one at a time. A message that is too large for its term length closes its image. At the limit for all peers, the peer that uses the most memory loses the image with its largest buffer.",
+    doc: "The peer's messages are assembled one at a time. A message that is too large for its term length closes its image. At the limit for all peers, the member closes the image with the largest buffer of the peer that uses the most memory.",
   },
   CONSENSUS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete consensus messages',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the peer that uses the most memory loses the image with its largest buffer. Any host can reach the consensus channel if the members have no keys.",
+    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the member closes the image with the largest buffer of the peer that uses the most memory. Any host can reach the consensus channel if the members have no keys.",
   },
   MODULE_WARNINGS: {
     owner: 'module',

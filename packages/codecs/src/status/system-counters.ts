@@ -119,7 +119,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'FLOW_CONTROL_OVER_RUNS',
     label: 'Flow control over runs',
     kind: 'count',
-    doc: 'Number of packets beyond the receiver window, which are dropped. The sender ignores flow control, or the windows differ.',
+    doc: 'Number of packets beyond the receiver window, which are dropped. The sender ignores flow control, or the sender and the receiver use different window sizes.',
   },
   {
     id: 14,
@@ -147,7 +147,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'FREE_FAILS',
     label: 'Failed attempts to free log buffers',
     kind: 'count',
-    doc: 'Number of failed attempts to delete a log file. The driver retries them.',
+    doc: 'Number of failed attempts to delete a log buffer file. The driver retries them.',
   },
   {
     id: 18,
@@ -391,11 +391,11 @@ export const SECURITY_COUNTERS = {
   },
   sessionless: {
     label: 'Security: datagrams without session',
-    doc: 'Number of datagrams dropped because their session or handshake is unknown. Some are normal after a restart.',
+    doc: 'Number of datagrams dropped because their session or handshake is unknown. A few such drops are normal after a restart.',
   },
   otherKey: {
     label: 'Security: handshakes for other keys',
-    doc: 'Number of handshakes dropped because they were for another driver. Some are normal, because a peer tries each key that it trusts.',
+    doc: 'Number of handshakes dropped because they were for another driver. A few such drops are normal, because a peer tries each key that it trusts.',
   },
   rejected: {
     label: 'Security: rejected handshakes',

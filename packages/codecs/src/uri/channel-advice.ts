@@ -22,7 +22,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
   ({ endpoint = '', interface: name }) =>
     isMulticastGroup(endpoint) &&
     name === undefined &&
-    'Without interface=, the driver may have chosen another network',
+    'Without interface=, the driver may have chosen the wrong network interface',
   ({ endpoint = '', ttl }) =>
     isMulticastGroup(endpoint) && ttl === undefined && 'Multicast crosses a router only with a ttl above 1',
   ({ endpoint = '', control = '' }) => {
@@ -50,7 +50,7 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
   ({ ssc }, side) =>
     side === 'publication' &&
     ssc !== 'true' &&
-    'A spy, such as a local recording, counts as a subscriber only with ssc=true',
+    'A spy subscription, such as a local recording, counts as a subscriber only with ssc=true',
 ];
 
 /**

@@ -78,7 +78,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'term-length',
     kind: size({ min: TERM_MIN_LENGTH, max: TERM_MAX_LENGTH, powerOfTwo: true }),
     sides: 'P',
-    doc: 'Length of each of the three terms of the log, in bytes.',
+    doc: 'Length of each of the three terms of the log buffer, in bytes.',
   },
   initialTermId: {
     name: 'init-term-id',
@@ -130,20 +130,20 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'sparse',
     kind: boolean(),
     sides: 'PS',
-    doc: 'Whether the log file uses disk space only for written data.',
+    doc: 'Whether the log buffer file uses disk space only for written data.',
   },
   eos: { name: 'eos', kind: boolean(), sides: 'P', doc: 'Whether receivers are notified about the end of the stream.' },
   tether: {
     name: 'tether',
     kind: boolean(),
     sides: 'S',
-    doc: 'Whether a slow subscription back pressures the stream. Otherwise it loses the image after a timeout.',
+    doc: 'Whether a slow subscription back pressures the stream. If false, the subscription is disconnected from the image after a timeout.',
   },
   group: {
     name: 'group',
     kind: inferableBoolean(),
     sides: 'S',
-    doc: 'Whether other receivers are likely to lose the same data. This affects the NAK delay.',
+    doc: 'Whether the receiver is part of a group whose receivers are likely to lose the same packets. This affects the NAK delay.',
   },
   rejoin: {
     name: 'rejoin',
@@ -174,7 +174,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'rcv-backlog',
     kind: size(),
     sides: 'S',
-    doc: 'Bytes by which the receiver window may grow: for data that is buffered for subscribers, and for data in flight on a high-latency path. Window and backlog together are at most half a term. Applies only to the static window. Java Aeron ignores it. A cluster sets it for its log.',
+    doc: 'Maximum bytes by which the receiver window may grow, to buffer data for subscribers or to cover data in flight on a high-latency path. Window and backlog together are at most half a term. Applies only to the static window. Java Aeron ignores it. A cluster sets it for its log.',
   },
   mediaReceiveTimestampOffset: {
     name: 'media-rcv-ts-offset',
@@ -204,7 +204,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'response-correlation-id',
     kind: idOr('prototype', -1),
     sides: 'P',
-    doc: 'For responses: correlation id of the image with the requests. For requests: registration id of the subscription for responses. prototype: keeps the port open.',
+    doc: 'On a response publication: the correlation id of the image that carries the requests. On a request publication: the registration id of the response subscription. The value prototype only keeps the port open.',
   },
   nakDelay: {
     name: 'nak-delay',
@@ -258,13 +258,13 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'security',
     kind: choice('members', 'replicas', 'clients', 'replies', 'off'),
     sides: 'PSD',
-    doc: 'Peers that may use the channel, if the driver has keys. members (default): member keys; replicas may only receive. replicas: replicas may also publish. clients: all keys. replies: members and replicas, even if they publish with security=clients. off: any peer, without encryption.',
+    doc: 'Peers that may use the channel, if the driver has keys. members (default): member keys; replica keys may only receive. replicas: replica keys may also publish. clients: all keys. replies: members and replicas, even if they publish with security=clients. off: any peer, without encryption.',
   },
   owner: {
     name: 'owner',
     kind: text(),
     sides: 'PS',
-    doc: "Identity of the peer that requested the channel, such as client:shop. A publication counts towards that peer's limits, and with keys only that peer receives it. A UDP subscription receives only that peer's streams. Archive and cluster set it.",
+    doc: "Identity of the peer that requested the channel, such as client:shop. A publication counts towards that peer's limits, and if the driver has keys, only that peer receives it. A UDP subscription receives only that peer's streams. The archive and the cluster set this parameter.",
   },
   peerImages: {
     name: 'peer-images',

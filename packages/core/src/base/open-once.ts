@@ -126,7 +126,7 @@ function checked(name: string, resource: OpenResource): OpenResource {
     const advice = resource instanceof Promise ? '; await the promise first' : '';
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`use() of openOnce requires a client or a driver: name=${name} got=${resource}${advice}`,
+      withFields`use() of openOnce requires an Aeron client or a media driver: name=${name} got=${resource}${advice}`,
     );
   }
   return resource;

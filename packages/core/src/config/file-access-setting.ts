@@ -8,5 +8,5 @@ export const fileAccessSetting = choice(['owner', 'group', 'umask'], {
   default: 'owner',
   doc:
     'Access to new files and directories: only this user (modes 600 and 700), also its group (660 and 2770), or as the umask allows. ' +
-    'Existing ones keep their modes. For `aeronmd` without keys, the default is `umask`.',
+    'Existing files and directories keep their modes. For `aeronmd` without keys, the default is `umask`.',
 });

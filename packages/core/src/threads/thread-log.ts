@@ -34,7 +34,7 @@ export class ThreadLog {
       if (fallback !== undefined && record.code !== 'LOG_DROPPED') {
         dispatchLogMessage(fallback, record);
       }
-      throw new AeronError('INSUFFICIENT_CAPACITY', "the thread's owner is not accepting log messages");
+      throw new AeronError('INSUFFICIENT_CAPACITY', 'the parent thread is not accepting log messages');
     }
     const count = ++this.#sentCount;
     this.#post({ kind: 'log', record, takenCount });

@@ -44,7 +44,7 @@ const LOCK_TIMEOUT_MS = 10_000;
 const LOCK_RETRY_DELAY_MS = 10;
 
 const ROLES_TEXT =
-  'A client may call services and use its own recordings. A replica, such as a backup or a standby, may also read all data. A member may do everything';
+  'A client may call services and use its own recordings. A replica, such as a backup or a standby, may also read all data. A member has all permissions';
 
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
@@ -52,7 +52,9 @@ const settings = settingsTable({
   cluster: text({
     doc: 'The name of the cluster, such as production. A key and its tokens are valid only in that cluster.',
   }),
-  keyName: text({ doc: 'Name of the key, even if another key has the same name. Default: the name of its file.' }),
+  keyName: text({
+    doc: 'Name of the key. With this option, the name may duplicate that of another key. Default: the name of the key file.',
+  }),
   addresses: list({ default: '', doc: 'IP addresses from which the key is valid. Default: all.' }),
   lifetimeMs: durationInMs({ default: '1h', min: '1s', max: '366d', doc: 'Lifetime of the token.' }),
 });
@@ -153,7 +155,7 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
     const duplicate = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
     if (duplicate !== undefined && options.keyName === undefined) {
       const advice =
-        'Revoking that name would remove both. Choose a different file name, or pass --name if this key replaces the other';
+        'Revoking that name would remove both keys. Choose a different file name, or pass --name if this key replaces the other';
       throw new ConfigurationError(withFields`duplicate key name: name=${duplicate.entry.name}. ${advice}`);
     }
     for (const { path, key } of keys) {
@@ -318,7 +320,8 @@ function openToEdit(path: string): OpenFile {
   try {
     return nodePlatform().files.open(path, 'read-write');
   } catch (cause) {
-    const advice = 'Nothing was changed. If the file is mounted or managed by a tool, change its source';
+    const advice =
+      'Nothing was changed. If the file is mounted or managed by a tool, change the original from which it is generated';
     throw new AeronError(
       'FILE_ACCESS',
       withFields`failed to update the peers file: file=${path}: ${toError(cause).message}. ${advice}`,

@@ -18,7 +18,7 @@ void runToolProgram({
     "aeron-stat type='^[1-9]$' stream=1001   positions of one stream, live",
     'aeron-stat watch=false > counters.txt   one snapshot',
     'aeron-stat --json -u 5s                 a JSON document every 5 seconds',
-    'aeron-stat --explain                    who is blocking whom, and what to do',
+    'aeron-stat --explain                    what blocks each stream, and what to do',
   ],
   arguments: [
     {

@@ -6,6 +6,6 @@ import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({
   name: 'loss-stat',
-  description: "Shows this driver's data loss, by stream, as comma-separated values",
+  description: 'Shows the packet loss that this driver detected, by stream, as comma-separated values',
   run: (context) => lossStat(context),
 });

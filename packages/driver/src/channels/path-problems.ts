@@ -18,7 +18,7 @@ export function largeDatagramsWarning(stream: DroppedStream, lostLength: number,
   const mtuLength = COMMON_MTU_LENGTHS.find((length) => length < lostLength) ?? SMALL_DATAGRAM_BYTES;
   const text = joinMessages([
     `${LARGE_DATAGRAMS}: small ones arrive, but lost data is never recovered, so the stream is stalled.`,
-    withFields`Heavy packet loss can look the same, but then the stream recovers automatically. If this warning repeats, add the publication again with mtu=${mtuLength} in its channel, or fix the network path:`,
+    withFields`Heavy packet loss has the same symptoms, but then the stream recovers automatically. If this warning repeats, add the publication again with mtu=${mtuLength} in its channel, or fix the network path:`,
     withFields`streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`,
   ]);
   return new AeronError('LARGE_DATAGRAMS_DROPPED', text);

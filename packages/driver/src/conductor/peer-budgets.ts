@@ -220,7 +220,7 @@ export class PeerBudgets {
   }
 
   #warnOfWait(code: 'STORAGE_SPACE' | 'LIMIT_REACHED', reason: MessageText): void {
-    const message = withFields`a publisher is waiting for memory for a large message: ${reason}`;
+    const message = withFields`a publisher is waiting for shared memory to send a large message: ${reason}`;
     this.#resources.onError(new AeronError(code, message, { category: 'WARN' }));
   }
 

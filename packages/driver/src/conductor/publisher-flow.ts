@@ -142,7 +142,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
         const details = withFields`path=${log.path} position=${this.producers.value} start=${start}`;
         throw new AeronError(
           'LOG_BUFFER_CORRUPT',
-          withFields`a message was written while its pages were being released: ${details}: add the publication again, or use sparse=false`,
+          withFields`a message was written while its log buffer pages were being released: ${details}: add the publication again, or use sparse=false`,
         );
       }
       return true;

@@ -149,7 +149,7 @@ export const cncSettings = settingsTable(
     performStorageChecks: boolean({
       property: 'aeron.perform.storage.checks',
       default: true,
-      doc: 'Keeps the logs within the free space of the file system and within a memory limit. Otherwise, a process crashes when it writes to a sparse log and no space is left.',
+      doc: 'Keeps the log buffers within the free space of the file system and within a memory limit. Otherwise, a process crashes when it writes to a sparse log buffer and no space is left.',
     }),
     lowStorageWarningThreshold: size({
       property: 'aeron.low.file.store.warning.threshold',

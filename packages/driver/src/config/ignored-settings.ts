@@ -63,7 +63,7 @@ export const ignoredSettings = settingsTable(
     ),
     senderIoVectorCapacity: ignored(
       text({ property: 'aeron.sender.io.vector.capacity', doc: 'Datagrams per send call.' }),
-      'the transport decides that, up to 64',
+      'the transport chooses the batch size, up to 64 datagrams',
     ),
     csvLookupTableArgs: ignored(
       text({ property: 'aeron.name.resolver.csv.lookup.table.args', doc: 'Name lookup table.' }),

@@ -67,7 +67,7 @@ export const publicationSettings = settingsTable(
     closeTimeoutNs: duration({
       property: 'aeron.driver.close.timeout',
       default: '3s',
-      doc: "Timeout in `close` for published messages to reach receivers and be read by local subscribers. It covers only this implementation's clients. `close` does not wait in INVOKER mode.",
+      doc: 'Timeout in `close` for published messages to reach receivers and be read by local subscribers. It covers only Node clients, not Java or C clients. `close` does not wait in INVOKER mode.',
     }),
     publicationUnblockTimeoutNs: duration({
       property: 'aeron.publication.unblock.timeout',
@@ -123,7 +123,7 @@ export const publicationSettings = settingsTable(
       default: 6,
       min: 1,
       max: 255,
-      doc: 'Number of duty cycles with sent data after which the sender polls for status messages and NAKs.',
+      doc: 'Number of duty cycles that send data before the sender polls for status messages and NAKs.',
     }),
     maxMessagesPerSend: integer({
       property: 'aeron.network.publication.max.messages.per.send',

@@ -32,7 +32,7 @@ export const securitySettings = settingsTable(
       property: 'aeron.security.required',
       isBasic: true,
       default: false,
-      doc: 'Refuses to listen without keys on any address except loopback, even with `security=off`. Otherwise the driver only warns, and only about public and wildcard addresses.',
+      doc: 'If true, the driver refuses to listen unencrypted on any address except loopback, even for channels with `security=off`. If false, the driver only warns, and only about public and wildcard addresses.',
     }),
     securityPublishedPorts: list({
       property: 'aeron.security.published.ports',
@@ -42,7 +42,7 @@ export const securitySettings = settingsTable(
     securityPublishedToClients: boolean({
       property: 'aeron.security.published.to.clients',
       default: false,
-      doc: "Whether clients may reach this driver at any address and port, without these being declared. No effect if the driver's key specifies no cluster, or if its line in the peers file lists addresses. A typed service enables it.",
+      doc: "Whether clients may reach this driver at any address and port, including NAT addresses and ports that are not declared. No effect if the driver's key specifies no cluster, or if that key's line in the peers file lists addresses. A typed service enables it.",
     }),
     securityAead: choice(['auto', 'portable'], {
       property: 'aeron.security.aead',
@@ -93,12 +93,12 @@ export const peerSettings = settingsTable(
       property: 'aeron.driver.peer.max.memory.bytes',
       isBasic: true,
       min: '1m',
-      doc: "Maximum shared memory for one peer's logs. Default: 1g, but at most half of the memory budget. If set, it also limits the page tables of those logs.",
+      doc: "Maximum shared memory for one peer's log buffers. Default: the minimum of 1g and half of the memory budget. If set, it also limits the page tables of those log buffers.",
     }),
     peerMaxStreams: integer({
       property: 'aeron.driver.peer.max.streams',
       min: 1,
-      doc: 'Maximum number of streams per peer: its images plus the publications that it requested. Default: one per 16 counters, which is 4096.',
+      doc: 'Maximum number of streams per peer: its images plus the publications that it requested. Default: 1/16 of the number of counters, which is 4096 by default.',
     }),
     allPeersMaxStreams: integer({
       property: 'aeron.driver.all.peers.max.streams',

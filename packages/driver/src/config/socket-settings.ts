@@ -60,7 +60,7 @@ export const socketSettings = settingsTable(
       min: 1,
       max: 16,
       doc:
-        'Maximum number of datagrams per receive call. The receiver repeats full calls within a duty cycle until it has ' +
+        'Maximum number of datagrams per receive call. While calls return a full batch, the receiver repeats them within a duty cycle until it has ' +
         'read as much as the receive buffer holds.',
     }),
     sendChannelEndpointSupplier: choice(['default', 'debug'], {

@@ -36,7 +36,7 @@ export const subscriptionSettings = settingsTable(
       property: 'aeron.tether.subscriptions',
       uriParameter: 'tether',
       default: true,
-      doc: 'Whether a slow subscriber back pressures the stream. Otherwise it loses the image after a timeout.',
+      doc: 'Whether a slow subscriber back pressures the stream. If false, the subscriber is disconnected from the image after a timeout.',
     }),
     rejoinStream: boolean({
       property: 'aeron.rejoin.stream',
@@ -49,7 +49,7 @@ export const subscriptionSettings = settingsTable(
       uriParameter: 'group',
       default: 'infer',
       aliases: { INFER: 'infer', FORCE_TRUE: 'true', FORCE_FALSE: 'false' },
-      doc: 'Whether other receivers are likely to lose the same data. This affects the NAK delay. `infer`: true for multicast and multi-destination channels.',
+      doc: 'Whether a receiver is treated as part of a group whose receivers are likely to lose the same packets. This affects the NAK delay. `infer`: true for multicast and multi-destination channels.',
     }),
     receiverGroupTag: int64({
       property: 'aeron.receiver.group.tag',

@@ -65,7 +65,7 @@ export const threadSettings = settingsTable(
       default: '20ms',
       doc:
         'Timer slack for heartbeats and other long timers in a thread with the idle strategy `wake`, used to coalesce their ' +
-        'wake-ups. The first command of a Java or C client waits up to twice this time, or up to 1 ms if that is longer.',
+        'wake-ups. The first command of a Java or C client waits up to the maximum of 1 ms and twice this time.',
     }),
     timerIntervalNs: duration({
       property: 'aeron.timer.interval',

@@ -67,7 +67,7 @@ export async function serveProbes<Info>(
   if (!isModulePresent(module)) {
     logger.log(
       'THREAD_MODULE_MISSING',
-      withFields`the health endpoint runs in this event loop, because its thread module is missing from the bundle: module=${module}`,
+      withFields`the health endpoint runs in the application's event loop, because its thread module is missing from the bundle: module=${module}`,
     );
     const server = await serveTarget(spec, createTarget(spec.info));
     return { close: async () => server.close() };

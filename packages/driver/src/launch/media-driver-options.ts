@@ -133,7 +133,12 @@ export function resolveLaunchConfig(options: MediaDriverOptions): LaunchConfig {
         ...smallSpaceWarnings(config, platform),
       ].map((text) => ['SETTING_NOT_APPLIED', text] as const),
       ...(isCooperative
-        ? [['THREAD_MODULE_MISSING', `the driver runs in this event loop, because ${MISSING_MODULES_REASON}`] as const]
+        ? [
+            [
+              'THREAD_MODULE_MISSING',
+              `the driver runs in the application's event loop, because ${MISSING_MODULES_REASON}`,
+            ] as const,
+          ]
         : []),
     ],
     platform: dependencies.platform ?? ownPlatform(config, dependencies),

@@ -37,7 +37,7 @@ export const archiveClientSettings = settingsTable(
       property: 'aeron.archive.control.response.channel',
       doc:
         'Channel on which the archive responds to this client. Unset: IPC for an archive that is reached over IPC, and an ephemeral port on ' +
-        "localhost for an archive on localhost. For any other archive, `ArchiveClient` uses this machine's address in the archive's network, or its only address. Otherwise set an address at which the archive can reach this client.",
+        "localhost for an archive on localhost. For a remote archive, `ArchiveClient` uses this machine's address in the archive's network, or its only address. If neither exists, set an address at which the archive can reach this client.",
     }),
     controlResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
@@ -61,7 +61,7 @@ export const archiveClientSettings = settingsTable(
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'Timeout for reconnecting to the archive or the media driver. Message iterators and calls without their own timeout fail when it expires. It also limits how long `extendRecording` waits for the recording to stop. A publication with `autoRecover` survives any shorter outage.',
+      doc: 'Timeout for reconnecting to the archive or the media driver. Message iterators and calls without their own timeout fail when this timeout expires. It also limits how long `extendRecording` waits for the recording to stop. A publication with `autoRecover` survives any shorter outage.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',

@@ -197,10 +197,10 @@ export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
     'the request publication is not connected: is the archive running, and does controlRequestChannel match its control channel?',
   SEND_CONNECT_REQUEST: 'cannot send the connect request: the archive is overloaded',
   AWAIT_CONNECT_RESPONSE:
-    'the connect request was sent, but no response arrived: the archive may be hung, overloaded or restarting. If it serves other clients, can it reach controlResponseChannel?',
+    'the connect request was sent, but no response arrived: the archive may be hung, overloaded or restarting. If the archive serves other clients, check that it can reach controlResponseChannel',
   SEND_CHALLENGE_RESPONSE: 'cannot send the challenge response: the archive is overloaded',
   AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not respond to the challenge response",
-  AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: it is overloaded',
+  AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: the archive is overloaded',
   DONE: '',
 } as const);
 

@@ -87,11 +87,11 @@ export class CheckpointFile {
     if (result === 'busy') {
       file.close();
       const advice =
-        'Stop that loop, or choose another name. For failover or work sharing, use a topic from @aeron/topics';
-      throw new ConfigurationError(withFields`the consumer name is in use by another loop: ${details}. ${advice}`);
+        'Stop the other reader, or choose another consumer name. For failover or work sharing, use a topic from @aeron/topics';
+      throw new ConfigurationError(withFields`the consumer name is in use by another reader: ${details}. ${advice}`);
     }
     if (result === 'unsupported') {
-      const text = withFields`the file system does not support locks, so a second loop could use this consumer name: ${details}`;
+      const text = withFields`the file system does not support locks, so a second reader could use this consumer name at the same time: ${details}`;
       warn(new AeronError('NO_FILE_LOCKS', text));
     }
     return file;

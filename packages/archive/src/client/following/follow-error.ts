@@ -20,9 +20,9 @@ export const FOLLOW_FAILURES = /* @__PURE__ */ widenStrings({
   RECORDING_NOT_FOUND: 'The archive has no recording with this id.',
   STREAM_ID_MISMATCH: "The recording's stream id differs from the live stream's.",
   INVALID_START_POSITION:
-    'The recording does not contain the next position to read: it was truncated or purged, or never contained that position.',
+    'The recording does not contain the next position to read: the recording was truncated or purged, or never contained that position.',
   RECORDING_REWRITTEN:
-    'The archive no longer contains the most recently read messages: it was restored or replaced, it lost power, or the recording was truncated.',
+    'The archive no longer contains the most recently read messages: the archive was restored, replaced or lost power, or the recording was truncated.',
 } as const);
 
 /** Name of a reason. */
@@ -53,13 +53,15 @@ export class FollowError extends AeronError {
 
 export function recordingRewritten(details: MessageText, advice: string): FollowError {
   const problem = 'the archive no longer contains the most recently read messages, so data would be skipped';
-  const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
+  const causes = 'The archive was restored, replaced or lost power, or the recording was truncated';
   return new FollowError('RECORDING_REWRITTEN', withFields`${problem}: ${details}. ${causes}. ${advice}`);
 }
 
 export function recordingNotFound(recordingId: number, advice?: string): FollowError {
   const more =
-    advice === undefined ? '' : `. Retention or a purge may have deleted it, including unread messages. ${advice}`;
+    advice === undefined
+      ? ''
+      : `. Retention or a purge may have deleted the recording, including unread messages. ${advice}`;
   return new FollowError('RECORDING_NOT_FOUND', `unknown recording id: ${recordingId}${more}`);
 }
 

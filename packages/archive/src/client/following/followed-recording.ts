@@ -31,7 +31,7 @@ type QueryTask<Result> = Task<Result, typeof QUERY_STATE>;
 const QUERY_INTERVAL_MS = 200;
 /** The time in which a connected publisher normally extends its recording. A longer wait is reported. */
 const EXTENSION_NS = 2_000_000_000;
-const REREAD_ADVICE = 'To continue, read the recording from its start, or from a time before that happened.';
+const REREAD_ADVICE = 'To continue, read the recording from its start, or from a time before the data was lost.';
 
 /** The recording to follow, and the range to read. */
 export interface FollowOptions {
@@ -120,7 +120,7 @@ export class FollowedRecording {
       throw this.#prematureEndError(extent);
     }
     if (stream.position >= 0 && stream.position < extent.descriptor.startPosition) {
-      throw this.#invalidPosition(extent, 'Retention or a purge may have deleted it');
+      throw this.#invalidPosition(extent, 'Retention or a purge may have deleted that position');
     }
     this.#intactSession = session;
     this.recordedPosition = extent.endPosition;
@@ -203,13 +203,17 @@ export class FollowedRecording {
     }
     return fingerprint.spans.length > 0
       ? this.rewritten(withFields`endPosition=${extent.endPosition}`)
-      : this.#invalidPosition(extent, 'It may belong to another recording, or predate a truncation or a restore');
+      : this.#invalidPosition(
+          extent,
+          'The position may belong to another recording, or predate a truncation or a restore',
+        );
   }
 
   #notRecorded(extent: Extent, livePosition: number): FollowError {
     const problem =
       'the live stream is ahead of the end of the recording, and no publisher resent the missing messages';
-    const { advice = 'A recorded publication resends them if the autoRecover option is set.' } = this.#options;
+    const { advice = 'A recorded publication resends missing messages if its autoRecover option is set.' } =
+      this.#options;
     const details = withFields`${this.#details(extent)} livePosition=${livePosition}`;
     return new FollowError('INVALID_START_POSITION', withFields`${problem}: ${details}. ${advice}`);
   }

@@ -102,7 +102,7 @@ export async function addRecordedPublication(
 /** Rejects IPC if the archive uses another driver. That cannot be checked for archives before protocol 1.12. */
 function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
-    const problem = withFields`the archive uses another media driver, so it cannot receive over IPC: channel=${channel}`;
+    const problem = withFields`the archive uses another media driver, so it cannot record this client's IPC channel: channel=${channel}`;
     const advice =
       "Specify a free port on the archive's host, such as aeron:udp?endpoint=archive-host:9000. For extendRecording, use the channel option";
     throw new AeronError('INVALID_ARGUMENT', withFields`${problem}. ${advice}`);

@@ -242,7 +242,7 @@ export class RecordedPublications {
       const details = withFields`recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
       throw new AeronError(
         'ARCHIVE',
-        withFields`another publication extended the recording, so the position may hold different data: ${details}`,
+        withFields`another publication extended the recording, so the position may hold data from that other publication: ${details}`,
       );
     }
   }

@@ -275,7 +275,12 @@ export class RecoveringPublication {
       return this.hasEnded;
     });
     this.close();
-    this.#fail(new AeronError('CLOSED', 'the archive client was closed. Wait for the last position before closing'));
+    this.#fail(
+      new AeronError(
+        'CLOSED',
+        'the archive client was closed. Wait until the last position is recorded before closing',
+      ),
+    );
   }
 
   /** @internal Waits for a position, however often the recording is interrupted meanwhile. */
@@ -533,7 +538,8 @@ export class RecoveringPublication {
     const { signal } = this.#end;
     await client.awaitSession({ signal, timeoutMs: this.#remainingMs() });
     if (this.#claims.hasOpen) {
-      const problem = 'a claim was neither committed nor aborted, so the messages after it cannot be resent';
+      const problem =
+        'a buffer claim (tryClaim) was neither committed nor aborted, so the messages after it cannot be resent';
       throw new AeronError('ARCHIVE', withFields`${problem}: claimPosition=${this.#claims.unsentPosition}`);
     }
     await this.#stopOwnRecording();

@@ -3,7 +3,8 @@
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import type { DurabilityLevel } from './await-recorded.ts';
 
-export const PADDED_CLAIM = 'the media driver replaced a claim with padding because the publisher stalled';
+export const PADDED_CLAIM =
+  'the media driver replaced an uncommitted buffer claim (tryClaim) with padding because the publisher stalled';
 
 /** An archive's response to a wait for a position. */
 interface AckResult {
@@ -67,7 +68,7 @@ export function findConflict(
   { initialTermId, sessionId, stopPosition }: Pick<RecordingDescriptor, 'initialTermId' | 'sessionId' | 'stopPosition'>,
 ): string | undefined {
   if (initialTermId !== stream.initialTermId) {
-    return 'the archive reassigned the id to another recording';
+    return 'the archive reassigned the recording id to another recording';
   }
   if (stopPosition < stream.retainedPosition) {
     return 'the archive lost messages that the publication no longer buffers';

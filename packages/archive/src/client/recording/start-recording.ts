@@ -145,7 +145,7 @@ function notStartedError(
 ): Error {
   const advice =
     client.session?.sharesDriver === false
-      ? 'add the publication first. The archive uses another media driver, so the channel must be UDP with an endpoint on its machine, and no firewall may block that port'
+      ? "add the publication first. The archive uses another media driver, so the channel must be UDP with an endpoint on the archive's machine, and no firewall may block that port"
       : 'add the publication first, or use addRecordedPublication';
   const details = withFields`channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
   return isConnected

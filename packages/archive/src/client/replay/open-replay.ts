@@ -159,7 +159,7 @@ class ReplayOpening {
 
   #replayTimeoutError({ channel }: Subscription): AeronError {
     const timeoutMs = this.#session.config.settings.messageTimeoutNs / NS_PER_MS;
-    const problem = 'the archive started the replay, but no data arrived: can it reach replayChannel?';
+    const problem = 'the archive started the replay, but no data arrived: can the archive reach replayChannel?';
     const details = withFields`recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
     return new AeronError('TIMEOUT', withFields`${problem} ${details}${connectionAdvice(channel)}`);
   }

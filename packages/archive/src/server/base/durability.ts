@@ -190,7 +190,7 @@ export class Durability {
     if (position < stopPosition) {
       throw new ArchiveError(
         'GENERIC',
-        withFields`unsynced data was lost, truncate the recording: recordingId=${recordingId} position=${position}`,
+        withFields`unsynced data was lost, so the recording must be truncated: recordingId=${recordingId} position=${position}`,
       );
     }
     const to = Math.min(segmentBasePosition(recording, from) + segmentFileLength, stopPosition);

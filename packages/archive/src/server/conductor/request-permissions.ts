@@ -153,17 +153,17 @@ export function checkPermissions(
   catalog: Catalog,
 ): void {
   if (requirement === 'local' && !permissions.isLocal) {
-    permissions.reject("only a client on the archive's host may share files");
+    permissions.reject("only a client on the archive's host may share service files");
   }
   if (permissions.isUnlimited) {
     return;
   }
   if (requirement === 'unlimited') {
-    permissions.reject("only a member or a client on the archive's host may replicate");
+    permissions.reject("only a cluster member or a client on the archive's host may replicate recordings");
   } else if (requirement === 'readsAll' && !permissions.readsAll) {
     permissions.reject("this client cannot bound a replay by a counter on the archive's host");
   } else if (requirement === 'readsFiles' && !permissions.readsAll) {
-    permissions.reject('only a member or a replica may read service files');
+    permissions.reject('only a client with a member key or a replica key may read service files');
   } else if (requirement === 'record' && !permissions.mayRecord) {
     permissions.reject('a replica key is read-only');
   } else if (requirement === 'read' || requirement === 'change') {

@@ -104,7 +104,7 @@ function effectiveLimits(
     segmentTimes.isPauseReported = true;
     dependencies.logger.log(
       'RETENTION_DELAYED',
-      withFields`age-based retention is suspended for one hour after this start, because the wall clock shows more than a day since the last recorded data: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
+      withFields`age-based retention is suspended for one hour after this start, because by the wall clock more than a day has passed since data was last recorded: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
     );
   }
   return { ...limits, maxAgeMs: undefined };

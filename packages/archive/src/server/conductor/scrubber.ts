@@ -90,7 +90,7 @@ export class Scrubber implements Session {
     }
     try {
       if (restore()) {
-        onError(new ArchiveError('GENERIC', withFields`${name} was corrupt and was restored`, { category: 'WARN' }));
+        onError(new ArchiveError('GENERIC', withFields`${name} was corrupt and was repaired`, { category: 'WARN' }));
       }
     } catch (error) {
       onError(toError(error));

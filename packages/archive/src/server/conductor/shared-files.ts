@@ -47,7 +47,7 @@ export class SharedFiles {
     if (!this.#shares.has(clusterId) && this.#shares.size >= MAX_SHARE_COUNT) {
       throw new ArchiveError(
         'GENERIC',
-        withFields`too many clusters share files: clusterId=${clusterId} max=${MAX_SHARE_COUNT}`,
+        withFields`too many clusters share service files through this archive: clusterId=${clusterId} max=${MAX_SHARE_COUNT}`,
       );
     }
     this.#shares.set(clusterId, share);
@@ -79,7 +79,7 @@ export class SharedFiles {
     if (share === undefined) {
       throw new ArchiveError(
         'GENERIC',
-        withFields`no member of this cluster shares its files here: clusterId=${clusterId}`,
+        withFields`no member of this cluster shares its service files through this archive: clusterId=${clusterId}`,
       );
     }
     const bytes = new Uint8Array(length);

@@ -75,7 +75,7 @@ export function checkEndpoints(dependencies: ConductorDependencies, logger: Comp
     if (isLocal && isPublic) {
       logger.log(
         'SETTINGS',
-        `to replicate from a remote archive, set an address at which it can reach this host: ${setting}`,
+        `to replicate from a remote archive, set an address at which the remote archive can reach this host: ${setting}`,
       );
     }
     // The host of the control channel needs no check, because the driver has already bound it.

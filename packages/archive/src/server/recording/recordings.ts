@@ -90,7 +90,7 @@ export class Recordings {
     permissions.restrictChannel(uri);
     if (isLocal && !permissions.isUnlimited) {
       permissions.reject(
-        withFields`this client cannot spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`,
+        withFields`this client cannot use a spy subscription on the archive's media driver. Record with the source location REMOTE: channel=${channel}`,
       );
     }
     const key = requested.key ?? recordingKey(streamId, uri);

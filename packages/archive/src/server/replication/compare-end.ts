@@ -69,7 +69,10 @@ export function* compareEnd(
     if (!step.value) {
       const text = `source recording ${recording.recordingId} is not a continuation of recording ${destination.recordingId}`;
       const advice = 'The source was restored or truncated. Replicate it into a new recording';
-      throw new ArchiveError('GENERIC', withFields`${text}: their data differs: ${details}. ${advice}`);
+      throw new ArchiveError(
+        'GENERIC',
+        withFields`${text}: the data of the two recordings differs: ${details}. ${advice}`,
+      );
     }
   } finally {
     task.return(undefined);

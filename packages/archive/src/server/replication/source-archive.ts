@@ -111,7 +111,7 @@ export function* replayFromSource(
       replayToken = token.relevantIdExact;
       requestStream = yield* openRequestStream(source, subscription, 'GET_ARCHIVE_PROXY');
     }
-    const openError = withFields`cannot open the replication channel: is it an address of this machine? channel=${replicationChannel}`;
+    const openError = withFields`cannot open the replication channel: is its endpoint an address of this machine? channel=${replicationChannel}`;
     const endpoint = uri.isUdp
       ? yield* untilTimeout(source, 'REPLAY', () => subscription.resolvedEndpoint, openError)
       : undefined;

@@ -103,7 +103,7 @@ export class TimeIndexCopier {
     } catch (thrown) {
       this.#hasFailed = true;
       const details = withFields`recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
-      const text = withFields`the replicated recording has no time index from this position until the next replication: ${details}`;
+      const text = withFields`the replicated recording has no time index beyond this position; the next replication copies the rest of the index: ${details}`;
       onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
     }
     return this.#indexedPosition > position;

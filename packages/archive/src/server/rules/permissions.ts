@@ -106,7 +106,7 @@ export class Permissions {
       reject(
         isKeyless
           ? "this client cannot use the archive's key"
-          : 'this client cannot make the archive use an unencrypted channel',
+          : 'this client cannot ask the archive to use an unencrypted channel',
       );
     }
     // Match the client's security level. A replica's subscriptions use `members`, and would reject `clients`.

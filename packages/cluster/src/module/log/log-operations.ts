@@ -137,7 +137,9 @@ function checkFormat(image: Image, { format, position }: LogDependencies['record
   );
   if (leaderFormat !== localFormat) {
     const fix =
-      position === 0 ? ". This member's log is empty, so correct its setting, and start it with empty directories" : '';
+      position === 0
+        ? ". This member's log is empty, so correct this member's setting, and restart the member with empty directories"
+        : '';
     throw new AeronError(
       'CONFIGURATION',
       `the leader's log has ${leaderFormat}, but this member's log has ${localFormat}. All members need the same values in aeron.cluster.log.channel${fix}`,

@@ -112,8 +112,8 @@ export class HangDetector {
         readiness.clear(`hang ${serviceId}`);
       } else if (service.checkCount === HANG_SECONDS) {
         const problem = withFields`a service is stuck on a log entry: serviceId=${serviceId} logPosition=${position}`;
-        const breakpoint = platform.host.isDebugged() ? 'That is harmless at a breakpoint. ' : '';
-        const advice = withFields`${breakpoint}If no member ever finishes the entry, start all of them with aeron.cluster.service.skip.positions=${position}`;
+        const breakpoint = platform.host.isDebugged() ? 'Ignore this if the service is paused in a debugger. ' : '';
+        const advice = withFields`${breakpoint}If no member ever finishes the entry, start all members with aeron.cluster.service.skip.positions=${position}`;
         readiness.report(`hang ${serviceId}`, 'SERVICE_STALLED', problem);
         onError(new AeronError('SERVICE_STALLED', withFields`${problem}. ${advice}`));
       }

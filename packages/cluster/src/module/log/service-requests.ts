@@ -162,7 +162,8 @@ export function repairServiceMessages(
   for (const messages of serviceMessages.filter(({ missingCount }) => missingCount > 0)) {
     const { serviceId, missingCount, loggedCount } = messages;
     const details = withFields`serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
-    const advice = 'the count is corrected, but the service must call cluster.offer in the same way on all members';
+    const advice =
+      'the message count was corrected automatically, but the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
     counters.skippedServiceMessages.getAndAdd(missingCount);
     if (config.acceptsChangedCode) {
@@ -172,7 +173,7 @@ export function repairServiceMessages(
       );
       continue;
     }
-    const finding = withFields`a service sent fewer messages than on the leader: ${details}; ${advice}`;
+    const finding = withFields`a service sent fewer messages on this member than on the leader: ${details}; ${advice}`;
     onError(divergenceError(finding, config.appVersion, otherVersion));
   }
 }

@@ -32,7 +32,7 @@ export class BlockedLogDetector {
     }
     const cause = log?.isMemoryStarved
       ? 'its media driver has no shared memory for the log. Enlarge the file system of aeron.dir, or raise the memory limit'
-      : 'a service, the archive or the followers are not reading it';
+      : 'a service, the archive or the followers are not reading the log';
     return `the leader cannot append to its log: ${cause}`;
   }
 }

@@ -97,10 +97,10 @@ export class Maintenance {
       const request = { snapshotCount, isDryRun, hasJavaPeer: inbox.hasJavaPeer };
       this.#diskTasks.add(purge(this.#dependencies, recoveryProbe, request), outcome);
     } else {
-      const advice = 'specify it, or set aeron.cluster.retention.snapshots';
+      const advice = 'specify the number, or set aeron.cluster.retention.snapshots';
       outcome.reject(
         new ConfigurationError(
-          withFields`the number of snapshot sets to keep must be 1 or more: count=${snapshotCount}; ${advice}`,
+          withFields`the number of snapshot sets to retain must be 1 or more: count=${snapshotCount}; ${advice}`,
         ),
       );
     }

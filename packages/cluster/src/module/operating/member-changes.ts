@@ -223,7 +223,10 @@ export class MemberChanges {
     const { endpoints, isStandby } = message;
     const { configurations, links } = this.#peers;
     if (identity.startsWith('client:')) {
-      throw new AeronError('SECURITY', withFields`a client key cannot join the cluster: sender=${identity}`);
+      throw new AeronError(
+        'SECURITY',
+        withFields`a node with a client key cannot join the cluster as a member: sender=${identity}`,
+      );
     }
     checkLength(endpoints);
     const joining = memberFromEndpoints({ id: 0, endpoints });
@@ -288,7 +291,7 @@ export class MemberChanges {
     const { request, isStarted, lastText, unackedCount } = pending;
     const onlyReads = request.action === 'list' || request.action === 'find';
     if (onlyReads || (!isStarted && unackedCount <= 0)) {
-      const text = `${stop.cause}. The change was withdrawn, and the membership is unchanged. It was delayed because: ${lastText}`;
+      const text = `${stop.cause}. The change was withdrawn, and the membership is unchanged. The change had been waiting because: ${lastText}`;
       return { code: 'RETRY', text };
     }
     const { pendingStop } = this.#peers.configurations;
@@ -296,8 +299,10 @@ export class MemberChanges {
     if (plan.type === 'done' && (pendingStop !== undefined || view.isConfigurationCommitted)) {
       return { ...plan, code: 'DONE' };
     }
-    const reason = isStarted ? 'the leader started it' : 'the leader received the request, but has not responded';
-    const text = `${stop.cause}, but the change may still happen: ${reason}. The members command shows the result`;
+    const reason = isStarted
+      ? 'the leader started the change'
+      : 'the leader received the request, but has not responded';
+    const text = `${stop.cause}, but the change may still take effect: ${reason}. The members command shows the result`;
     return nowNs >= stop.untilNs ? { code: 'RETRY', text } : undefined;
   }
 
@@ -444,7 +449,7 @@ export class MemberChanges {
     }
     // A change distributes the leader's member list, and a member listed there at another address would stop.
     if (config.membersCheck === 'ids') {
-      return 'a cluster whose member lists may differ cannot change its membership: give all members the same list, and unset aeron.cluster.members.check';
+      return 'a cluster cannot change its membership while member lists are allowed to differ: give all members the same list, and unset aeron.cluster.members.check';
     }
     return config.appointedLeaderId === NULL_VALUE
       ? undefined

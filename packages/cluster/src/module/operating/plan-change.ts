@@ -62,7 +62,10 @@ function planGoal(
     return { type: 'done', text: '' };
   }
   if (action === 'withdraw') {
-    return { type: 'invalid', text: 'only the member that runs a request for a tool can withdraw it' };
+    return {
+      type: 'invalid',
+      text: 'a membership change can be withdrawn only by the member that submitted it for cluster-tool',
+    };
   }
   if (action === 'add' || action === 'addStandby') {
     return planAddition(current, target, action === 'add' ? 'learner' : 'standby');
@@ -79,7 +82,7 @@ function planGoal(
       ? { type: 'done', text: `member ${target} was removed` }
       : {
           type: 'invalid',
-          text: `${text}${wasMember ? ', it was removed' : ''}. It has ${known.slice(0, MAX_LIST_LENGTH)}`,
+          text: `${text}${wasMember ? ', it was removed' : ''}. The cluster has ${known.slice(0, MAX_LIST_LENGTH)}`,
         };
   }
   const { id } = member;
@@ -118,13 +121,13 @@ function planMove(
     const details = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
     return {
       type: 'invalid',
-      text: `cannot move a member without changing its consensus endpoint: ${details}. Restart it with its new endpoints instead`,
+      text: `cannot move a member unless its consensus endpoint changes: ${details}. To change only its other endpoints, restart the member with the new ones`,
     };
   }
   return {
     type: 'change',
     configuration: withNewAddress(current, moved),
-    text: `moves member ${member.id} to ${address}`,
+    text: `changes the address of member ${member.id} to ${address}`,
   };
 }
 

@@ -106,9 +106,9 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): MessageText[
   return [
     withFields`${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
     withFields`${verb} log: length=${result.deletedLogBytes} newStartPosition=${result.logStartPosition}`,
-    withFields`kept snapshot sets: ${sets(result.keptSnapshotPositions)}`,
+    withFields`retained snapshot sets: ${sets(result.keptSnapshotPositions)}`,
     ...result.awaitedMemberIds.map(
-      (id) => `kept log for member ${id}: it is catching up, or cannot install a snapshot`,
+      (id) => `retained log for member ${id}: that member is catching up, or cannot install a snapshot`,
     ),
   ];
 }

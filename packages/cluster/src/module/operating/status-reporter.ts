@@ -89,7 +89,7 @@ export class StatusReporter {
       const work = syncLevel ? 'write and sync' : 'write';
       pauses.report(
         durationNs,
-        withFields`its archive needed this time to ${work} the log: logPosition=${this.#laggingPosition}`,
+        withFields`its archive took that long to ${work} the log: logPosition=${this.#laggingPosition}`,
       );
     }
     this.#laggingPosition = position;
@@ -259,7 +259,7 @@ export class StatusReporter {
       if (durationNs > config.cycleThresholdNs && effect.to === 'ACTIVE' && this.#view.electionState === 'CLOSED') {
         pauses.report(
           durationNs,
-          'the log was paused until the services reached the snapshot position and copied their state',
+          'appends to the log were paused until the services reached the snapshot position and copied their state',
         );
       }
       if (durationNs > config.totalSnapshotDurationThresholdNs) {

@@ -22,7 +22,7 @@ const CLOCK_RECOVERED_MS = 0.75 * MAX_SKEW_MS;
 const AHEAD_PRECISION_MS = 500;
 const AHEAD_ADVICE =
   'If that clock is correct, the cluster previously ran with a clock that was ahead, and cluster time never moves backwards. ' +
-  'To correct it, stop all members for that long, or restore an earlier backup. Otherwise check time synchronisation (NTP)';
+  'To correct cluster time, stop all members for as long as it is ahead, or restore an earlier backup. Otherwise check time synchronisation (NTP)';
 
 /** Lets the leader's cluster time follow the wall clocks of a quorum, and reports skewed clocks. */
 export class ClockSynchroniser {
@@ -142,7 +142,9 @@ export class ClockSynchroniser {
     if (isWrong) {
       // A late message carries an old reading, which looks like a clock that is behind.
       const caveat =
-        offsetMs < 0 && memberId !== config.clusterMemberId ? ', unless its messages are merely delayed' : '';
+        offsetMs < 0 && memberId !== config.clusterMemberId
+          ? ', or whether its messages are delayed in the network'
+          : '';
       const text =
         offsetMs < 0 && aheadMs >= MAX_SKEW_MS
           ? withFields`cluster time is ahead of the wall clock of member ${memberId}: aheadMs=${-offsetMs}. ${AHEAD_ADVICE}`

@@ -183,7 +183,7 @@ export class ConfigurationExchange {
     const configuration = withNewAddress(next, config.member);
     if (action === 'fork') {
       const details = `leadershipTermId=${committedTermId} changeTermId=${received.changeTermId}`;
-      const reason = `its directory was rolled back to before a membership change: ${details}`;
+      const reason = `its directory was rolled back to a state from before a membership change: ${details}`;
       this.#state.fork = { configuration, repairCause: { kind: 'LOST', reason } };
     } else if (action === 'adopt') {
       this.#owner.adopt(configuration);
@@ -258,7 +258,7 @@ export class ConfigurationExchange {
       cause = `member ${memberId} is stopping because it was removed from the cluster. ${FIXES.JOIN}`;
       markRemoved(platform.files, config.clusterDirectoryName, cause);
     } else if (this.#state.hasServed) {
-      cause = `member ${memberId} is stopping because it has a different address in the cluster: address=${address}. ${FIXES.OWN_ADDRESS}`;
+      cause = `member ${memberId} is stopping because its address differs from the one in the cluster configuration: address=${address}. ${FIXES.OWN_ADDRESS}`;
     } else {
       cause = reject('MOVED', `memberId=${memberId} address=${address} ownAddress=${addressOf(config.member)}`);
     }

@@ -135,7 +135,7 @@ function responseReader(
         if (platform.clock.nanoTime() >= foreignNoticeAtNs) {
           foreignNoticeAtNs = Number.POSITIVE_INFINITY;
           const details = withFields`address=${addressOf(sender)} join=${config.join}`;
-          const problem = withFields`the new member is waiting for the cluster, and ignores a member that is not listed in join: ${details}`;
+          const problem = withFields`the new member is waiting for the cluster, and ignores a member that is not listed in aeron.cluster.join: ${details}`;
           onError(new AeronError('JOIN_UNKNOWN_MEMBER', withFields`${problem}. ${FIXES.UPDATE_JOIN}`));
         }
         return;
@@ -146,7 +146,7 @@ function responseReader(
         // A member that is set up as a standby rejects the role of learner, because a learner becomes a voter
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.
         if (config.isStandby && ownEntry.role === 'learner') {
-          const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
+          const advice = 'Remove this member, and add it again as a standby, or unset aeron.cluster.standby';
           rejection = withFields`it is configured as a standby, but was added as a voting member: memberId=${ownEntry.id}. ${advice}`;
         } else {
           membership = {

@@ -164,7 +164,7 @@ export class PeerGate {
   ): boolean {
     const difference =
       !carriesTrailer && this.#hasChangedMembers
-        ? "no extension trailer, like a Java member, but this cluster's membership has changed"
+        ? 'no extension trailer in its messages, so it is probably a Java member, which cannot join a cluster whose membership has changed'
         : this.#difference(message, senderId);
     return this.#evaluate(difference, header);
   }
@@ -197,7 +197,7 @@ export class PeerGate {
     const image = header.context as Image;
     if (!this.#policyMismatches.has(image)) {
       this.#policyMismatches.add(image);
-      const text = withFields`the member at ${image.sourceIdentity} would respond to clients differently: it has ${difference}`;
+      const text = withFields`the member at ${image.sourceIdentity} would respond to clients differently than this member: it has ${difference}`;
       this.#onError(new AeronError('SETTINGS_MISMATCH', withFields`${text}. Give all members the same settings`));
     }
     return undefined;
@@ -212,7 +212,7 @@ export class PeerGate {
     const image = header.context as Image;
     if (!this.#foreignImages.has(image)) {
       const problem = withFields`it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
-      const advice = `If most members have the other id, this member has the wrong volume. ${FIXES.OWN_DIRECTORIES}`;
+      const advice = `If most members have the peer's incarnation id, this member was started with the wrong data volume. ${FIXES.OWN_DIRECTORIES}`;
       const text = withFields`the peer at ${image.sourceIdentity} was rejected: ${problem}. ${advice}`;
       this.#foreignImages.set(image, text);
       this.#onError(new AeronError('CLUSTER_PEER_REJECTED', text));
@@ -228,7 +228,7 @@ export class PeerGate {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
       const advice =
         this.#memberFiles.record.incarnationId === undefined
-          ? `. If this member lost its disk, its id is only a guess. ${FIXES.JOIN}`
+          ? `. If this member lost its disk, its configured member id may be wrong. ${FIXES.JOIN}`
           : '';
       return withFields`an id that matches none of the other members (aeron.cluster.member.id): found=${senderId} otherIds=${[...this.#otherIds]}${advice}`;
     }

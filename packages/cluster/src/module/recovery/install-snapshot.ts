@@ -165,7 +165,7 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
     if (format !== undefined && cause instanceof RegistrationError && cause.errorCode === 'STORAGE_SPACE') {
       const problem = withFields`the driver has insufficient space for the cluster's log: term-length=${format.termBufferLength}`;
       const advice =
-        "This member's own setting cannot change that length, so enlarge the file system of aeron.dir, or raise the memory limit if the driver reports that limit";
+        "This member's own setting cannot change the cluster's term length, so enlarge the file system of aeron.dir, or raise the memory limit if the driver reports that limit";
       throw new AeronError('STORAGE_SPACE', withFields`${problem}. ${advice}. Driver error: ${cause.message}`, {
         cause,
       });

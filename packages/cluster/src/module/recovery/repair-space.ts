@@ -90,7 +90,8 @@ export class RepairSpace {
     } else if (!this.#isWaiting) {
       const problem = `the disk of member ${membership.memberId} has insufficient space for the cluster's data`;
       const details = withFields`neededBytes=${neededBytes} usableSpace=${usableDiskBytes(this.#disk)}`;
-      const advice = 'Delete data in the cluster, or give this member more disk space. It then continues automatically';
+      const advice =
+        'Delete data in the cluster, or give this member more disk space. The repair then continues automatically';
       readiness.report(SUBJECT, 'STORAGE_SPACE', problem);
       onError(new AeronError('STORAGE_SPACE', withFields`${problem}: ${details}. ${advice}`));
     }

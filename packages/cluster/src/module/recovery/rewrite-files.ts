@@ -61,7 +61,7 @@ export function* handleRewriteRequests(dependencies: LogDependencies): Task<stri
       return fileCorruptionText(
         directory,
         name,
-        'no other member provided a copy, but replaying the log can recreate it',
+        'no other member provided a copy, but replaying the log can recreate the file',
       );
     }
     serviceLink.post('RewriteRejection', { serviceId, name });

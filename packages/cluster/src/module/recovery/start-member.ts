@@ -73,7 +73,7 @@ import { StartupFileRepair } from './startup-file-repair.ts';
 /** The maximum snapshot installations per start. Otherwise a disk that corrupts each copy would fill up with copies. */
 const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =
-  'this archive does not verify the log. A power failure can lose acknowledged messages, unless the archive has ' +
+  'this archive does not verify the log with checksums. A power failure can lose acknowledged messages, unless the archive has ' +
   'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
 
 export interface StartedMember extends Peers {
@@ -260,8 +260,8 @@ function checkServiceCount({ config, logger }: Disk, { entries, base }: Inspecte
     throw new ConfigurationError(
       joinMessages([
         withFields`${problem}. A new service would need the log from its start, which was purged. Start the member with`,
-        'its earlier services, and see "Add a service" in the guide to clustered services. But if a majority is already',
-        'running with the new service, take a snapshot there, and start only this member with empty directories',
+        'its previous set of services, and see "Add a service" in the guide to clustered services. But if a majority is already',
+        'running with the new service, take a snapshot on those members, and start only this member with empty directories',
       ]),
     );
   }
@@ -310,7 +310,8 @@ function* findFileCorruption(
     const path = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
     if (list.some((file) => neededBlockRanges(file).length > 0) && platform.files.kind(path) === 'none') {
       const problem = withFields`the directory with ALL files of a service is missing: path=${path} fileCount=${list.length}`;
-      const advice = 'If its disk is not mounted, or it was moved, stop this member now, and put it back';
+      const advice =
+        'If the disk is not mounted or the directory was moved, stop this member now, and put the directory back';
       onError(new AeronError('FILE_ACCESS', withFields`${problem}. ${advice}`));
     }
     reason ??= missingDataText(path, yield* findIncompleteFiles(platform.files, path, list));
@@ -395,7 +396,7 @@ function warnIfFormatDiffers({ config, logger }: ModuleDependencies, { termBuffe
     if (configured !== undefined && parseSize(configured) !== recorded) {
       logger.log(
         'SETTING_NOT_APPLIED',
-        `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${configured}; ` +
+        `the existing log still uses ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${configured}; ` +
           'to change it, run on each member: cluster-tool CLUSTER_DIR reconfigure',
       );
     }

@@ -56,7 +56,11 @@ export class WaitReporter {
     const { readiness } = this.#dependencies;
     // The election may have to wait for the same members, so only its end shows that the problem is resolved.
     if (readiness.textOf(SUBJECT) !== undefined) {
-      readiness.report(SUBJECT, 'WAITING', 'it has the responses that it needs, but has not joined a leader yet');
+      readiness.report(
+        SUBJECT,
+        'WAITING',
+        'it has the responses that it needs from the other members, but has not joined a leader yet',
+      );
       readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
     }
   }
@@ -67,14 +71,14 @@ export class WaitReporter {
     switch (code) {
       case 'WAITING_FOR_RESTORE':
         return [
-          `They may still be starting. This member continues automatically when a majority is running, and expects the others at ${membership.others.map(addressOf).join(' ')}`,
+          `The other members may still be starting. This member continues automatically when a majority is running, and expects the others at ${membership.others.map(addressOf).join(' ')}`,
           'If these addresses are wrong, look up WAITING_FOR_RESTORE in the troubleshooting guide',
         ];
       case 'RESTORE_MISMATCH':
         return [FIXES.RESTORE, FIXES.LIST_MEMBERS];
       case 'MAJORITY_LOST':
         return [
-          'If their volumes are just not mounted, restart them with the volumes, which loses nothing. Any other fix can lose data',
+          'If those members only started without their data volumes, restart them with the volumes mounted, which loses no data. Any other fix can lose data',
           FIXES.FORCE,
           FIXES.RESTORE,
         ];

@@ -406,7 +406,7 @@ export class ClientRequests {
       return true;
     }
     const details = withFields`clusterSessionId=${clusterSessionId} sender=${image.identity}`;
-    const text = withFields`ingress ignored, because its session belongs to another publication: ${details}`;
+    const text = withFields`ingress ignored, because the session was opened through another publication: ${details}`;
     this.#dependencies.warn(image.identity, () => new AeronError('REQUEST_REJECTED', text));
     return false;
   }
@@ -493,7 +493,7 @@ export class ClientRequests {
       knownPrincipal ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
     // Reject an unknown principal, because passing an empty one would evade rules that deny specific principals.
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
-      return 'The leader knows this session only from a snapshot, which has no principal: reconnect';
+      return 'The leader loaded this session from a snapshot, which does not store the authenticated principal. Reconnect the client';
     }
     return mayRequest(authorisationService, request, principal ?? NO_PRINCIPAL)
       ? undefined

@@ -200,7 +200,7 @@ export class RelayedClients implements SessionWatcher {
       return undefined;
     }
     if (!isMember) {
-      const text = `only a member may assert a client's identity: sender=${image.identity}`;
+      const text = `only a member may act on behalf of a client identity: sender=${image.identity}`;
       this.#send(gateway, { code: RelayCode.REJECTED, connectionId, text });
       return undefined;
     }
@@ -238,7 +238,7 @@ export class RelayedClients implements SessionWatcher {
     if (caller === '' ? this.#isOpenToAll : isClient) {
       return undefined;
     }
-    const text = `a gateway cannot assert this caller identity: caller=${JSON.stringify(caller.slice(0, 255))}`;
+    const text = `a gateway cannot act on behalf of this caller: caller=${JSON.stringify(caller.slice(0, 255))}`;
     return { code: RelayCode.REJECTED, text };
   }
 

@@ -346,7 +346,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const countOf = (node: SimulatedNode): number => node.counter('SNAPSHOT_COUNT')?.get() ?? 0;
     await this.settle();
     if (this.leader?.services.some((service) => service.onTakeSnapshot === undefined)) {
-      throw new AeronError('CLUSTER', 'a service has no onTakeSnapshot; if it has no state, add one that returns []');
+      throw new AeronError(
+        'CLUSTER',
+        'a service has no onTakeSnapshot; if it has no state, add an onTakeSnapshot that returns []',
+      );
     }
     await this.#wait('a leader that takes a snapshot', () => this.requestSnapshot());
     const before = this.nodes.map(countOf);
