@@ -76,7 +76,7 @@ export function App() {
         )}
         {source.isOffline && (
           <p role="alert" class="card banner warning">
-            aeron-view is not responding. This is the last state that it sent.
+            aeron-view is not responding. This is the last state received.
           </p>
         )}
         <Findings model={model} onShow={show} />

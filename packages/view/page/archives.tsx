@@ -53,7 +53,7 @@ function Archive({ model, driver, archive }: { model: ViewModel; driver: DriverS
   const aside = (
     <>
       {directory === null ? (
-        <span class="muted">To see its disk, pass its directory to aeron-view.</span>
+        <span class="muted">To see the disk usage of this archive, pass its directory to aeron-view.</span>
       ) : (
         <code>{describeDriver({ ...driver, directory })}</code>
       )}
@@ -102,7 +102,8 @@ function Archive({ model, driver, archive }: { model: ViewModel; driver: DriverS
           Stream: ({ source }) => source.streamId,
           Channel: ({ source }) => formatChannel(source.channel),
           Readers: ({ readers }) =>
-            readers.map(({ subscriber }) => describeClient(subscriber.client)).join(', ') || 'none in this view',
+            readers.map(({ subscriber }) => describeClient(subscriber.client)).join(', ') ||
+            'none visible to aeron-view',
           Rate: ({ source }) => formatRate(source.position.rate),
           Position: ({ source }) => formatBytes(source.position.value),
           Backlog: (flow) => formatBytes(backlogOf(flow)),

@@ -63,7 +63,9 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
   const downIds = downMemberIds(cluster, spans);
   const missingIds = downIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
   const degradation = leader && degradationOf(leader, downIds);
-  const noLeaderText = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
+  const noLeaderText = nodes.some(({ phase }) => phase === 'election')
+    ? 'Electing a leader'
+    : 'No leader visible to aeron-view';
   const lines = Object.fromEntries(
     nodes.map(({ driver, member }) => [describeMember(member), `member ${driver.id}/${member.clusterId} commit`]),
   );
@@ -124,7 +126,7 @@ function MissingMember({ memberId, spans }: { memberId: number; spans: readonly 
         It has stopped, or is unreachable.{' '}
         {last
           ? `It was last seen at ${formatClockTime(last.toMs)}, as ${last.phase}.`
-          : 'This view has not seen it running.'}
+          : 'aeron-view has not seen this member running.'}
       </p>
     </article>
   );

@@ -31,8 +31,8 @@ export function createViewModel(snapshot: Snapshot): ViewModel {
       code: 'VIEW_UNREACHABLE',
       severity: 'warning',
       driverId: '',
-      text: `Cannot fetch data from the view on ${machine}: ${problem}`,
-      advice: 'Check that it is running, that the tunnel is open, and that the token is current.',
+      text: `Cannot fetch data from aeron-view on ${machine}: ${problem}`,
+      advice: 'Check that aeron-view is running there, that the tunnel is open, and that the token is current.',
     }),
   );
   const findings = [...unreachable, ...explain(snapshot.drivers, flows)];

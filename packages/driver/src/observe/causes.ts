@@ -173,7 +173,7 @@ function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
   const ids = stopped.map(({ memberId }) => memberId ?? '?').sort();
   const fatal = nodes.flatMap(({ driver }) => (driver.status === 'stopped' ? (fatalErrorOf(driver) ?? []) : []))[0];
   const reason =
-    fatal === undefined ? 'Their drivers have stopped or are hung.' : `One of them logged: ${headlineOf(fatal)}`;
+    fatal === undefined ? 'Their media drivers have stopped or are hung.' : `One of them logged: ${headlineOf(fatal)}`;
   const text = `Members ${ids.join(', ')} of cluster ${stopped[0]?.clusterId} are down. ${reason}`;
   return { ...cause, text, symptoms: [original, ...symptoms] };
 }

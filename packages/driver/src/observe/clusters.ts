@@ -102,7 +102,7 @@ export interface ConsumerStatus {
 
 export function consumerStatusOf(consumer: ConsumerState): ConsumerStatus {
   const { lagMessages, overdueMs, instanceCount, retryingCount, delayedCount, done } = consumer;
-  const overdueText = `a message has been due for ${formatDuration(overdueMs)}`;
+  const overdueText = `a message has been waiting for delivery for ${formatDuration(overdueMs)}`;
   if (lagMessages === 0) {
     return { state: 'up to date', reason: instanceCount === 0 ? 'no instance is running' : '' };
   }
@@ -134,7 +134,7 @@ export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): 
       code: state === 'stuck' ? 'CONSUMER_STUCK' : 'CONSUMER_BEHIND',
       severity: state === 'stuck' ? 'critical' : 'warning',
       text: `${subject} is ${state}: ${reason}.`,
-      advice: `${commandPrefix} why shows its instances and its oldest messages.`,
+      advice: `${commandPrefix} why shows the consumer's instances and its oldest messages.`,
     };
   }
   if ((deadLetterCount ?? 0) > 0) {
@@ -142,7 +142,7 @@ export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): 
       code: 'DEAD_LETTERS',
       severity: 'warning',
       text: `${subject} has dead-lettered ${formatCount(deadLetterCount ?? 0, 'message')}.`,
-      advice: `${commandPrefix} dead shows them, and aeron-topics redrive redelivers them.`,
+      advice: `${commandPrefix} dead shows the dead letters, and aeron-topics redrive redelivers them.`,
     };
   }
 }

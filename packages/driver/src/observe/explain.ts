@@ -63,11 +63,12 @@ const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DIVERGED'];
 
 /** What to do about the problem of a member, by its code. The recovery guide has the details. */
 const MEMBER_ADVICE: Readonly<Record<string, string>> = {
-  WAITING: 'If this persists, check what it is waiting for.',
+  WAITING: 'If this persists, check what the component is waiting for.',
   WAITING_FOR_MEMBERS: 'Start the members in memberIds, and check the network in both directions.',
   QUORUM_UNREACHABLE:
     "Start the members in unreachableIds. If they are running, check this member's network in both directions.",
-  CLUSTER_PEER_REJECTED: 'Fix the setting or the volume on the member that differs from the others, and restart it.',
+  CLUSTER_PEER_REJECTED:
+    'Fix the setting or the data volume on the member that differs from the others, and restart it.',
   ADDRESS_MISCONFIGURED: 'Fix the member list or /etc/hosts, and restart the member.',
   STORAGE_SPACE: 'Add disk space. Keep the other members running.',
   REPAIR_NEEDED: "The member repairs itself if it can reach the other members' archives. Keep them running.",
@@ -91,11 +92,11 @@ const SYMPTOMS: Partial<Record<FindingCode, { readonly text: (count: number) => 
   },
   UNBLOCKED_PUBLICATIONS: {
     text: (count) => `The driver skipped ${formatCount(count, 'unfinished message')}.`,
-    advice: 'A publisher died while writing, or did not commit or abort a claim.',
+    advice: 'A publisher died while writing, or did not commit or abort a buffer claim (tryClaim).',
   },
   INVALID_PACKETS: {
     text: (count) => `The driver received ${formatCount(count, 'invalid packet')}.`,
-    advice: 'Find the process that sends something other than Aeron frames to its ports.',
+    advice: "Find the process that sends something other than Aeron frames to the driver's ports.",
   },
 };
 
@@ -105,7 +106,7 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       code: 'UNREADABLE',
       severity: 'warning',
       text: `Cannot read ${describeDriver(driver)}: ${driver.problem}`,
-      advice: 'Check that it exists, and that this user has permission to read it.',
+      advice: 'Check that the directory exists, and that this user has permission to read it.',
     };
   } else if (driver.status === 'stopped') {
     const downTexts = driver.members.map(
@@ -118,7 +119,7 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       reportedCode: fatal && loggedErrorCode(fatal),
       severity: 'critical',
       text: `${downTexts.join('')}The driver in process ${driver.pid} has exited or is hung.${reason}`,
-      advice: 'Its clients get DRIVER_TIMEOUT. Read its error log. If the process exited, restart it.',
+      advice: "Its clients get DRIVER_TIMEOUT. Read the driver's error log. If the process exited, restart it.",
     };
   } else {
     yield* driver.archives.flatMap(diagnoseArchive);
@@ -141,7 +142,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
       code: 'SLOW_CYCLE',
       severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
       text: `The ${name} had ${formatCount(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${formatDuration(maxCycleNs / 1e6)}.`,
-      advice: 'This causes latency spikes. Run fewer spinning threads, or give it a dedicated core.',
+      advice: 'This causes latency spikes. Run fewer spinning threads, or give this thread a dedicated CPU core.',
     };
   }
   for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
@@ -157,7 +158,8 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
       code: 'MEMORY_LOW',
       severity: 'warning',
       text: `The driver's directory has only ${formatBytes(freeBytes)} free.`,
-      advice: 'Publishers crash if it fills up. Close unused publications, use smaller terms, or enlarge /dev/shm.',
+      advice:
+        'Publishers crash if the directory fills up. Close unused publications, use smaller terms, or enlarge /dev/shm.',
     };
   }
 }
@@ -182,7 +184,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
       text: `${subject} is not ready, because ${problem}.`,
       advice:
         (reportedCode !== undefined && Object.hasOwn(MEMBER_ADVICE, reportedCode) && MEMBER_ADVICE[reportedCode]) ||
-        "Read the member's log output, and look up the code in the recovery guide. Keep the others running.",
+        "Read the member's log output, and look up the problem code in the recovery guide. Keep the other members running.",
       reportedCode,
     };
   }
@@ -211,7 +213,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
     const severity = member.electionMs >= LONG_ELECTION_MS ? 'critical' : 'warning';
     yield { code: 'ELECTION', severity, text: `${subject} ${electionText}, in state ${member.electionState}.`, advice };
   } else if (member.uncommittedMs >= MIN_DURATION_MS) {
-    const text = `${subject} has new entries, but has committed none for ${formatDuration(member.uncommittedMs)}.`;
+    const text = `${subject} has new log entries, but has committed none for ${formatDuration(member.uncommittedMs)}.`;
     yield { code: 'COMMIT_STALLED', severity: 'critical', text, advice };
   }
 }
@@ -225,9 +227,9 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
 const SMALL_BACKLOG_BYTES = 16 * 1024;
 /** Fewer NAKs than this give a notice instead of a warning, because any network loses an occasional packet. */
 const NAK_THRESHOLD = 10;
-const SLOW_ADVICE = 'Read faster. If missing messages is acceptable, subscribe with tether=false.';
+const SLOW_ADVICE = 'Make the subscriber read faster. If missing messages is acceptable, subscribe with tether=false.';
 const POLL_ADVICE =
-  'Check that it is still polling. If missing messages is acceptable, subscribe with tether=false. If it is polling, a publisher may not have committed a claim: the driver skips the claim after aeron.publication.unblock.timeout.';
+  'Check that the subscriber is still polling. If missing messages is acceptable, subscribe with tether=false. If it is polling, a publisher may not have committed a buffer claim (tryClaim): the driver skips the claim after aeron.publication.unblock.timeout.';
 
 function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
   const dropDiagnosis = largeDatagramsDropped(flow, drivers);
@@ -281,7 +283,7 @@ function largeDatagramsDropped({ source, images }: Flow, drivers: readonly Drive
     warning && {
       code: 'LARGE_DATAGRAMS_DROPPED',
       severity: 'critical',
-      text: `Stream ${source.streamId} is stalled, because the network seems to drop its large datagrams. Small ones arrive.`,
+      text: `Stream ${source.streamId} is stalled, because the network seems to drop its large datagrams. Small datagrams arrive.`,
       advice: `Add the publication again with mtu=${warning.mtuLength} in its channel. Or fix the network path: a tunnel or a firewall is the usual cause.`,
     }
   );
@@ -312,12 +314,12 @@ function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
  */
 function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
   const { backlogBytes, stalledMs } = reader.subscriber;
-  const unobservedNote = flow.publication === undefined ? "The publisher's driver was not observed. " : '';
+  const unobservedNote = flow.publication === undefined ? "The publisher's driver is not visible to this tool. " : '';
   return {
     code: 'RECEIVER_WINDOW_FULL',
     severity: 'warning',
     text: `${subscriberText(flow, reader)} ${formatThroughput(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
-    advice: `${unobservedNote}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that it is still polling.' : SLOW_ADVICE}`,
+    advice: `${unobservedNote}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that the subscriber is still polling.' : SLOW_ADVICE}`,
   };
 }
 
@@ -334,8 +336,8 @@ function blockedByFlowControl(flow: Flow): Diagnosis {
   const rate = flow.publication?.sender?.sent.rate ?? 0;
   const where =
     flow.images.length === 0
-      ? 'The receiving driver was not observed. The usual cause is a subscriber there that does not keep up'
-      : 'The observed subscribers keep up, but one on another driver may not';
+      ? 'The receiving driver is not visible to this tool. The usual cause is a subscriber on that driver that does not keep up'
+      : 'The subscribers that this tool can see keep up, but a subscriber on another driver may not';
   const advice = `${where}: run aeron-stat --explain there.`;
   if (rate === 0 && isBlocked(flow)) {
     return {
@@ -364,7 +366,7 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
     yield {
       code: 'GAP_OPEN',
       severity: 'critical',
-      text: `Stream ${source.streamId} has waited ${formatDuration(gapMs)} for lost data.`,
+      text: `Stream ${source.streamId} has waited ${formatDuration(gapMs)} for lost data to be retransmitted.`,
       advice: 'Check that NAKs reach the sender, and that the mtu of the channel fits the network.',
     };
   } else if (naks > 0 || lostBytes > 0) {

@@ -13,7 +13,7 @@ export const FINDING_CODES = {
   SENDER_LIMITED:
     'The driver sends a UDP stream more slowly than the publisher offers. The cause is the network, or a subscriber on another machine.',
   NOT_CONNECTED: 'A publisher has no subscriber.',
-  LOSS: 'The network is losing packets, so the driver must retransmit them. Fewer than 10 NAKs are reported only as a notice.',
+  LOSS: 'The network is losing packets, so the driver must retransmit them. With fewer than 10 NAKs, this finding is only a notice.',
   GAP_OPEN: 'A stream is stalled, because lost data has still not arrived after 2 s.',
   LARGE_DATAGRAMS_DROPPED:
     'A stream is stalled, because the network drops its large packets. The finding names the `mtu` that you should use.',
@@ -31,11 +31,11 @@ export const FINDING_CODES = {
   MEMBER_UNREACHABLE:
     'The cluster leader has had no contact with a member for 3 s. That member is down, paused or partitioned.',
   COMMIT_STALLED:
-    'A cluster member has new commands, but cannot apply them yet, because too few members have acknowledged storing them.',
+    'A cluster member has new log entries, but cannot commit them yet, because too few members have acknowledged storing them.',
   CONSUMER_STUCK:
-    'A message has been due for 10 s and no instance of its consumer is running, or it has been due for a minute and the consumer completes no messages. Only a critical cluster problem ranks above this finding.',
+    'A consumer is stuck: either a message has waited 10 s for delivery and no instance of the consumer is running, or it has waited a minute and the consumer completes no messages. Only critical cluster problems rank above this finding.',
   CONSUMER_BEHIND:
-    'A consumer is making progress, but a message has been due for 5 minutes. Retry delays and scheduled delays do not count.',
+    'A consumer is making progress, but a message has waited 5 minutes for delivery. Retry delays and scheduled delays do not count.',
   DEAD_LETTERS: 'A consumer has messages that failed permanently and became dead letters.',
   NOT_READY: 'A cluster member reports that it is not ready. The finding names the problem.',
   DRIVER_STOPPED: 'A driver has exited or is hung.',

@@ -116,5 +116,5 @@ export function describeUnobservedEnds(flows: readonly Flow[]): string | undefin
   const parts = Object.entries(unobserved).flatMap(([end, { length }]) =>
     length === 0 ? [] : `the ${end} of ${formatCount(length, 'stream')}`,
   );
-  return parts.length === 0 ? undefined : `Not observed, because they are on other drivers: ${parts.join(', and ')}.`;
+  return parts.length === 0 ? undefined : `Not shown, because they are on other drivers: ${parts.join(', and ')}.`;
 }

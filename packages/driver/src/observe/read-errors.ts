@@ -27,10 +27,13 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     'The address is not assigned to this machine. Subscribe on a local address.',
   ],
   [/UnknownHost|unresolved|not resolve|ENOTFOUND/i, 'Check the host name in the channel, and DNS.'],
-  [/ENOSPC|STORAGE_SPACE|usable storage|no space/i, 'Free up space in the directory, or use smaller terms.'],
+  [
+    /ENOSPC|STORAGE_SPACE|usable storage|no space/i,
+    "Free up space in the driver's directory, or use a smaller term length.",
+  ],
   [/so.rcvbuf|so.sndbuf/i, 'Check the socket buffers of the channel, and net.core.rmem_max and net.core.wmem_max.'],
   [/invalid.?channel|invalid.?uri|address:port/i, 'Fix the channel in the application that added it.'],
-  [/quorum|leader/i, 'Check that the other members are running and can reach this one.'],
+  [/quorum|leader/i, 'Check that the other members are running and can reach this member.'],
   [/time.?out|timed out/i, "The remote side stopped or was too slow. Check that process and the machine's load."],
 ];
 

@@ -29,13 +29,13 @@ const DROP_REASONS = {
     'a peer is sending encrypted datagrams to an unencrypted channel. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
   SECURITY_KEY_MISMATCH:
-    "all handshakes from a peer are for other keys: it belongs to another cluster, or this driver's key is missing from its peers file. If it belongs to this cluster, add the key there, as a member unless this driver is a client",
+    "all handshakes from a peer are addressed to keys other than this driver's: the peer belongs to another cluster, or this driver's key is missing from the peer's peers file. If the peer belongs to this cluster, add this driver's key to that file, with the role member unless this driver is a client",
   SECURITY_UNKNOWN_KEY: "a peer's key is not in the peers file",
   SECURITY_REJECTED: 'a peer is not allowed to use the channel',
   SECURITY_MISDIRECTED:
-    'a handshake was sent to a different address. If the network uses NAT, ' +
+    "a handshake was sent to a different address than this driver's own. If the network uses NAT, " +
     "add that address to this driver's line in its peers file, and a translated port to aeron.security.published.ports. " +
-    'Clients of topics and typed services need neither if the keys specify their cluster',
+    'Clients of topics and typed services need neither change if the keys specify their cluster',
   SECURITY_NO_RESPONSE:
     'a peer is not responding to handshakes, cause unknown. It may be down, slow or still starting, or the network may be dropping datagrams. ' +
     "If the peer has no keys, or a key is missing from a peers file, the peer's error log reports it",

@@ -61,7 +61,7 @@ export function readPrivateKey(files: Files, path: string): KeyFile {
   // The file's group may have read access, because a mounted secret belongs to root, and the process reads it through
   // the group.
   const advice =
-    'other users have access to the private key. Run chmod 600 on it. For a Kubernetes Secret, set defaultMode: 0400 and an fsGroup';
+    'other users have access to the private key. Run chmod 600 on the key file. For a Kubernetes Secret, set defaultMode: 0400 and an fsGroup';
   const text = readText(files, 'aeron.security.key.file', path, 0o037, advice);
   checkFormatVersion(FORMATS.privateKey, parseFormatVersion(FORMATS.privateKey, text), `path=${path}`);
   const key = parsePrivateKey(text);
@@ -212,7 +212,7 @@ function readPeersText(files: Files, path: string): string {
     'aeron.security.peers.file',
     path,
     0o002,
-    'the file is world-writable, so any user can add keys. Run chmod o-w on it',
+    'the file is world-writable, so any user can add keys. Run chmod o-w on the file',
   );
   checkFormatVersion(FORMATS.peers, parseFormatVersion(FORMATS.peers, text), `path=${path}`);
   return text;

@@ -26,10 +26,10 @@ export interface SocketPolicy {
  */
 function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
   if (role === 'client' && audience !== 'clients') {
-    return 'the peer is a client, and the channel is for members. A channel for clients needs security=clients';
+    return 'the peer has a client key, and the channel is for members. A channel for clients needs security=clients';
   }
   return role === 'replica' && audience === 'members' && !isPublisher
-    ? 'the peer is a replica, and may only receive from members. A subscription for replicas needs security=replicas'
+    ? 'the peer has a replica key, and may only receive from members. A subscription for replicas needs security=replicas'
     : undefined;
 }
 
@@ -182,7 +182,9 @@ export class Keyring {
     }
     const { audience, keyName = peer.name } = policy;
     const rejection =
-      keyName === peer.name ? roleRejection(peer.role, policy) : 'the channel was opened for a different key';
+      keyName === peer.name
+        ? roleRejection(peer.role, policy)
+        : "the channel was opened for a different key than the peer's";
     if (rejection !== undefined) {
       return rejection;
     }

@@ -64,9 +64,10 @@ const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
  * The advice when another driver is active. It suggests SIGTERM, because by default a driver denies the request of
  * `driver-tool terminate`.
  */
-const ACTIVE_HINT = 'stop it (send SIGTERM to that process), or use a different directory for this driver (aeron.dir)';
+const ACTIVE_HINT =
+  'stop that driver (send SIGTERM to that process), or use a different directory for this driver (aeron.dir)';
 /** The advice when another driver holds the directory, but has not written its process id yet. */
-const STARTING_HINT = 'it is still starting. Use a different directory for this driver (aeron.dir)';
+const STARTING_HINT = 'that driver is still starting. Use a different directory for this driver (aeron.dir)';
 
 /**
  * The advice when the heartbeat of another driver is recent, but its process can't be found. That does not prove a

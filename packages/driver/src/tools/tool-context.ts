@@ -51,7 +51,7 @@ export function cncFileLine(path: string): string {
 function permissionAdvice(): string[] {
   return [
     'This user has no permission to read the file. The driver runs as another user.',
-    'Run the tool as the same user as the driver, or join its group and start the driver with aeron.file.access=group.',
+    "Run the tool as the same user as the driver, or join that user's group and start the driver with aeron.file.access=group.",
   ];
 }
 
@@ -69,7 +69,7 @@ export function adviceFor(error: Error, platform: ToolPlatform, directory: strin
     case 'CNC_VERSION':
       return [
         'The driver in this directory runs a different version of Aeron. Use the tools of that version.',
-        'Or the file does not belong to a driver.',
+        'Alternatively, the file was not created by a media driver.',
       ];
     case 'CNC_CORRUPT':
       return [
@@ -144,6 +144,6 @@ export const logInspectorSettings = settingsTable({
   scanOverZeroes: boolean({
     property: 'aeron.log.inspector.scanOverZeroes',
     default: false,
-    doc: 'Search for frames after gaps.',
+    doc: 'Search for frames after zero-filled gaps in a term.',
   }),
 });

@@ -15,7 +15,7 @@ const NO_EXTENSION = 'none';
 const settings = settingsTable({
   int64: choice(['bigint', 'number'], {
     default: 'bigint',
-    doc: 'Type of 64-bit integers. A number is exact to 2^53.',
+    doc: 'TypeScript type for 64-bit integers. The type number is exact only up to 2^53.',
   }),
   importExtension: choice(['.js', '.ts', NO_EXTENSION], {
     default: '.js',

@@ -63,7 +63,7 @@ export function historyOf(
     warn(
       block.error(
         `has a blockLength that ends with the newer field ${last.element.name}, and earlier versions are written with this length too`,
-        'If they had a shorter block, remove the attribute.',
+        'If the earlier versions had a shorter block, remove the blockLength attribute.',
       ),
     );
   }

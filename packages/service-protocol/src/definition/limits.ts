@@ -126,6 +126,6 @@ export function heapProblem(rules: Rules, heapBytes: number): MessageText | unde
     return undefined;
   }
   const details = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
-  const advice = `Start it with ${option} and enough memory for that, or lower the limits with aeron-typed CLUSTER_DIR set-limit NAME SIZE`;
+  const advice = `Start the member with ${option} and enough memory for that heap, or lower the limits with aeron-typed CLUSTER_DIR set-limit NAME SIZE`;
   return withFields`this member can run out of heap before the service reaches its limits: heapBytes=${heapBytes} ${details}. ${advice}`;
 }

@@ -120,7 +120,10 @@ export function nextRules(
   const hasTopics = options.topics ?? previous.hasTopics;
   const publishes = new Map([...previous.publishes, ...Object.entries(options.publishes ?? {})]);
   for (const [topic, schema] of publishes) {
-    check(hasTopics, withFields`a service that publishes needs topics: true in its definition: topic=${topic}`);
+    check(
+      hasTopics,
+      withFields`a service that publishes to topics needs topics: true in its definition: topic=${topic}`,
+    );
     check(PLAIN_NAME.accepts(topic), withFields`a topic name must have ${TOPIC_NAME_RULE}: topic=${topic}`);
     check(schema === 'bytes' || isSchema(schema), withFields`expected a Standard Schema, or 'bytes': topic=${topic}`);
   }
@@ -202,11 +205,11 @@ export function withPermission(
   const isCall = rules.commands.has(name) || rules.queries.has(name);
   check(
     typeof permission === 'function',
-    withFields`a permission must be a function: name=${name} type=${typeof permission}`,
+    withFields`a permission check must be a function: name=${name} type=${typeof permission}`,
   );
   check(
     count > 0,
-    withFields`a permission must be defined after the command, query or event with this name: name=${name}`,
+    withFields`a permission must be defined after the command, query or event that it applies to: name=${name}`,
   );
   check(count === 1, withFields`ambiguous permission: several calls or events have this name: name=${name}`);
   check(kind === 'permissions' || isCall, withFields`allowInput takes the name of a command or a query: name=${name}`);
@@ -215,7 +218,7 @@ export function withPermission(
     withFields`this permission runs before schema validation, so it receives no input. Use allowInput with the name of a call: name=${name}`,
   );
   const isNew = rules[kind].get(name) === rules.previous?.[kind].get(name);
-  check(isNew, withFields`a version defines two permissions for the same name: name=${name}`);
+  check(isNew, withFields`a service version defines two permissions for the same name: name=${name}`);
   return { ...rules, [kind]: new Map(rules[kind]).set(name, permission) };
 }
 
@@ -236,7 +239,7 @@ export function withHandler(rules: Rules, kind: HandlerKind, name: string, handl
   );
   check(
     rules[kind].get(name) === rules.previous?.[kind].get(name),
-    withFields`a version defines the same name twice: name=${name}`,
+    withFields`a service version defines the same name twice: name=${name}`,
   );
   if (kind !== 'timers') {
     const others = kind === 'commands' ? rules.queries : rules.commands;

@@ -26,7 +26,8 @@ export function storedValueOf(schema: Schema, value: unknown, maxLength: number)
   if (output === value || isSame(plain, value) || isStable(schema, plain)) {
     return plain;
   }
-  const problem = 'the schema transforms the value, and would reject or change its own output on a read';
+  const problem =
+    'the schema transforms the value, and would reject or change its own output when the stored value is read back';
   const advice = 'Publish with a schema that only validates, and use the transforming schema in the readers';
   throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
 }

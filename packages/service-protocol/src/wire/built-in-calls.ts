@@ -69,7 +69,7 @@ import {
  */
 export const REQUIRED_PERMISSIONS = {
   none: 'Any caller that can connect.',
-  member: 'A member.',
+  member: 'A cluster member.',
   admin:
     "A caller allowed by the service's `'admin'` permission, or a member if the service defines no such permission.",
   create: 'A caller with the `create` permission for the topic name.',
@@ -77,9 +77,10 @@ export const REQUIRED_PERMISSIONS = {
   publish: 'A caller with the `publish` permission. No caller may publish events or dead letters.',
   read: 'A caller with the `read` permission. A call that names a consumer has the same requirements as `consume`.',
   consume:
-    "A caller with the `read` and `consume` permissions. Using another caller's consumer or dead letters also requires `share`.",
+    "A caller with the `read` and `consume` permissions. Using another caller's consumer or dead letters also requires the `share` permission.",
   manage: 'A caller with the `manage` permission.',
-  delete: 'A caller with the `manage` permission. For dead letters, also a caller that may use their consumer.',
+  delete:
+    'A caller with the `manage` permission. For dead letters, also a caller that may use the consumer that they belong to.',
 } as const;
 
 export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
@@ -161,7 +162,7 @@ const SERVICE_STATUS = plain<unknown>('a `ServiceStatus`');
 export const BUILT_IN_CALLS = {
   hello: {
     kind: 'request',
-    doc: 'Registers a client, so that the service stores its responses.',
+    doc: 'Registers a client, so that the service stores the responses to its commands for deduplication.',
     fields: { id: COUNT, protocolVersion: COUNT, secret: COUNT },
     result: plain<number>("the caller's id"),
     permission: 'none',
@@ -179,7 +180,7 @@ export const BUILT_IN_CALLS = {
   },
   announce: {
     kind: 'request',
-    doc: 'Announces that a member has the code for the next version or for a higher feature level. The unused field may be 0.',
+    doc: 'Announces that a member has the code for the next service version or for a higher feature level. Whichever of the two is not being announced may be 0.',
     fields: {
       memberId: COUNT,
       voterIds: listOf(MAX_VOTER_COUNT, COUNT),
@@ -197,7 +198,7 @@ export const BUILT_IN_CALLS = {
   },
   activate: {
     kind: 'request',
-    doc: 'Activates a version that is waiting for manual activation.',
+    doc: 'Activates a service version that is waiting for manual activation.',
     fields: { id: COUNT, version: COUNT },
     result: NOTHING,
     permission: 'admin',
@@ -206,7 +207,7 @@ export const BUILT_IN_CALLS = {
   },
   setLimit: {
     kind: 'request',
-    doc: 'Changes a limit on all members.',
+    doc: 'Changes a service limit on all members.',
     fields: { id: COUNT, name: NAME, limitBytes: orNull(COUNT) },
     result: SERVICE_STATUS,
     permission: 'admin',
@@ -215,7 +216,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.create': {
     kind: 'command',
-    doc: 'Creates a topic that the caller owns. If the topic exists, it returns the same as `aeron.topic`.',
+    doc: 'Creates a topic that the caller owns. If the topic exists, the call returns the same result as `aeron.topic`.',
     fields: { topic: PLAIN_NAME, settings: SETTINGS },
     result: OPENED_TOPIC,
     permission: 'create',
@@ -224,7 +225,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.configure': {
     kind: 'command',
-    doc: 'Changes the given settings. After that, `aeron.declare` no longer changes them.',
+    doc: 'Changes the given topic settings. After that, `aeron.declare` no longer changes those settings.',
     fields: { ...TOPIC_FIELDS, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
@@ -233,7 +234,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.declare': {
     kind: 'command',
-    doc: 'Applies the settings that an application declares, if they are unset or retain more data than other applications declared.',
+    doc: 'Applies the topic settings that an application declares, if they are still unset or retain more data than the settings that other applications declared.',
     fields: { ...TOPIC_FIELDS, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
@@ -286,7 +287,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.commitLate': {
     kind: 'command',
-    doc: 'Reports the progress of an instance that no longer holds its exclusive consumer. Later instances skip those messages.',
+    doc: 'Reports the progress of an instance that no longer holds its exclusive consumer. Later instances skip the messages that it processed.',
     fields: { ...CONSUMER_FIELDS, epoch: COUNT, offset: COUNT },
     result: NOTHING,
     permission: 'consume',
@@ -312,7 +313,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.take': {
     kind: 'command',
-    doc: "Reports the outcomes of a worker's messages, renews its leases, and grants credit for the lease after `received`. With `isStopping`, the worker is removed once it has no messages in flight.",
+    doc: "Reports the outcomes of a worker's messages, renews its leases, and requests further messages for the lease that follows the lease `received`. With `isStopping`, the worker is removed once it has no messages in flight.",
     fields: {
       ...CONSUMER_FIELDS,
       instance: COUNT,
@@ -336,7 +337,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.finish': {
     kind: 'command',
-    doc: 'Acknowledges one message of a worker and appends what its handler published, unless the message is already acknowledged. Each output must name a different topic, and also requires the `publish` permission. Its records have no ids.',
+    doc: 'Acknowledges one message of a worker and appends the messages that its handler published (the outputs), unless the message is already acknowledged. Each output must name a different topic, and also requires the `publish` permission. The records of an output must not have message ids.',
     fields: {
       ...CONSUMER_FIELDS,
       ...LEASE_FIELDS,
@@ -378,7 +379,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.retryNow': {
     kind: 'command',
-    doc: 'Makes the delayed or retrying message at `offset` due immediately. With nil, does so for up to 10,000 retrying messages. `fromId` is 0, or the `nextId` of the previous call.',
+    doc: 'Makes the delayed or retrying message at `offset` deliverable immediately. If `offset` is nil, it applies to up to 10,000 retrying messages. `fromId` is 0, or the `nextId` of the previous call.',
     fields: { ...CONSUMER_FIELDS, offset: orNull(COUNT), isRedriven: FLAG, fromId: COUNT },
     result: plain<{ readonly count: number; readonly nextId: number | null }>('`{ count, nextId }`'),
     permission: 'manage',
@@ -387,7 +388,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.skip': {
     kind: 'command',
-    doc: 'Makes a consumer skip one message, which must not be waiting for an earlier message. No dead letter is written.',
+    doc: 'Makes a consumer skip one message. That message must not be waiting for an earlier message. No dead letter is written.',
     fields: { ...CONSUMER_FIELDS, offset: COUNT, isRedriven: FLAG },
     result: NOTHING,
     permission: 'manage',
@@ -396,7 +397,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.evict': {
     kind: 'command',
-    doc: 'Evicts an instance from a consumer. The instance loses its messages or its hold on the consumer, and its loop fails with `FENCED`.',
+    doc: 'Evicts an instance from a consumer. The instance loses its messages or its ownership of the consumer, and its consume loop fails with `FENCED`.',
     fields: { ...CONSUMER_FIELDS, instance: COUNT },
     result: NOTHING,
     permission: 'manage',
@@ -441,9 +442,9 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.holdFeatureLevel': {
     kind: 'command',
-    doc: 'Holds the feature level at its current value, or releases the hold.',
+    doc: 'Pins the feature level at its current value, or lets it rise again.',
     fields: { isHeld: FLAG },
-    result: plain<number>('the current level'),
+    result: plain<number>('the current feature level'),
     permission: 'admin',
     grows: [],
     work: SCAN_WORK,
@@ -495,7 +496,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.follow': {
     kind: 'query',
-    doc: 'Tells a gateway whether the caller may share a read with other callers. With `hasSameVisibility`, all callers that get the same audience from one leader may see the same messages.',
+    doc: 'Tells a gateway whether the caller may share a read with other callers. With `hasSameVisibility`, all callers that get the same `audience` id from one leader are allowed to see the same messages.',
     fields: { ...TOPIC_FIELDS, from: START },
     result: plain<{
       readonly start: TopicCursor;
@@ -511,7 +512,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.read': {
     kind: 'query',
-    doc: 'Reads messages. With `reader`, it waits for them, and continues after the last response to that reader. With `consumer`, it fails when `epoch` is outdated. Otherwise `epoch` is 0, or an audience of `aeron.follow` (a waiting read fails with `FENCED` when that audience expires). Such a read can receive one empty batch, which closes the reader: the caller may see all messages up to `next`, and a gateway serves them from its cache.',
+    doc: 'Reads messages. With `reader`, it waits for new messages, and continues from the last response to that reader. With `consumer`, it fails when `epoch` is outdated. Otherwise `epoch` is 0, or an audience id returned by `aeron.follow` (a waiting read fails with `FENCED` when that audience expires). A read with an audience can receive one empty batch, which closes the reader and means that the caller may see all messages up to `next`, and a gateway serves them from its cache.',
     fields: {
       ...TOPIC_FIELDS,
       from: either(oneOf('last'), START),
@@ -537,7 +538,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.receive': {
     kind: 'query',
-    doc: 'Waits until a worker has a lease other than `received`, or must send `aeron.take`. Unless `isLimitKnown` is true, it also returns when the consumer is at its limit.',
+    doc: 'Waits until a worker has a new lease (one other than `received`), or must send `aeron.take`. Unless `isLimitKnown` is true, it also returns when the consumer is at its limit.',
     fields: { ...CONSUMER_FIELDS, instance: COUNT, received: COUNT, isLimitKnown: FLAG, reader: COUNT },
     result: plain<Received>(
       '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, redeliveries, hidden, unread }`',
@@ -551,7 +552,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Checks whether a call to the service would be rejected regardless of its input. A gateway sends it before schema validation.',
     fields: { name: NAME, idempotencyKey: orNull(NAME) },
     result: plain<{ isForbidden: boolean; isKeyUsed: boolean; version: number }>(
-      '`{ isForbidden, isKeyUsed, version }`, with the running version',
+      '`{ isForbidden, isKeyUsed, version }`, where `version` is the active service version',
     ),
     permission: 'none',
     grows: [],
@@ -568,7 +569,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.verify': {
     kind: 'query',
-    doc: 'Reads a few MiB of a topic from disk, and reports the ranges that no member could repair. Without an offset, it reads nothing and requests the known corrupt ranges from the members again.',
+    doc: 'Reads a few MiB of a topic from disk, and reports the ranges that no member could repair. Without an offset, it reads nothing and asks the other members again for copies of the known corrupt ranges.',
     fields: { ...TOPIC_FIELDS, offset: orNull(COUNT) },
     result: plain<Verified>(
       '`{ corruption, nextOffset, firstOffset, endOffset }`. Each item of `corruption` has the fields of a `loss`, `mayHaveCopy` and `problem`',

@@ -17,24 +17,24 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
   NOT_UNIQUE: 'The command wrote a row that violates a unique index.',
   KEY_REUSED: 'The idempotency key was already used for another command or input.',
   LIMIT_REACHED:
-    'The call exceeds the work limit, or there is no capacity for its rows, idempotency key, messages or name.',
+    "The call exceeded its work budget (`maxWork`), or the service has no capacity left for the call's rows, idempotency key, messages or name.",
   DISK_FULL:
     'Fewer than a majority of members have `aeron.cluster.storage.reserve.bytes` of free disk space. Reads and deletes still work.',
   NOT_STARTED:
-    'Earlier commands in the same batch used up the work limit. The client resends the command automatically.',
+    "Earlier commands in the same batch exhausted the batch's work budget, so this command did not run. The client resends the command automatically.",
   NOT_READY:
-    'Not all members run the version to activate, or not all were queried for the messages whose loss is to be accepted.',
+    'The service version cannot be activated, because not all members have deployed it. Or a message loss cannot be accepted, because not all members were asked for a copy.',
   CLIENT_EXPIRED: "The service discarded this client's stored responses to limit its memory use.",
   UNKNOWN_TOPIC: 'The topic does not exist, or was deleted.',
   UNKNOWN_CONSUMER: 'The consumer does not exist on this topic, or was dropped.',
-  MESSAGES_DELETED: 'Retention deleted the next message that the loop would read.',
+  MESSAGES_DELETED: 'Retention deleted the next message that the reader would have read.',
   MESSAGES_CORRUPT: 'No member supplied an intact copy of the next messages. `data` contains their topic and offsets.',
   BEING_REPAIRED: 'The member is fetching corrupt messages from the other members. The client retries automatically.',
   INVALID_VALUE: "The value of a stored message failed this client's schema validation.",
-  FENCED: "Another instance took over the consumer, or the worker's message.",
+  FENCED: 'Another instance took over the consumer, or the message that this worker was processing.',
   OUT_OF_ORDER: "A later publish from this client was already applied, or a sink's message is not the next in order.",
   INCARNATION_CHANGED:
-    'The cluster was restored or bootstrapped again while the call was pending, or it is missing the messages before the checkpoint.',
+    "The cluster was restored or bootstrapped again while the call was pending, or the cluster no longer has the messages that precede the reader's checkpoint.",
   READ_ONLY: 'A standby is read-only: it rejects commands, named consumers and all other writes.',
   TOO_STALE: "The standby's state may be older than `maxAgeMs`.",
   NOT_STANDBY: 'The member is no longer a standby, because it was promoted.',

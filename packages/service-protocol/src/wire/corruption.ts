@@ -78,7 +78,7 @@ export function formatOffsets({ firstOffset, nextOffset }: Omit<CorruptMessages,
 export function corruptionAdvice(topic: string): string {
   const quotedTopic = topic.startsWith('$') ? `'${topic}'` : topic;
   const repair = "on a member's machine: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR";
-  return `Restore them from a backup, ${repair}. If no backup has them, run aeron-topics accept-loss ${quotedTopic}`;
+  return `Restore the messages from a backup, ${repair}. If no backup has them, run aeron-topics accept-loss ${quotedTopic}`;
 }
 
 export function corruptionText(messages: CorruptMessages, problem: string): string {

@@ -31,27 +31,28 @@ export const RESOURCES = {
     owner: 'the caller',
     limit: 'the minimum of 256 MiB, 1/8 of the heap and 1/32 of the disk',
     atLimit:
-      'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are rejected. Shorten duplicateWindow, or raise the limit with aeron-typed CLUSTER_DIR set-limit keyMemoryBytes SIZE',
+      'idempotency keys older than keyTtlMs are dropped, and if that does not free enough memory, new keys and message ids are rejected. Shorten duplicateWindow, or raise the limit with aeron-typed CLUSTER_DIR set-limit keyMemoryBytes SIZE',
     needsFreeDisk: false,
   },
   responseMemoryBytes: {
     what: 'bytes of stored responses',
     owner: 'the caller',
     limit: 'the minimum of 64 MiB, 1/32 of the heap and 1/32 of the disk; less with a storage reserve below 512 MiB',
-    atLimit: 'the registrations of the longest-idle clients expire',
+    atLimit: 'the service discards the stored responses of the clients that have been idle longest',
     needsFreeDisk: false,
   },
   eventDiskBytes: {
     what: 'bytes of events that a consumer has not yet processed',
     owner: 'the service',
     limit: '1 GiB',
-    atLimit: 'whenEventsFull applies. Start the lagging consumer, or remove it with dropConsumer',
+    atLimit:
+      'events are dropped or commands are rejected, according to whenEventsFull. Start the lagging consumer, or remove it with dropConsumer',
     needsFreeDisk: true,
   },
   topicDiskBytes: {
     what: 'bytes of topic files',
     owner: 'the caller that published the messages',
-    limit: '1/3 of the disk excluding its reserve; unlimited for anonymous callers',
+    limit: '1/3 of the disk excluding the storage reserve; unlimited for anonymous callers',
     atLimit:
       "publishing is rejected. Lower maxBytes or maxAge of the caller's topics, delete some topics, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE",
     needsFreeDisk: true,
@@ -69,7 +70,7 @@ export const RESOURCES = {
     owner: "the consumer's owner",
     limit: 'the minimum of 80 MiB (1.1 million messages), 1/32 of the disk and 1/8 of the storage reserve',
     atLimit:
-      'a shared consumer with many such messages stops loading newer ones. Fix the cause of their failures, or reset the consumer',
+      'a shared consumer with many such messages stops loading newer messages. Fix the cause of their failures, or reset the consumer',
     needsFreeDisk: false,
   },
   topicNames: {
@@ -101,30 +102,31 @@ export const RESOURCES = {
     needsFreeDisk: false,
   },
   readers: {
-    what: 'loops and workers that the leader serves',
+    what: 'read loops and workers that the leader serves',
     owner: 'the caller',
     limit: 50_000,
-    atLimit: 'new loops are rejected. Stop unused loops',
+    atLimit: 'new read loops are rejected. Stop unused ones',
     needsFreeDisk: false,
   },
   grants: {
     what: 'grants',
     owner: 'the service',
     limit: 10_000,
-    atLimit: 'new grants are rejected. Revoke some, or replace several with one pattern grant',
+    atLimit: 'new grants are rejected. Revoke some grants, or replace several with one grant for a topic pattern',
     needsFreeDisk: false,
   },
   consumerMetrics: {
     what: 'consumers that need metrics because they have dead letters or are 1,000 messages behind',
     owner: "the consumer's owner",
     limit: 100,
-    atLimit: 'the metrics omit some consumers of the callers that have the most. aeron-topics lag shows them all',
+    atLimit:
+      'the metrics omit some consumers of the callers that have the most such consumers. aeron-topics lag shows them all',
     needsFreeDisk: false,
   },
   reserveLogBytes: {
     what: 'bytes that calls appended to the log since the last snapshot while the disk was full',
     owner: 'the caller',
-    limit: '1/32 of the storage reserve for its consumers, and the same amount for its other calls',
+    limit: "1/32 of the storage reserve for a caller's consumer calls, and another 1/32 for its other calls",
     atLimit: "the caller's calls of this kind fail with DISK_FULL. Free or add disk space",
     needsFreeDisk: false,
   },

@@ -234,7 +234,9 @@ export class GatewayLink {
   #onAccepted(caller: string, expiresInMs: number | null): void {
     if (this.#caller !== '' && caller !== this.#caller) {
       // The link must close, or the pending calls would run with the permissions of another caller.
-      this.#reject(`the new token is for a different caller: caller=${caller} lastCaller=${this.#caller}`);
+      this.#reject(
+        `the new token is for a different caller than the previous token: caller=${caller} lastCaller=${this.#caller}`,
+      );
       return;
     }
     this.#caller = caller;

@@ -241,7 +241,7 @@ export function adminCalls(link: TopicLink): AdminCalls {
       const { newOwner = null, force: isForced = false, ...callOptions } = options;
       if (newOwner !== null && isForced) {
         throw invalid(
-          `force deletes the topics, but a new owner keeps them. Specify only one of the two: newOwner=${newOwner}`,
+          `force and newOwner are mutually exclusive: force deletes the caller's topics, and newOwner transfers them: newOwner=${newOwner}`,
         );
       }
       const removed = { topicCount: 0, consumerCount: 0, grantCount: 0 };

@@ -181,7 +181,9 @@ export function encodeMessage(
     atMs: at === undefined ? at : parseTimeMs('at', at),
   });
   if (delay !== undefined && at !== undefined) {
-    throw invalid(`a message can have a delay or a time, but not both: delay=${delay} at=${at.toISOString()}`);
+    throw invalid(
+      `a message can have the delay option or the at option, but not both: delay=${delay} at=${at.toISOString()}`,
+    );
   }
   if (record.length > MAX_RECORD_LENGTH) {
     throw invalid(`the message is too large: length=${record.length} maxLength=${MAX_RECORD_LENGTH}`);

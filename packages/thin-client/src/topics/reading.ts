@@ -550,12 +550,12 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       if (!hasCode(error, 'FENCED') || ownership === undefined) {
         return rethrowUnlessClosed(error, signal);
       }
-      const text = withFields`this instance lost its consumer and is waiting to reacquire it: topic=${topic} consumer=${consumer}`;
+      const text = withFields`this instance lost its consumer to another instance and is waiting to reacquire it: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
       // Record a generic error, because an iterator cannot see what the body of its loop threw.
       if (ownership?.isHandling) {
-        ownership.error ??= 'the application left its loop at this message, with an error or a break';
+        ownership.error ??= 'the application left its consume loop at this message, with an error or a break';
       }
       ownership?.onHandled();
       fetcher?.close();

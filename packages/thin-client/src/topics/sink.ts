@@ -79,7 +79,7 @@ export async function sink(source: Source, command: unknown, params: SinkParams)
   const target = link.commands.get(command);
   link.requireLeader('sink');
   if (target === undefined) {
-    const advice = 'Pass it directly, as in client.place, without a wrapper function';
+    const advice = 'Pass the command directly, as in client.place, without a wrapper function';
     throw invalid(`sink requires a command of the client that opened the topic: topic=${source.topic}. ${advice}`);
   }
   if (onRejected !== undefined && typeof onRejected !== 'function') {

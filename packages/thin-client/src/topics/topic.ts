@@ -256,7 +256,7 @@ class TopicHandle {
     const { from, checkpoint, only, signal } = options;
     if (checkpoint !== undefined && typeof checkpoint !== 'function') {
       throw invalid(
-        `checkpoint must be a function, because it is called again on each takeover: type=${typeof checkpoint}`,
+        `checkpoint must be a function, because it is called again each time this instance acquires the consumer: type=${typeof checkpoint}`,
       );
     }
     return { from: newConsumerStart(this.#link, from), checkpoint, only: this.#filterOf(only), signal };
@@ -291,7 +291,8 @@ export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, 
   const mustOwn = access !== undefined || (create && ownership === 'contested');
   if (owner === undefined ? mustOwn && ownership !== 'trusted' : owner !== info.owner) {
     const details = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;
-    const advice = 'Its owner can read all its messages. If you trust that caller, pass its name as the owner option';
+    const advice =
+      "A topic's owner can read all of its messages. If you trust that caller, pass its name as the owner option";
     throw new CallError('FORBIDDEN', `another caller owns the topic: ${details}. ${advice}`, {
       outcome: 'not-applied',
     });

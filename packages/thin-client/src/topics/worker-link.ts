@@ -241,7 +241,7 @@ export class WorkerLink {
       }
       if (expired !== null) {
         const details = withFields`topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
-        const advice = 'To keep such messages, set keepUnread on the topic or raise its limits';
+        const advice = 'To retain such messages, set keepUnread on the topic or raise its retention limits';
         link.warn(
           'MESSAGES_EXPIRED',
           withFields`retention deleted messages that were waiting for a worker: ${details}. ${advice}`,

@@ -35,7 +35,7 @@ const ALL_COMMANDS: Readonly<
 > = {
   serve: {
     group: 'Server',
-    doc: 'Runs a member. On three machines, give each --self and --members.',
+    doc: 'Runs a member of the topic server. For a cluster, run it on three machines, each with --self and --members.',
     options: ['self', 'directory', 'join', 'health', ...CONNECTION_OPTIONS, ...GATEWAY_OPTION_NAMES],
     basicOptions: ['self', 'members', 'directory', 'join', 'health', 'gateway', 'securityKeyFile', 'securityPeersFile'],
     onlyLogs: true,
@@ -47,7 +47,7 @@ const ALL_COMMANDS: Readonly<
       {
         group: 'Server',
         usage: '[arguments...]',
-        doc: `Runs ${name}, which some error messages refer to. Its CLUSTER_DIR and ARCHIVE_DIR are cluster and archive in --directory.`,
+        doc: `Runs ${name}, which some error messages refer to. For CLUSTER_DIR and ARCHIVE_DIR, use the cluster and archive subdirectories of --directory.`,
         run: () => Promise.reject(new ConfigurationError(`options must come after ${name}`)),
       },
     ]),
@@ -186,7 +186,9 @@ async function runClient({ resolve, signal, sources, has }: Context, name: strin
     );
   }
   if (standby && members?.length !== 1) {
-    throw new ConfigurationError(`with --standby, --members must name that one standby: --members=${members ?? ''}`);
+    throw new ConfigurationError(
+      `with --standby, --members must name exactly one address, that of the standby: --members=${members ?? ''}`,
+    );
   }
   const wait = { signal, connectTimeoutMs: timeoutMs };
   const options = { ...wait, securityKeyFile, securityPeersFile, properties: sources.properties };

@@ -25,7 +25,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   backup: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Adds a restore point to the directory. Only new data is copied.',
+    doc: 'Adds a restore point to the backup directory. Only new data is copied.',
     options: [
       'members',
       'securityKeyFile',
@@ -91,7 +91,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   repair: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: "Repairs corrupt messages in a member's --directory, even while it runs. Other members then copy them from it.",
+    doc: "Repairs corrupt messages in a member's --directory, even while it runs. Other members then copy the repaired messages from that member.",
     options: ['directory'],
     run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
       runTool(`${directory}/cluster`, call, 'repair', path),
@@ -99,7 +99,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   restore: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: "Restores a backup into a member's empty --directory. --members lists all new members. Default: those in the backup.",
+    doc: "Restores a backup into a member's empty --directory. --members lists all members of the restored cluster; by default, the members stored in the backup.",
     options: ['directory', 'members', 'pointId', 'to'],
     run({ settings, ...call }, path) {
       const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;

@@ -82,7 +82,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   configure: {
     group: 'Topics',
     usage: '<topic>',
-    doc: 'Changes a topic’s retention, encoding or access. Applications do not override this at startup.',
+    doc: 'Changes a topic’s retention, encoding or access. Applications do not override these settings when they start.',
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await open(call, name);
@@ -128,12 +128,12 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   copy: {
     group: 'Messages',
     usage: '<source-members> <topic> [new-name]',
-    doc: "Copies a topic's messages from another server, such as a restored one. The source may be a URL, which uses the same token. A second run resumes where the first stopped.",
+    doc: "Copies a topic's messages from another server, such as one restored from a backup. The source may be a gateway URL, for which the same token is used. A second run resumes where the first stopped.",
     async run(call, sourceMembers, name, newName = name) {
       await using source = await call.connectTo(sourceMembers.split(','));
       if (name === newName && getIncarnationId(source) === getIncarnationId(call.client)) {
         throw new ConfigurationError(
-          withFields`the source is the server in --members, so the copy needs a new name: topic=${name}`,
+          withFields`the source and the destination are the same server, so the copy needs a new topic name: topic=${name}`,
         );
       }
       const onProgress = (offset: number, endOffset: number) =>
@@ -157,7 +157,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   retry: {
     group: 'Consumers',
     usage: '<topic> <consumer> [offset]',
-    doc: 'Makes one waiting message, or all messages that are waiting for a retry, due immediately.',
+    doc: 'Delivers one delayed message, or all messages that are waiting for a retry, immediately.',
     async run(call, topic, consumer, text?: string) {
       const cursor = text === undefined ? {} : parseOffset(text);
       const count = await call.client.admin.retryNow(topic, consumer, { ...cursor, signal: call.signal });
@@ -177,7 +177,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   evict: {
     group: 'Consumers',
     usage: '<topic> <consumer> <instance>',
-    doc: 'Stops the loop of an instance listed by the why command, and reassigns its messages to other instances.',
+    doc: 'Evicts a consumer instance, as listed by the why command, and reassigns its messages to other instances.',
     async run(call, topic, consumer, text) {
       const instance = parseCount('instance', text);
       await call.client.admin.evict(topic, consumer, instance, { signal: call.signal });
@@ -187,7 +187,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   reset: {
     group: 'Consumers',
     usage: '<topic> <consumer> <position>',
-    doc: "Resets a consumer's position. If the application stores its own checkpoint, delete that first, and add --force.",
+    doc: "Resets a consumer's position. If the application stores its own checkpoint, delete that checkpoint first, and add --force.",
     options: ['force'],
     async run(call, name, consumer, cursor) {
       const to = parsePosition(cursor);
@@ -241,19 +241,19 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   verify: {
     group: 'Corruption',
     usage: '[topic]',
-    doc: 'Reads all messages on the leader, repairs them from other members, and lists those that remain corrupt.',
+    doc: 'Reads all messages on the leader, repairs corrupt ones from other members, and lists those that remain corrupt.',
     run: verify,
   },
   'accept-loss': {
     group: 'Corruption',
     usage: '<topic>',
-    doc: 'Accepts the loss of the messages that verify lists, so that readers and consumers skip them.',
+    doc: 'Accepts the loss of the corrupt messages that the verify command lists, so that readers and consumers skip them.',
     options: ['force'],
     async run(call, name) {
       const lost = await call.client.admin.acceptLoss(name, { force: call.settings.force, signal: call.signal });
       await show(call, lost, () =>
         lost.length === 0
-          ? [`no corruption found, so there is no loss to accept: topic=${name}`]
+          ? [`no corruption found, so accept-loss has nothing to do: topic=${name}`]
           : lost.map((part) => `loss accepted: ${formatCorruptRange(part)}`),
       );
     },
@@ -261,7 +261,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   grant: {
     group: 'Permissions',
     usage: '<caller> <permissions> <topics>',
-    doc: "Grants a key permissions on a topic, or on all topics that match a pattern such as 'orders.*'.",
+    doc: "Grants permissions to a client key on a topic, or on all topics that match a pattern such as 'orders.*'.",
     async run(call, caller, permissions, topics) {
       await call.client.admin.grant(caller, parsePermissions(permissions), topics, { signal: call.signal });
       await showGrants(call, caller);
@@ -284,7 +284,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   },
   callers: {
     group: 'Permissions',
-    doc: 'Shows the resources of each key: topics, consumers, bytes and dead letters.',
+    doc: 'Shows the resources that each caller (client key) owns: topics, consumers, bytes and dead letters.',
     run: async (call) => show(call, await call.client.admin.callers({ signal: call.signal }), callerTable),
   },
   'remove-caller': {
@@ -318,7 +318,7 @@ async function consumersOf(call: ToolCall, name: string | undefined): Promise<Co
       if (name !== undefined || error.code !== 'FORBIDDEN') {
         throw error;
       }
-      call.warn(`this key may not read a topic, so its consumers are omitted: topic=${each}`);
+      call.warn(`this key has no read permission for this topic, so the topic's consumers are omitted: topic=${each}`);
       return [];
     });
   return (await Promise.all(names.map(listConsumers))).flat();
@@ -341,7 +341,9 @@ async function why(call: ToolCall, topic?: string, name?: string): Promise<void>
         if (topic !== undefined || error.code !== 'FORBIDDEN') {
           throw error;
         }
-        call.warn(`this key may not manage a topic, so details are omitted: topic=${each.topic} consumer=${each.name}`);
+        call.warn(
+          `this key has no manage permission for this topic, so details are omitted: topic=${each.topic} consumer=${each.name}`,
+        );
         return undefined;
       });
     const lines = inspectionLines(each, inspection);
@@ -460,7 +462,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
       signal.throwIfAborted();
       if (++lineCount === 1 && !typed && encoding === null && /^\s*[[{]/.test(line)) {
         const problem = "the value looks like JSON, and the first message determines the topic's encoding";
-        const advice = `Add --typed if its applications use a schema. Otherwise run aeron-topics configure ${name} --encoding bytes`;
+        const advice = `Add --typed if the topic's applications use a schema. Otherwise run aeron-topics configure ${name} --encoding bytes`;
         throw new ConfigurationError(withFields`${problem}: topic=${name}. ${advice}`);
       }
       const published = topic.publish(typed ? parseJson(line, lineCount) : line, { key, id }).then((result) => {

@@ -132,7 +132,7 @@ export function topicTable(topics: readonly TopicInfo[]): string[] {
       nextOffset,
       formatHumanSize(bytes),
       maxAgeMs === null ? '-' : formatHumanDuration(maxAgeMs),
-      `${maxBytes === null ? '-' : formatHumanSize(maxBytes)}${keepUnread ? ', keeps unread' : ''}`,
+      `${maxBytes === null ? '-' : formatHumanSize(maxBytes)}${keepUnread ? ', retains unread' : ''}`,
       encoding ?? '-',
       owner || '-',
       Object.entries(access)
@@ -177,7 +177,7 @@ export function inspectionLines(consumer: ConsumerInfo, inspection: Inspection |
   const { topic, name, lagMessages, lagMs } = consumer;
   const isLeasedToLostWorker = instances.some(({ isConnected, inFlightCount }) => !isConnected && inFlightCount !== 0);
   const state = isLeasedToLostWorker
-    ? 'a lost worker holds messages until their deadline, or until you evict it'
+    ? 'a disconnected worker holds messages until their deadline, or until you evict that worker'
     : formatConsumerState(consumer);
   const tableOf = (heading: readonly string[], rows: readonly (readonly unknown[])[]): string[] =>
     rows.length === 0 ? [] : alignColumns([heading, ...rows]).map((line) => `  ${line}`);

@@ -10,11 +10,11 @@ export const gatewaySettings = settingsTable({
   gateway: text(
     gatewayRow(
       '',
-      'The host:port for HTTP and WebSocket, or "off". Default: localhost, at the port of --self plus 80.',
+      'The host:port for HTTP and WebSocket, or "off". Default: localhost, on the port number of --self plus 80.',
     ),
   ),
   gatewayCert: text(gatewayRow('.cert', 'The certificate chain for TLS, as a PEM file.')),
-  gatewayKey: text(gatewayRow('.key', 'The private key of that certificate.')),
+  gatewayKey: text(gatewayRow('.key', "The private key of the gateway's TLS certificate.")),
   gatewayProxies: list(gatewayRow('.proxies', 'The addresses or networks of the proxies that terminate TLS.')),
   gatewayOrigins: list(
     gatewayRow('.origins', 'The web origins that may use the gateway, such as https://app.example.com.'),
@@ -65,7 +65,7 @@ export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
     return undefined;
   }
   const missing = (name: Name): never => {
-    throw new ConfigurationError(`the other gateway options also require ${GATEWAY_OPTIONS[name]}`);
+    throw new ConfigurationError(`the given gateway options also require ${GATEWAY_OPTIONS[name]}`);
   };
   return {
     address: gateway,

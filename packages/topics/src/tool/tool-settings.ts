@@ -60,7 +60,7 @@ export const toolSettings = settingsTable({
   keepUnread: text({ doc: 'If true, messages are retained until all named consumers have processed them.' }),
   duplicateWindow: text({ doc: 'Minimum time for which message ids are deduplicated, such as 10m.' }),
   encoding: text({
-    doc: 'What the topic accepts: "values" from applications with a schema, "bytes", or "any". Default: set by the first application with a schema, or by the first message.',
+    doc: 'Which messages the topic accepts: "values" from applications with a schema, "bytes", or "any". Default: set by the first application with a schema, or by the first message.',
   }),
   allowPublish: callers('publish'),
   allowRead: callers('read'),
@@ -76,11 +76,11 @@ export const toolSettings = settingsTable({
     doc: "Parses each value as JSON and publishes it for consumers with a schema. Implied if the topic's encoding is values.",
   }),
   newOwner: text({
-    doc: "The caller that takes over the removed caller's topics and consumers, so that none is deleted.",
+    doc: "The caller that takes over the removed caller's topics and consumers, instead of their being deleted.",
   }),
   force: boolean({
     default: false,
-    doc: 'Deletes topics that other callers use, accepts the loss of messages that an offline member may still have, or resets a consumer whose own checkpoint you have deleted.',
+    doc: 'Overrides a safety check. remove-caller: deletes topics that other callers use. accept-loss: accepts the loss of messages that an offline member may still have. reset: resets a consumer whose own checkpoint you have deleted.',
   }),
   catchupEndpoint,
   follow,

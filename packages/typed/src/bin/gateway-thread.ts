@@ -73,6 +73,6 @@ async function connectAsMember(
 
 function onChallenge(): never {
   throw new ConfigurationError(
-    'a gateway cannot respond to a challenge. Make the authenticator accept members without one',
+    'a gateway cannot respond to an authentication challenge. Make the authenticator accept members without a challenge',
   );
 }

@@ -174,7 +174,7 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
   }
   const keyAdvice =
     config.securityKeyFile === undefined
-      ? 'This client has no key, so members with keys ignore it'
+      ? 'This client has no key, so members that use keys ignore its requests'
       : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
   const text = withFields`no response from any member: members=${members}. Check that they are running at these addresses. ${keyAdvice}.`;
   return new AeronError('TIMEOUT', withFields`${text}\nDetails: ${error.message}`, { cause: error });

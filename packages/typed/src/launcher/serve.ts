@@ -270,7 +270,7 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
   if (role !== 'member') {
-    const text = withFields`calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with a member key`;
+    const text = withFields`calls to this member will time out, because the peers file does not list this member's key with the role member: role=${role}. Start it with a member key`;
     onError(new AeronError('SECURITY', text, { category: 'WARN' }));
   }
 }
@@ -280,7 +280,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
   const members = parseMemberAddresses(memberAddresses);
   if (!memberAddresses.includes(self)) {
     throw new ConfigurationError(
-      withFields`members must list all members, including this one: self=${self} members=${memberAddresses.join()}`,
+      withFields`the members option must list all members, including this one: self=${self} members=${memberAddresses.join()}`,
     );
   }
   if (typeof directory !== 'string' || directory === '') {
@@ -318,7 +318,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
 /** Converts `join` to ingress endpoints. Rejects an empty list, which would bootstrap a separate cluster. */
 function ingressEndpointsOf(addresses: readonly string[]): string {
   if (addresses.length === 0) {
-    throw new ConfigurationError('join needs the address of at least one member: join=[]');
+    throw new ConfigurationError('the join option needs the address of at least one member: join=[]');
   }
   return addresses.map((address) => memberFromAddress(0, String(address)).ingressEndpoint).join();
 }

@@ -124,7 +124,7 @@ export class Work {
     this.total += amount;
     if (this.total > this.#end) {
       const advice = 'Use an index, split the work, or raise the limit. A migration can yield between rows';
-      const text = `the handler exceeded the work limit for reads and writes: maxWork=${this.#limit}. ${advice}`;
+      const text = `the handler exceeded the work budget of a call for table reads and writes: maxWork=${this.#limit}. ${advice}`;
       throw new Rejection(rejection('LIMIT_REACHED', text));
     }
   }

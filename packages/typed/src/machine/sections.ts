@@ -75,7 +75,7 @@ function rejectFormat(firstChunk: Uint8Array): never {
   const cause = newerVersionError(FORMATS.typedSnapshot, parseFormatVersion(FORMATS.typedSnapshot, format));
   const details = withFields`format=${format} expectedFormat=${FORMAT}`;
   throw new AgentTerminationError(
-    withFields`the snapshot was written by a different release: ${details}. Reinstall that release`,
+    withFields`the snapshot was written by a different release of the @aeron packages: ${details}. Reinstall that release`,
     {
       cause,
     },

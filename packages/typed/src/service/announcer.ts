@@ -139,7 +139,7 @@ export class Announcer {
   #report({ version, featureLevel }: NextVersion, cause: unknown): void {
     if (!this.#isReported && (++this.#failureCount > UNREPORTED_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
       this.#isReported = true;
-      const text = withFields`this member cannot announce its code version, retrying: version=${version} featureLevel=${featureLevel}: ${errorMessageOf(cause)}`;
+      const text = withFields`this member cannot announce its deployed service version, retrying: version=${version} featureLevel=${featureLevel}: ${errorMessageOf(cause)}`;
       this.#cluster.context.onError(new AeronError('SERVICE_NOT_ANNOUNCED', text, { cause }));
     }
   }

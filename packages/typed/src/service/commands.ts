@@ -43,9 +43,9 @@ const LIST_WORK_FACTOR = 2;
 const INVALID = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = rejection(
   'HANDLER_FAILED',
-  'the service hung on the message with this call, so an operator skipped it',
+  'the service hung on the log entry that contains this call, so an operator skipped that entry',
 );
-const EXHAUSTED = rejection('NOT_STARTED', 'earlier commands in the same batch used up the work limit');
+const EXHAUSTED = rejection('NOT_STARTED', "earlier commands in the same batch exhausted the batch's work budget");
 const copier = new FrozenCopier('result', updateCrc32);
 
 export class Commands {

@@ -63,7 +63,7 @@ function rejectRead(): never {
 }
 
 export const DISK_FULL_TEXT =
-  "the cluster's disks are nearly full, so it rejects commands that need space. Delete data, or add space";
+  "the cluster's disks are nearly full, so the cluster rejects commands that need space. Delete data, or add space";
 
 interface Effects {
   readonly actions: (() => void)[];

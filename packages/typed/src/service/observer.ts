@@ -273,7 +273,7 @@ export class Observer {
   #reportLevel(): void {
     const { featureLevel } = this.#state.scalars;
     if (this.#featureLevel !== 0 && featureLevel > this.#featureLevel) {
-      const text = withFields`feature level raised; releases that do not support it can no longer start: featureLevel=${featureLevel}`;
+      const text = withFields`feature level raised; releases that do not support this level can no longer start: featureLevel=${featureLevel}`;
       this.#cluster.context.logger.log('FEATURE_LEVEL', text);
     }
     this.#featureLevel = featureLevel;

@@ -47,7 +47,7 @@ export class ResultRecord {
     try {
       this.#open();
     } catch (cause) {
-      const text = withFields`cannot record results, so a diverging replay will not be detected: path=${this.#path}: ${errorMessageOf(cause)}`;
+      const text = withFields`cannot record call results, so a log replay that produces other results will not be detected: path=${this.#path}: ${errorMessageOf(cause)}`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
     }
   }
@@ -84,8 +84,8 @@ export class ResultRecord {
     if (!config.acceptsChangedCode) {
       throw new AgentTerminationError(
         joinMessages([
-          withFields`replaying the log produced results that differ from this member's earlier results: logPosition=${logPosition}.`,
-          'Restore the code that the handlers call, and make the change in a new version with upgrade().',
+          withFields`replaying the log produced results that differ from those this member originally produced: logPosition=${logPosition}.`,
+          'Revert your change to the handlers or the code that they call, and make the change in a new service version with upgrade().',
           `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
         ]),
       );
@@ -93,7 +93,7 @@ export class ResultRecord {
     logger.log(
       'CODE_CHANGED',
       joinMessages([
-        withFields`this code produced different results for earlier calls, and the state now reflects the new results: logPosition=${logPosition}.`,
+        withFields`replaying the log with the edited code produced different results than the original run, and the state now reflects the replayed results: logPosition=${logPosition}.`,
         'If no code has changed, a handler is not deterministic',
       ]),
     );

@@ -47,7 +47,7 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
         if (isExponential(pattern)) {
           const details = withFields`kind=${kind} name=${name} version=${each.version} pattern=${String(pattern)}`;
           throw new ConfigurationError(
-            withFields`a schema has a regular expression with exponential backtracking, so one short input could hang all members: ${details}. Rewrite it so that a string can match in only one way, or list it in the uncheckedPatterns option`,
+            withFields`a schema has a regular expression with exponential backtracking, so one short input could hang all members: ${details}. Rewrite the expression so that a string can match in only one way, or list it in the uncheckedPatterns option`,
           );
         }
       }

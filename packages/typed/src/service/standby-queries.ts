@@ -13,7 +13,7 @@ import {
 import type { Queries } from './queries.ts';
 import { INVALID_MESSAGE } from './validation.ts';
 
-const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries and reads without a named consumer');
+const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and topic reads that use no named consumer');
 const STARTING = failure('TOO_STALE', 'the standby has not caught up since it started');
 
 /** Responds to a query on a standby. @returns undefined while a long poll is pending. */

@@ -105,12 +105,17 @@ export class Upgrades {
     if (permission.code !== null || version === scalars.version) {
       respond(permission);
     } else if (version > 0 && version === scalars.failedVersion) {
-      respond(failure('HANDLER_FAILED', `the migration of this version failed: version=${version}`));
+      respond(failure('HANDLER_FAILED', `the migration to this service version failed: version=${version}`));
     } else if (agreed !== undefined) {
       this.#upgrade(agreed, respond);
     } else {
       const details = `version=${version} currentVersion=${scalars.version} readyMembers=${announced.map((each) => each.memberId)}`;
-      respond(failure('NOT_READY', `not all members have this as their next version: ${details}`));
+      respond(
+        failure(
+          'NOT_READY',
+          `not all members have deployed this service version as the next one to activate: ${details}`,
+        ),
+      );
     }
   }
 

@@ -88,7 +88,7 @@ export async function loadState(state: ServiceState, snapshot: Chunks, newest: R
     const details = withFields`tables=${printable(undeclared.join())} version=${rules.version} declaredTables=${[...rules.tables.keys()].join() || 'none'}`;
     rejectChange(
       cluster,
-      withFields`the snapshot contains rows in tables that this code does not declare: ${details}`,
+      withFields`the snapshot contains rows in tables that the deployed service version does not declare: ${details}`,
       'Restore these tables in the definition. To rename or drop a table, move or delete its rows in a new version with upgrade()',
     );
   }
@@ -101,7 +101,7 @@ function rejectChange({ context }: Cluster, change: MessageText, advice: string)
   }
   context.logger.log(
     'CODE_CHANGED',
-    withFields`${change}. It runs only because aeron.cluster.accept.changed.code is set`,
+    withFields`${change}. The member continues only because aeron.cluster.accept.changed.code is set`,
   );
 }
 
@@ -115,13 +115,13 @@ export function requireRules(newest: Rules, version: number, schemaHash: string,
     const advice =
       version > newest.version
         ? 'Deploy the newer code: an activated version cannot be rolled back'
-        : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
+        : 'Deploy code that still has this version, and remove the version only when all members have a snapshot from a later version';
     throw new AgentTerminationError(
-      withFields`this member is missing the code for a version in its log: ${details}. ${advice}`,
+      withFields`this member is missing the code for a service version that its log uses: ${details}. ${advice}`,
     );
   }
   if (schemaHash !== schemaHashOf(rules)) {
-    const change = withFields`the ${schemaHashDifferences(rules, schemaHash).join(' and ')} of this version changed after it was activated: ${details}`;
+    const change = withFields`the ${schemaHashDifferences(rules, schemaHash).join(' and ')} of this service version changed after it was activated: ${details}`;
     rejectChange(
       cluster,
       change,

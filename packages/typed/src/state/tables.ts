@@ -328,7 +328,7 @@ class ManagedTable {
 function rangeProblem({ fields }: IndexSpec, prefix: readonly unknown[], bounds: Bounds<unknown>): string | undefined {
   const { gt, gte, lt, lte } = bounds;
   if (!Array.isArray(prefix)) {
-    return 'the values of the first fields must be an array';
+    return 'the values for the leading index fields must be an array';
   }
   if ((gt !== undefined && gte !== undefined) || (lt !== undefined && lte !== undefined)) {
     return 'a range has two bounds on the same side';

@@ -32,13 +32,13 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   },
   'hold-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Keeps the feature level from rising, so that an upgrade of these packages can be rolled back.',
+    doc: 'Pins the feature level at its current value, so that an upgrade of the @aeron packages can be rolled back.',
     options: ['timeoutNs'],
     run: withMark((context) => holdFeatureLevel(context, true)),
   },
   'finalize-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Lets the feature level rise. After that, the members cannot roll back to a release that does not support it.',
+    doc: 'Lets the feature level rise. After that, the members cannot roll back to a release that does not support the new level.',
     options: ['timeoutNs'],
     run: withMark((context) => holdFeatureLevel(context, false)),
   },

@@ -38,8 +38,8 @@ export async function compare(
       if (text !== undefined) {
         const row = snapshot === undefined ? '' : firstDifferentRow(await startService(rules, snapshot), service);
         const advice = deployed
-          ? 'The deployed code has the same difference'
-          : 'Also pass the deployed code to see that call';
+          ? 'The deployed code also differs from the recorded results, so the new code may not be the cause'
+          : 'Also pass the deployed service module to see which call differs';
         return fail(context, `${text}. ${advice}${row}`);
       }
       callCount += calls.length;
@@ -47,7 +47,7 @@ export async function compare(
     }
     if (deployed === undefined && lastCallPosition > recordedHashes.verifiedPosition) {
       const range = `fromPosition=${recordedHashes.verifiedPosition} toPosition=${lastCallPosition}`;
-      const advice = 'Also pass the deployed code, or end the comparison with --to';
+      const advice = 'Also pass the deployed service module, or end the comparison with --to';
       return fail(
         context,
         `the files contain no recorded results for the calls between these positions: ${range}. ${advice}`,
@@ -81,7 +81,7 @@ function differenceOf(
   const calls =
     deployedValue && newValue
       ? `\n  deployed: ${formatCall(deployedValue)}\n  new:      ${formatCall(newValue)}`
-      : ', in a migration, or in a permission for events or consumers';
+      : ', in a migration, or in a permission check for events or consumers';
   const row = firstDifferentRow(deployed, service);
   const isSameOutcome = formatJson(deployedValue?.outcome) === formatJson(newValue?.outcome);
   const rest =

@@ -17,7 +17,9 @@ export async function inspect(context: TypedToolCall, args: readonly string[]): 
   const { fromPosition } = context.settings;
   const toPosition = toPositionOf(context);
   if (subject === 'tables' && fromPosition !== undefined) {
-    throw new ConfigurationError(`tables are shown at a single position, set with --to: --from=${fromPosition}`);
+    throw new ConfigurationError(
+      `tables are shown at a single log position, so use --to instead of --from: --from=${fromPosition}`,
+    );
   }
   const rules = await importRules(context, path);
   const storedLog = new StoredLog(context);
@@ -46,7 +48,10 @@ export async function inspect(context: TypedToolCall, args: readonly string[]): 
       }
       const mismatch = await recordedHashes.check(service);
       if (mismatch !== undefined) {
-        throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${mismatch.text}`);
+        throw new AeronError(
+          'CLUSTER',
+          `the given service module is not the code that the cluster ran: ${mismatch.text}`,
+        );
       }
     }
     if (shownPosition === undefined) {
@@ -116,7 +121,7 @@ export function formatCall(pastCall: PastCall): string {
     outcome.code === null
       ? `result=${formatJson(outcome.result)}`
       : `error=${outcome.code} ${formatJson(outcome.data ?? failureMessage(outcome))}`,
-    isDuplicate === true && '(the result of the first call with this key)',
+    isDuplicate === true && '(the result of the first call with this idempotency key)',
   ];
   const title = `${kind === 'timers' ? 'timer ' : ''}${formatJson(name).slice(1, -1)}`;
   return [logPosition, new Date(timeMs).toISOString(), title, ...details.filter(Boolean)].join(' ');
@@ -168,7 +173,7 @@ export class RecordedHashes {
       const range = `fromPosition=${this.verifiedPosition} toPosition=${logPosition}`;
       return {
         snapshot,
-        text: `a call between these positions produced a different result than it did originally: ${range}`,
+        text: `a call between these positions produced a different result on replay than it did originally: ${range}`,
       };
     }
     this.verifiedPosition = hash === undefined ? this.verifiedPosition : logPosition;

@@ -28,7 +28,7 @@ export function setServiceLimit(
     const limits = { ...memoryLimits, tableMemoryUsedBytes, ...diskLimits };
     const { option } = requiredHeap(memoryLimits);
     context.print(
-      `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,
+      `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for these limits`,
       { ...limits, heapOption: option },
     );
   });
@@ -38,7 +38,7 @@ export function holdFeatureLevel(context: ClusterToolContext, isHeld: boolean): 
   return withService(context, 'admin.holdFeatureLevel', async (calls) => {
     const level = await calls.command('aeron.holdFeatureLevel', undefined, { isHeld }, { signal: context.signal });
     const text = isHeld
-      ? `the feature level is ${level}, and is held until finalize-feature-level`
+      ? `the feature level is ${level}, and is held until you run finalize-feature-level`
       : `feature level ${level} is no longer held. If all voters support a higher level, it rises now, and cannot be rolled back. \`members\` shows it`;
     context.print(text, { level, isHeld });
   });
@@ -76,7 +76,10 @@ function withService(
       return EXIT_SUCCESS;
     } catch (error) {
       if (error instanceof CallError) {
-        return fail(context, `${error.message}${error.outcome === 'unknown' ? '. The change may still happen' : ''}`);
+        return fail(
+          context,
+          `${error.message}${error.outcome === 'unknown' ? '. The change may still take effect' : ''}`,
+        );
       }
       if (isAeronError(error, 'AUTHENTICATION_REJECTED')) {
         return fail(

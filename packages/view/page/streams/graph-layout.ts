@@ -29,7 +29,7 @@ export interface ProcessNode {
 
 type Identity = Pick<ProcessNode, 'key' | 'name' | 'detail'>;
 
-const REMOTE_PROCESS: Identity = { key: 'elsewhere', name: 'Another driver', detail: 'not in this view' };
+const REMOTE_PROCESS: Identity = { key: 'elsewhere', name: 'Another driver', detail: 'not visible to aeron-view' };
 
 export function layOut(model: ViewModel, flows: readonly Flow[]) {
   const left = new Map<string, ProcessNode>();

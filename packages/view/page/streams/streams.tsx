@@ -37,7 +37,8 @@ export function Streams({
     <>
       {flows.length > GRAPH_FLOWS && (
         <span class="muted">
-          {GRAPH_FLOWS} of {formatNumber(flows.length)} streams: yours first, by problems and traffic
+          {GRAPH_FLOWS} of {formatNumber(flows.length)} streams: application streams first, sorted by problems and
+          traffic
         </span>
       )}
       <input

@@ -12,7 +12,7 @@ void runProgram({
   examples: [
     'aeron-view                        everything that runs on this machine',
     'aeron-view /dev/shm/aeron-prices  one driver',
-    'aeron-view --connect london=URL   also another machine, through an SSH tunnel to its view',
+    'aeron-view --connect london=URL   also another machine, through an SSH tunnel to its aeron-view',
   ],
   arguments: [
     { usage: '[directories...]', doc: 'show only the drivers, archives and clusters in or below these directories' },

@@ -138,7 +138,7 @@ function createRoutes(monitor: Monitor, token: string, logger: ComponentLogger):
   const routes = new Hono();
   routes.onError((error, context) => {
     logger.logError(error);
-    return context.text('The view failed. See its log for the reason.\n', 500);
+    return context.text('aeron-view failed. See its log for the reason.\n', 500);
   });
   routes.use(secureHeaders({ contentSecurityPolicy: CONTENT_POLICY, strictTransportSecurity: false }));
   routes.use(async (context, next) => {

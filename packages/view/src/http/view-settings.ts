@@ -18,6 +18,6 @@ export const viewSettings = settingsTable({
   }),
   connect: list({
     property: 'aeron.view.connect',
-    doc: 'Views of other machines to show as well: name=URL, separated by commas.',
+    doc: 'aeron-view instances on other machines whose data to show as well: name=URL, separated by commas.',
   }),
 });

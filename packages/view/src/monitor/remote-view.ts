@@ -22,7 +22,7 @@ export class RemoteView {
   constructor(id: string, target: string) {
     const [, name, address = ''] = /^(?:([\w.-]+)=)?(https?:\/\/[^@]+?)\/?$/.exec(target) ?? [];
     if (!URL.canParse(address)) {
-      throw new AeronError('CONFIGURATION', 'connect expects name=URL, with the URL that the other view printed');
+      throw new AeronError('CONFIGURATION', 'connect expects name=URL, with the URL that the other aeron-view printed');
     }
     this.#id = id;
     this.#url = new URL(`${address}/drivers`);
@@ -36,7 +36,7 @@ export class RemoteView {
     }
     const request = new AbortController();
     // The message names only the origin, because the path of the URL holds the token.
-    const timedOut = `the remote view timed out: url=${this.#url.origin} timeoutMs=${RESPONSE_TIMEOUT_MS}`;
+    const timedOut = `the remote aeron-view timed out: url=${this.#url.origin} timeoutMs=${RESPONSE_TIMEOUT_MS}`;
     const timer = setTimeout(() => request.abort(new Error(timedOut)), RESPONSE_TIMEOUT_MS);
     this.#request = request;
     try {

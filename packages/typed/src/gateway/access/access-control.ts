@@ -86,11 +86,11 @@ export class AccessControl {
     // Prevents DNS rebinding: a web page can point its own host name at 127.0.0.1, and would then pass the origin
     // check.
     if (!needsTokens && !allowsPlaintext(host.replace(/:\d+$/, ''))) {
-      return forbidden(`a gateway without tokens accepts only requests for localhost: host=${host}`);
+      return forbidden(`a gateway without token authentication accepts only requests for localhost: host=${host}`);
     }
     if (!needsTokens && PROXY_HEADERS.some((name) => name in headers)) {
       return forbidden(
-        'a gateway without tokens rejects proxied requests. Declare the proxy in proxies (--gateway-proxies)',
+        'a gateway without token authentication rejects proxied requests. Declare the proxy in proxies (--gateway-proxies)',
       );
     }
     // Browsers send no `Origin` for an image, script or frame, so use `Sec-Fetch-Site` to detect cross-site requests.

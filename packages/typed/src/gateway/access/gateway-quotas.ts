@@ -74,7 +74,7 @@ export class GatewayQuotas {
       }
       const [holder] = largestOf(largest.amounts, ([, each]) => each) ?? fail('an account has no holder');
       const reason = this.#rejection(
-        'the gateway is full and is reclaiming capacity from the caller that uses the most',
+        'the gateway is full and is reclaiming capacity from the caller that uses the most of it',
         largest,
       );
       this.release(largest.caller, holder);

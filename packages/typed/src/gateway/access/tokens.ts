@@ -140,13 +140,15 @@ export class Tokens {
       );
     }
     if (!token || token.length > MAX_TOKEN_LENGTH) {
-      const advice = 'Get one with `aeron-key token`, or from the identity provider';
+      const advice = 'Get a token with `aeron-key token`, or from the identity provider';
       throw unauthenticated(`the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`);
     }
     const verified = this.#cache.get(token) ?? (await this.#withCurrentKeys(bearer, token));
     const { caller } = this.#bearers.get(bearer) ?? verified;
     const problem =
-      caller === verified.caller ? this.#problemOf(verified, bearer) : 'the new token is for a different caller';
+      caller === verified.caller
+        ? this.#problemOf(verified, bearer)
+        : 'the new token is for a different caller than the previous token';
     if (problem !== undefined) {
       throw unauthenticated(problem, verified.caller);
     }
@@ -198,7 +200,7 @@ export class Tokens {
       return "the token's key is revoked";
     }
     if (entry.cluster !== this.#cluster) {
-      return `the token is for cluster ${describeCluster(entry.cluster)}, but this is ${describeCluster(this.#cluster ?? '')}`;
+      return `the token is for cluster ${describeCluster(entry.cluster)}, but this cluster is ${describeCluster(this.#cluster ?? '')}`;
     }
     if (entry.role !== 'client' || caller === 'member') {
       return 'only a key with the role client can issue tokens, and its name must not be "member"';
@@ -304,7 +306,7 @@ export class Tokens {
     const name = payload[claim];
     // The name must fit on one line of the revocation file or a log.
     if (typeof name !== 'string' || !isValidName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
-      throw unauthenticated(`the token has no usable name: claim=${claim}`);
+      throw unauthenticated(`the token has no usable caller name: claim=${claim}`);
     }
     if (claim === 'email' && String(payload['email_verified']) !== 'true') {
       throw unauthenticated("the token's email address is not marked as verified (email_verified): claim=email");
@@ -330,7 +332,7 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   if (clusters.length > 1) {
     const names = clusters.map(describeCluster);
     throw new Error(
-      `the member has no key that names its cluster, so the peers file must list only one cluster: clusters=${names}`,
+      `the member has no key that names its cluster, so the peers file must contain keys of only one cluster: clusters=${names}`,
     );
   }
   return clusters[0];
@@ -346,7 +348,9 @@ function rejectNamedCluster(token: string | undefined): void {
     return; // a string that is not a token names no cluster
   }
   if (typeof audience === 'string' && audience !== audienceOf('')) {
-    throw unauthenticated(`the token is for another cluster, since this one has no keys: aud=${audience.slice(0, 64)}`);
+    throw unauthenticated(
+      `the token is for another cluster, because it was signed with a cluster key, and this cluster has no keys: aud=${audience.slice(0, 64)}`,
+    );
   }
 }
 

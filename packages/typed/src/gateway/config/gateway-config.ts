@@ -103,7 +103,10 @@ export function resolveGatewayConfig(option: true | string | GatewayOptions, inf
     withFields`revokedFile is set, but the gateway does not use tokens: revokedFile=${revokedFile}`,
   );
   for (const origin of origins) {
-    check(origin !== '*' || needsTokens, `without tokens, any web page could use the gateway: origins=*`);
+    check(
+      origin !== '*' || needsTokens,
+      `allowing all origins requires token authentication, because otherwise any web page could use the gateway: origins=*`,
+    );
     if (origin !== '*') {
       checkOrigin(origin);
     }

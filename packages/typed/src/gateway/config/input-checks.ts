@@ -52,13 +52,15 @@ function responseOf(
     return {
       failure: {
         code: 'UNAVAILABLE',
-        text: `this member does not have the code for the running version: version=${version}`,
+        text: `this member does not have the code for the active service version: version=${version}`,
       },
     };
   }
   const schema = runningRules.commands.get(name)?.schema;
   if (schema === undefined) {
-    return { failure: { code: 'UNKNOWN_CALL', text: `the running version has no such command: version=${version}` } };
+    return {
+      failure: { code: 'UNKNOWN_CALL', text: `the active service version has no such command: version=${version}` },
+    };
   }
   const { maxInputValues } = runningRules.limits;
   const problem = inputSizeProblem(input, maxInputValues);

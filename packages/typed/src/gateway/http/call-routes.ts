@@ -54,7 +54,7 @@ const MIN_PRECHECKED_LENGTH = 1024;
 const VERSION_LIFETIME_MS = 1000;
 const knownVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
 const KEY = idempotencyKey(
-  'Commands from this caller with the same key run only once, and all return the first result.',
+  'Commands from this caller with the same idempotency key run only once, and all return the first result.',
 );
 
 export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)

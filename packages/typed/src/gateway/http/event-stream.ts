@@ -233,7 +233,10 @@ export class EventStream implements Peer, Task, EventUser {
     }
     const result = READ_RESULT.unpack(resultOf('aeron.read', outcome, 'not-applied'));
     if (this.#cursor !== undefined && result.start.offset !== this.#cursor.offset) {
-      throw rejection('UNAVAILABLE', `the stream lost its position and must be resumed: offset=${this.#cursor.offset}`);
+      throw rejection(
+        'UNAVAILABLE',
+        `the event stream lost its position and must be resumed: offset=${this.#cursor.offset}`,
+      );
     }
     const head = this.#cursor === undefined ? `retry: ${RECONNECT_MS}\n` : '';
     this.#cursor = result.next;

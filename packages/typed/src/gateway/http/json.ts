@@ -157,7 +157,7 @@ function fromJson(value: unknown, depth: number): unknown {
   const parsed = typeof item === 'string' ? PARSERS[tag]?.(item) : undefined;
   if (parsed === undefined) {
     throw new RangeError(
-      `a tagged value is malformed: ${tag}=${typeof item === 'string' ? item.slice(0, 40) : typeof item}`,
+      `a tagged JSON value is malformed: ${tag}=${typeof item === 'string' ? item.slice(0, 40) : typeof item}`,
     );
   }
   return parsed;

@@ -67,7 +67,7 @@ const publish = route({
   id: 'publish',
   method: 'POST',
   path: '/topics/{topic}/messages',
-  doc: 'Publishes the body, and creates the topic if it does not exist. JSON becomes a value, unless the topic accepts only bytes.',
+  doc: 'Publishes the body, and creates the topic if it does not exist. A JSON body is stored as a structured value, unless the topic accepts only bytes.',
   isQuery: false,
   parameters: {
     ...TOPIC_PARAMETERS,
@@ -108,7 +108,7 @@ const publish = route({
       if (encoding === 'values' && !isJson) {
         throw new RequestError(
           415,
-          `the topic accepts only values: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
+          `the topic accepts only structured values, not raw bytes: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
         );
       }
       const validatedRecord = build();
@@ -172,7 +172,7 @@ const read = route({
   },
   result: objectOf({
     messages: messagesSchemaOf({ checkpoint: text('The position after this message.') }),
-    next: text('The from parameter for the next page. Only an empty page is the last one.'),
+    next: text('The from parameter for the next page. Continue until a page is empty.'),
   }),
   streamOf({ topic, from, 'last-event-id': cursor = from, limit, wait, only }) {
     if ((limit ?? wait) !== undefined) {

@@ -110,10 +110,10 @@ const take = route({
     maxDeliveries: optional(
       'body',
       between(1),
-      'Number of failures after which a message becomes a dead letter. Send it with each take.',
+      'Number of failures after which a message becomes a dead letter. Send it with each take request.',
     ),
-    backoff: optional('body', ANY_DURATION, 'Retry delay after the first failure. Send it with each take.'),
-    maxBackoff: optional('body', ANY_DURATION, 'Maximum retry delay. Send it with each take.'),
+    backoff: optional('body', ANY_DURATION, 'Retry delay after the first failure. Send it with each take request.'),
+    maxBackoff: optional('body', ANY_DURATION, 'Maximum retry delay. Send it with each take request.'),
   },
   result: objectOf({
     messages: messagesSchemaOf({
@@ -260,7 +260,7 @@ export const WORK_ROUTES = [
     id: 'ack',
     method: 'POST',
     path: `${PATH}/ack`,
-    doc: 'Acknowledges messages, even after their deadline. It is idempotent.',
+    doc: 'Acknowledges messages, even after their deadline. The call is idempotent.',
     isQuery: false,
     parameters: RECEIPT_PARAMETERS,
     result: objectOf({}),
@@ -273,7 +273,7 @@ export const WORK_ROUTES = [
     id: 'fail',
     method: 'POST',
     path: `${PATH}/fail`,
-    doc: 'Reports that messages failed. They are redelivered or become dead letters. It is idempotent.',
+    doc: 'Reports that messages failed. They are redelivered or become dead letters. The call is idempotent.',
     isQuery: false,
     parameters: {
       ...RECEIPT_PARAMETERS,
@@ -297,7 +297,7 @@ export const WORK_ROUTES = [
     id: 'extend',
     method: 'POST',
     path: `${PATH}/extend`,
-    doc: 'Extends the deadline of messages, counting from now. Stop processing those that are reported as lost.',
+    doc: 'Extends the deadline of messages, counting from now. Stop processing the messages that the response reports as lost.',
     isQuery: false,
     parameters: { ...RECEIPT_PARAMETERS, deadline: DEADLINE },
     result: objectOf({ lost: { type: 'array', items: RECEIPT.schema } }),

@@ -192,7 +192,7 @@ async function bind(server: Server, config: GatewayConfig, onError: OnError): Pr
     onError(
       new AeronError(
         'ENDPOINT_UNAVAILABLE',
-        withFields`${problem}. Listening on ${host}:${freePort} instead. Give it a dedicated address`,
+        withFields`${problem}. Listening on ${host}:${freePort} instead. Give the gateway a dedicated address`,
       ),
     );
     return freePort;

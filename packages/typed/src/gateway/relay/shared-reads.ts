@@ -130,7 +130,7 @@ export class SharedReads {
       this.#count(owner, weightOf(input));
     }
     if (follower.requestIds.length === MAX_REQUESTS_PER_FOLLOWER) {
-      const text = `too many pending reads for one loop: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
+      const text = `too many pending reads for one read loop: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
       owner.respond(requestId, failure('LIMIT_REACHED', text));
     } else {
       follower.requestIds.push(requestId);

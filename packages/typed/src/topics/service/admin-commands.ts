@@ -60,7 +60,8 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         entryContext: { nowMs },
       } = call;
       if (caller === guard.caller || caller === newOwner || caller === EVERY_CALLER || newOwner === EVERY_CALLER) {
-        const rule = "the caller to remove must be a single key other than your own and the new owner's";
+        const rule =
+          'the caller to remove must be a single key name, and must be neither your own key nor the new owner';
         reject('INVALID_INPUT', `${rule}: caller=${caller} newOwner=${newOwner} ownName=${guard.caller}`);
       }
       const all = [...topics.all.values()];
@@ -91,7 +92,10 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       const topic = topics.get(name);
       if (!topic.log.covers(loss)) {
         const details = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
-        reject('INVALID_INPUT', `the topic has no such range, or retention deleted it: ${details}. Verify it again`);
+        reject(
+          'INVALID_INPUT',
+          `the topic has no such range, or retention deleted it: ${details}. Run verify on the topic again`,
+        );
       }
       return () => {
         topic.log.abandon(loss);
@@ -124,7 +128,7 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
         'Transfer its topics and consumers to another caller with --new-owner, or delete them with --force';
       reject(
         'INVALID_INPUT',
-        `other callers have access to a ${consumer ? 'consumer' : 'topic'} of this caller: ${details}. ${advice}`,
+        `other callers have access to a ${consumer ? 'consumer' : 'topic'} owned by the caller being removed: ${details}. ${advice}`,
       );
     }
   }

@@ -125,7 +125,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     if (topic.kind === 'deadLetters') {
       reject(
         'INVALID_INPUT',
-        `dead letters can be read, consumed or redriven, but not by a shared consumer: topic=${topicName}`,
+        `a shared consumer cannot consume dead letters; read them, use an exclusive consumer, or redrive them: topic=${topicName}`,
       );
     }
     rejectEvicted(topic, name, id);
@@ -174,7 +174,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const consumer = sharedConsumerOf(topics.get(topic), name);
     // Outputs must have distinct topics: all are checked before any is stored, so one check can't see another output.
     if (new Set(outputs.map((output) => output.topic)).size < outputs.length) {
-      reject('INVALID_INPUT', `two outputs name the same topic: topic=${topic} consumer=${name} id=${id}`);
+      reject(
+        'INVALID_INPUT',
+        `two outputs of one handler name the same topic: topic=${topic} consumer=${name} id=${id}`,
+      );
     }
     const publishes = outputs.map((output) => {
       guard.requirePermission('aeron.publish', output);
@@ -328,7 +331,7 @@ function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']
   if (count > MAX_TAKE_COUNT) {
     reject(
       'INVALID_INPUT',
-      `a report lists too many messages: field=${name} count=${count} maxCount=${MAX_TAKE_COUNT}`,
+      `a worker's report lists too many messages: field=${name} count=${count} maxCount=${MAX_TAKE_COUNT}`,
     );
   }
 }

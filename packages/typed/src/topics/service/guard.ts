@@ -84,7 +84,10 @@ export class Guard {
     const { permission } = BUILT_IN_CALLS[name];
     if (permission === 'none' || permission === 'member' || permission === 'admin') {
       if (!this.#hasRole(permission)) {
-        reject('FORBIDDEN', `this call is for operators: name=${name} caller=${this.caller}. Use a member key`);
+        reject(
+          'FORBIDDEN',
+          `this call requires operator permissions: name=${name} caller=${this.caller}. Use a member key`,
+        );
       }
       return;
     }
@@ -139,7 +142,7 @@ export class Guard {
         const details = `consumer=${consumer} caller=${this.caller}`;
         reject(
           'FORBIDDEN',
-          `the caller may not see the next event of a consumer created by another caller: ${details}`,
+          `the consumer was created by another caller, and this caller has no permission to see its next event: ${details}`,
         );
       }
       return isAllowed;
@@ -315,7 +318,7 @@ export class Guard {
       return 'A replica key is read-only. Use a key with the role client';
     }
     if (rootName === EVENTS_TOPIC) {
-      return "The service's 'consumers' and 'admin' permissions control this, and '*' controls who may read";
+      return "The service's 'consumers' and 'admin' permissions control access to consumers, and its '*' permission controls who may read events";
     }
     if (!this.#host.rules.hasTopics) {
       return 'This service has no topics besides its events';
@@ -323,7 +326,7 @@ export class Guard {
     const mayRead = this.#has('read', rootName);
     const missing = permissionSet.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
     if (missing.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
-      return "A permission function in the service's code denies it";
+      return "A permission function in the service's code denies this call";
     }
     if (this.caller === '') {
       return 'A caller needs a key or a principal before it can get a grant';

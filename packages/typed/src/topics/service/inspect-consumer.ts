@@ -75,7 +75,7 @@ function instancesOf(consumer: Consumer): InstanceInfo[] {
 function nextOfExclusive(topic: Topic, consumer: ExclusiveConsumer): ListedMessage[] {
   const { offset: first, sessionId, instance, origin, isReset } = consumer;
   const isLost = sessionId === null && origin !== null && !isReset;
-  const lastError = consumer.lastError ?? (isLost ? 'its last instance was lost or evicted' : null);
+  const lastError = consumer.lastError ?? (isLost ? 'its last instance disconnected or was evicted' : null);
   const state = consumer.lastError === null ? 'ready' : 'stopped';
   const next = sessionId === null ? ({ state, lastError } as const) : ({ state: 'held', lastError, instance } as const);
   return offsetsFrom(topic, first, topic.log.nextOffset).map((offset, index) => ({
@@ -124,7 +124,7 @@ function listedOf({ deliveries }: SharedConsumer, row: number, nowMs: number): L
     deliveryCount: deliveryCount[row],
     lastError:
       (deliveries.pendingDeadLetters.get(id[row])?.error ?? deliveries.errorOf(row)) ||
-      (isLost ? 'its worker was lost' : null),
+      (isLost ? 'its worker crashed or disconnected' : null),
     nextAttemptMs: isWaiting ? mark[row] : null,
     instance: state[row] === HELD ? (deliveries.workers.leases.get(mark[row])?.instance.id ?? null) : null,
   };

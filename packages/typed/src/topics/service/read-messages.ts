@@ -131,7 +131,10 @@ function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined):
     }
     skippedLength += record.length;
     if (++skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
-      reject('LIMIT_REACHED', `the caller may see none of the newest ${skippedCount} events: topic=${name}`);
+      reject(
+        'LIMIT_REACHED',
+        `the caller has permission to see none of the newest ${skippedCount} events: topic=${name}`,
+      );
     }
   }
   return { batches: [], start: next, next };

@@ -57,7 +57,7 @@ export function serviceRecordOf(rules: Rules, topic: string, value: unknown, opt
   if (schema === undefined) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`the topic is not declared in the service's publishes: topic=${topic}`,
+      withFields`the topic is not declared in the publishes option of the service definition: topic=${topic}`,
     );
   }
   rejectUnknown('publish', options, ['key', 'headers']);

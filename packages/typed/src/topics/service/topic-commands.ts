@@ -134,7 +134,10 @@ function changeSettings(
     reject('INVALID_INPUT', `dead letters inherit the access and encoding of their topic: topic=${topic.name}`);
   }
   if (declared !== undefined && ![undefined, declared, 'any'].includes(encoding ?? undefined)) {
-    reject('INVALID_INPUT', `the service publishes ${declared} to the topic: topic=${topic.name} encoding=${encoding}`);
+    reject(
+      'INVALID_INPUT',
+      `the encoding cannot be changed, because the service publishes ${declared} to the topic: topic=${topic.name} encoding=${encoding}`,
+    );
   }
   const settings = mergeSettings(topic.settings, changes);
   return () => {

@@ -80,7 +80,7 @@ export function requireEncoding({ name, settings }: Topic, records: Uint8Array):
   for (let start = 0; encoding !== 'any' && start < records.length; start = recordEndOf(records, start)) {
     if (isPackedAt(records, start) !== takesValues) {
       const details = `topic=${name} encoding=${encoding} given=${takesValues ? 'bytes' : 'values'}`;
-      const advice = `Open it ${takesValues ? 'with' : 'without'} a schema, or run aeron-topics configure ${name} --encoding any`;
+      const advice = `Open the topic ${takesValues ? 'with' : 'without'} a schema, or run aeron-topics configure ${name} --encoding any`;
       reject('INVALID_INPUT', `the topic's readers would be unable to decode the message: ${details}. ${advice}`);
     }
   }

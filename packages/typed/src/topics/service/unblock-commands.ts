@@ -58,7 +58,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
       const isAhead = !isRedriven && offset >= topic.log.nextOffset;
       const isWaiting = row !== NONE || (!isRedriven && offset > consumer.offset);
       const waiting = isWaiting
-        ? 'is waiting for an earlier one, which must be skipped first'
+        ? 'is waiting for an earlier message, which must be skipped first'
         : 'is already acknowledged';
       fail(isAhead ? 'the topic has no such message yet' : `this message ${waiting}`, input);
     }

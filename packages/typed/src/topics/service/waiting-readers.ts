@@ -165,7 +165,7 @@ export class WaitingReaders {
     }
     if (!reader.requestIds.includes(requestId)) {
       if (reader.requestIds.length === MAX_REQUESTS_PER_READER) {
-        reject('LIMIT_REACHED', `too many pending reads for one loop: limit=${MAX_REQUESTS_PER_READER}`);
+        reject('LIMIT_REACHED', `too many pending reads for one read loop: limit=${MAX_REQUESTS_PER_READER}`);
       }
       reader.requestIds.push(requestId);
     }

@@ -179,7 +179,7 @@ export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
   const details = `topic=${topic.name} consumer=${name}`;
   return reject(
     'INVALID_INPUT',
-    `this consumer was created by ${origin}: ${details}. Use another name, or drop it first`,
+    `this consumer was created by ${origin}: ${details}. Use another name, or drop the consumer first`,
   );
 }
 
@@ -279,5 +279,8 @@ export function rejectDeleted({ name, log }: Topic, requestedText: string, consu
     consumer === null
       ? 'read from "start"'
       : 'delete your checkpoint if you store one, and reset the consumer to "start" with resetConsumer or aeron-topics reset';
-  return reject('MESSAGES_DELETED', `retention deleted unread messages: ${details}. To continue with a gap, ${advice}`);
+  return reject(
+    'MESSAGES_DELETED',
+    `retention deleted unread messages: ${details}. To skip the deleted messages and continue, ${advice}`,
+  );
 }
