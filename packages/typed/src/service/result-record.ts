@@ -85,7 +85,7 @@ export class ResultRecord {
       throw new AgentTerminationError(
         joinMessages([
           withFields`replaying the log produced results that differ from those this member originally produced: logPosition=${logPosition}.`,
-          'Revert your change to the handlers or the code that they call, and make the change in a new service version with upgrade().',
+          'Restore the code that the handlers call to its previous state, and make the change in a new service version with upgrade().',
           `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
         ]),
       );
