@@ -101,7 +101,7 @@ it('a process exits on its own when its thin client waits for nothing, and aeron
   });
   expect(await tool('copy', url, 'notes')).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/needs a new name/),
+    stderr: expect.stringMatching(/needs a new topic name/),
   });
 });
 

@@ -67,7 +67,7 @@ it('deletes old snapshots by default, because its service takes snapshots @weekl
   });
   const child = nodes.node(0);
   const client = await nodes.connect();
-  while (!/retention deleted snapshot sets.*kept snapshot sets: count=2/.test(child.stdout + child.stderr)) {
+  while (!/retention deleted snapshot sets.*retained snapshot sets: count=2/.test(child.stdout + child.stderr)) {
     await ask(client, 'hello');
   }
 });

@@ -119,7 +119,7 @@ it.each([
 
   project.save(`src/${steps}`, 'export const step = 10;');
   const restart = await project.outputUntil(/member 0 leads/);
-  expect(restart).toMatch(/steps\.\w+ changed.*The state is kept/);
+  expect(restart).toMatch(/steps\.\w+ changed.*The stored data is retained/);
   expect(await project.add()).toBe(20);
   await until(
     () => /INFO .*different results/.test(project.output),

@@ -57,7 +57,7 @@ afterAll(() => nodes?.close());
 
 it('a client has no permission until a member grants one', async () => {
   expect(await tool('shop', 'create trips')).toMatch(/^1 .*permission denied.*aeron-topics grant shop /);
-  expect(await tool('shop', 'grant shop all *')).toMatch(/^1 .*this call is for operators/);
+  expect(await tool('shop', 'grant shop all *')).toMatch(/^1 .*this call requires operator permissions/);
   expect(await tool('node', 'grant shop create trip*')).toBe('0 CALLER PERMISSIONS TOPICS\nshop create trip*\n');
   expect(await tool('shop', 'create trips')).toMatch(/^0 .*OWNER ACCESS\ntrips .* shop -\n$/);
   expect(await tool('office', 'list --json')).toBe('0 ');
@@ -91,7 +91,9 @@ it('revoke ends a loop that runs', async () => {
 
 it('remove-caller transfers or deletes what a caller holds', async () => {
   expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4\.1 KiB .*\nshop 1 0 0 B/);
-  expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers have access to a topic of this caller/);
+  expect(await tool('node', 'remove-caller shop')).toMatch(
+    /^2 .*other callers have access to a topic owned by the caller being removed/,
+  );
   expect(await tool('node', 'remove-caller shop --new-owner office')).toBe(
     '0 transferred to office: topics=1 consumers=0\nrevoked: grants=1\n',
   );
@@ -108,8 +110,11 @@ it('create warns of a size that the quota of the owner does not allow', async ()
 });
 
 it("a lone member warns that a backup's key won't do", async () => {
-  expect((await nodes.kill(0))?.stderr).not.toContain('does not list its key');
+  expect((await nodes.kill(0))?.stderr).not.toContain("does not list this member's key");
   nodes.wipe(0);
   const member = nodes.serveTopics(0, keyOptionsOf('backup'));
-  await until(() => member.stderr.includes('does not list its key as a member: role=replica'), 'the warning');
+  await until(
+    () => member.stderr.includes("does not list this member's key with the role member: role=replica"),
+    'the warning',
+  );
 });

@@ -150,7 +150,7 @@ async function tryNextServer(
     post(`${url}/${isPrice(id) ? 'prices' : 'orders'}`, textOf(id)),
   );
   assert.doesNotMatch(server.stderr, /Error/);
-  assert.equal(server.stderr.includes('runs in this event loop'), outcome === 'noThreads', server.stderr);
+  assert.equal(server.stderr.includes("runs in the application's event loop"), outcome === 'noThreads', server.stderr);
   await fixture.arrived('received', ids.filter(isPrice).map(textOf));
   await fixture.arrived('stored', ids.filter((id) => !isPrice(id)).map(textOf));
 }

@@ -56,7 +56,7 @@ describe('packed packages', () => {
     expect([status, stdout.trim(), stderr]).toEqual([
       0,
       LIFECYCLE_OUTPUT,
-      expect.stringContaining('runs in this event loop'),
+      expect.stringContaining("runs in the application's event loop"),
     ]);
   });
 

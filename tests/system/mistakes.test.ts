@@ -66,7 +66,7 @@ describe('finding the driver', () => {
   mistake('two drivers use the same directory', async () => {
     const said = await rejection(MediaDriver.launch({ aeronDirectoryName: directory }));
     expect(said).toMatch(
-      /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop it \(send SIGTERM to that process\)/,
+      /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop that driver \(send SIGTERM to that process\)/,
     );
     expect(said).toContain('a different directory for this driver (aeron.dir)');
   });

@@ -47,7 +47,7 @@ it('transfers leadership to a Java member, keeps the log for it, and rejoins it 
 
   await client.client.requestSnapshot();
   await until(() => nodes.status(OURS)?.snapshotCount === 1, 'a snapshot');
-  expect(await tool(nodes, OURS, 'purge', '1')).toContain('kept log for member 0');
+  expect(await tool(nodes, OURS, 'purge', '1')).toContain('retained log for member 0');
   expect(await tool(nodes, OURS, 'remove-member', '2')).toContain('with Java members');
   expect(await tool(nodes, JAVA, 'errors')).not.toMatch(/schemaId|templateId/);
 

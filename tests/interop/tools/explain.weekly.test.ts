@@ -28,8 +28,10 @@ it.each(['java', 'aeronmd'] as const)('names a slow subscriber from its own side
   }, 20);
   try {
     const explainOn = ({ directory }: typeof here) => ownTool(directory, ['aeron-stat', '--explain']);
-    expect(await explainOn(here)).toMatch(/Not observed.*publishers of 1 stream.*\(risk\) reads .* receiver window/s);
-    expect(await explainOn(there)).toMatch(/Not observed.*receivers of 1 stream.*usual cause is a subscriber there/s);
+    expect(await explainOn(here)).toMatch(/Not shown.*publishers of 1 stream.*\(risk\) reads .* receiver window/s);
+    expect(await explainOn(there)).toMatch(
+      /Not shown.*receivers of 1 stream.*usual cause is a subscriber on that driver/s,
+    );
   } finally {
     clearInterval(timer);
     publication.revoke();

@@ -56,7 +56,9 @@ const ALL: Conditions = {
   CLUSTER_CLOCK: (claim) =>
     claim.namesOnly(
       'of member ',
-      (host) => claim.has(['clock'], host) || (claim.text.includes('merely delayed') && isSilent(claim, host)),
+      (host) =>
+        claim.has(['clock'], host) ||
+        (claim.text.includes('messages are delayed in the network') && isSilent(claim, host)),
     ),
   STORAGE_SPACE: (claim) => claim.has(['space']),
   SERVICE_STALLED: (claim) => claim.has(['slow'], claim.host),

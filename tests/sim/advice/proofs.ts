@@ -103,8 +103,8 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
 
 /** Advice without a command that other tests follow, by its words in the source. */
 export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
-  'start all of them with aeron.cluster.service.skip.positions': HANG,
-  'Remove it from aeron.cluster.service.skip.positions': HANG,
+  'start all members with aeron.cluster.service.skip.positions': HANG,
+  'Remove that position from aeron.cluster.service.skip.positions': HANG,
   'To accept the new results, delete': by(UPGRADES, 'as soon as it would change past results'),
   'Deploy the newer code': by(UPGRADES, 'starts when all members run it'),
   'Deploy code that still has this version': by(UPGRADES, 'has dropped the rules of entries in its log'),
@@ -118,12 +118,12 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
     'tests/sim/cluster-nodes/upgrades.test.ts',
     'unless the operator accepts it',
   ),
-  'To roll back, then disable the feature flag': by('tests/cluster/rollback.test.ts', 'all members together'),
-  'Delete that file, and start the newest version': by(
+  'to roll back, first disable the feature flag': by('tests/cluster/rollback.test.ts', 'all members together'),
+  'Delete that file, and start the member with the newest service version': by(
     'tests/sim/cluster-nodes/rollback.slow.test.ts',
     'a corrupt record',
   ),
-  'To run without one, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
+  'To run without it, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
   'Delete data, or add space': by('tests/sim/topics/log.slow.test.ts', 'at a full disk refuses to publish'),
   'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'rejects a directory that is in use'),
 };

@@ -164,7 +164,7 @@ const OTHER_FAILURES = {
     },
   },
   RESTORED_ALONE: {
-    says: 'too many voters are running without this backup',
+    says: 'too many voters are running without having been restored from the same backup',
     steps: ['RESTORE', 'LIST_MEMBERS'],
     sizes: [3],
     async provoke(site, machine) {
@@ -184,7 +184,7 @@ const OTHER_FAILURES = {
       }),
   },
   OLD_JOIN: {
-    says: 'ignores a member that is not listed in join',
+    says: 'ignores a member that is not listed in aeron.cluster.join',
     steps: ['UPDATE_JOIN'],
     sizes: [3],
     provoke(site, machine) {
@@ -193,7 +193,7 @@ const OTHER_FAILURES = {
     },
   },
   GUESSED_ID: {
-    says: 'its id is only a guess',
+    says: 'its configured member id may be wrong',
     steps: ['JOIN'],
     sizes: [3],
     async provoke(site, machine) {

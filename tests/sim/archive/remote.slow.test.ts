@@ -129,7 +129,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
     await publish(next, await fixture.settle(next.extendRecording(0)), 'c');
     expect(await fixture.settle(read(next.consume(0, { name: 'db' }), 3))).toEqual(['a', 'b', 'c']);
     await expect(fixture.settle(next.addRecordedPublication('aeron:ipc', 1001))).rejects.toThrow(
-      'cannot receive over IPC',
+      "cannot record this client's IPC channel",
     );
   });
 

@@ -272,7 +272,9 @@ it('long messages beyond the limit for assembly all arrive, one after the other'
 it('a message without an end is dropped when it is longer than its term allows', () =>
   onMember({}, async ({ cluster }) => {
     const { client } = await attack(cluster, false, 'endless', 2000);
-    expect([...client.rejections].join()).toContain('message exceeds the maximum for its term length');
+    expect([...client.rejections].join()).toContain(
+      "message exceeds the maximum message length for its stream's term length",
+    );
   }));
 
 it.each([1, 2])('an honest client of a typed service is served beside the hostile one: seed=%i', async (seed) => {

@@ -67,7 +67,7 @@ it('a change may still happen if the leader has the request and stalls, or the m
   simulate(options, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const follower = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
-    const mayHappen = [1, expect.stringContaining('interrupted, but the change may still happen')];
+    const mayHappen = [1, expect.stringContaining('interrupted, but the change may still take effect')];
     cluster.partitionOneWay(leader, follower);
     expect(await interrupted(cluster, follower, ['add-member', 'node9:9000'], 500)).toEqual(mayHappen);
     await cluster.recover();

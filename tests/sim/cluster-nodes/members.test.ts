@@ -194,7 +194,7 @@ it('rejects a change that would cost the quorum, and replaces a dead member', ()
     // The running member would announce its endpoints again, and each round would cost an election.
     const endpoints = [9, 3, 4, 5, 1].map((offset) => `node${alive.id}:${9000 + 100 * alive.id + offset}`);
     await expect(client.moveMember(alive.id, endpoints.join())).rejects.toThrow(
-      'without changing its consensus endpoint',
+      'unless its consensus endpoint changes',
     );
     await expect(client.promoteMember(7)).rejects.toThrow('no such member');
     expect(await tool(cluster, alive, 'remove-member', 'node9:9000')).toEqual([

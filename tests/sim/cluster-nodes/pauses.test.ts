@@ -214,12 +214,12 @@ it('a member counts its pauses, and names a slow disk and a slow snapshot', () =
     node.disk.slowSyncs(300);
     await count(client);
     await cluster.until(() => causes().length > 0);
-    expect(causes()).toEqual(['its archive needed this time to write and sync the log']);
+    expect(causes()).toEqual(['its archive took that long to write and sync the log']);
     node.disk.heal();
     gate = cluster.advance(1400);
     await cluster.snapshot();
     expect(causes().slice(1)).toEqual([
-      'the log was paused until the services reached the snapshot position and copied their state',
+      'appends to the log were paused until the services reached the snapshot position and copied their state',
     ]);
     expect(node.counter('PAUSES')?.get()).toBe(2);
   });

@@ -38,7 +38,9 @@ it('a setting changes by one restart after the other, with a warning, but a memb
       node.properties[MAX_SESSIONS] = '2000';
       await cluster.recover();
     }
-    expect(hasReported(third, 'would respond to clients differently: it has a different session limit')).toBe(true);
+    expect(
+      hasReported(third, 'would respond to clients differently than this member: it has a different session limit'),
+    ).toBe(true);
     third.kill();
     third.wipeDisk();
     third.start();
@@ -72,6 +74,6 @@ it('a member whose code lacks a permission terminates, and names it', () => {
     const node = cluster.nodes.find((each) => each !== cluster.leader) as SimulatedNode;
     deploy(node, open);
     await cluster.until(() => node.failure !== undefined);
-    expect(node.failure?.message).toContain('the permissions (none) of this version changed');
+    expect(node.failure?.message).toContain('the permissions (none) of this service version changed');
   });
 });

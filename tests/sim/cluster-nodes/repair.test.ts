@@ -258,7 +258,7 @@ it('a single member restores files while it runs, falls back to an older snapsho
       await cluster.snapshot();
       await site.write();
       node.disk.delete('/data/cluster/recording.log');
-      await cluster.until(() => hasReported(node, 'a corrupt file was restored'));
+      await cluster.until(() => hasReported(node, 'a corrupt file was repaired'));
 
       // A file of Java Aeron has no state copies. Here it names the service's older snapshot.
       await node.stop();

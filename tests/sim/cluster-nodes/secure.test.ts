@@ -95,7 +95,7 @@ it('a client reaches no port of a member except ingress', () =>
     await cluster.throughout(2000, () =>
       expect(publications.map(({ isConnected }) => isConnected)).toEqual([true, false, false, false]),
     );
-    const rejections = follower.errors.filter(({ message }) => message.includes('the peer is a client'));
+    const rejections = follower.errors.filter(({ message }) => message.includes('the peer has a client key'));
     expect(rejections.map(({ message }) => /localPort=(\d+)/.exec(message)?.[1]).sort()).toEqual(
       [consensus, log, archive].map((endpoint) => endpoint?.split(':')[1]).sort(),
     );

@@ -74,7 +74,7 @@ it('a read of a corrupt block ends the entry without a response, even if the ser
     expect(await site.call('swallow a1')).toBe('70000');
     await site.expectWhole();
     expect(writes).toEqual(['a1.dat']);
-    expect(hasReported(leader, `path=${pathOf('a1')}: the service needs a block that is corrupt`)).toBe(true);
+    expect(hasReported(leader, `path=${pathOf('a1')}: the service needs a file block that is corrupt`)).toBe(true);
     expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
   }));
 
@@ -96,7 +96,7 @@ it('a member alone repairs from its log what lies after a snapshot, and otherwis
     site.call('check a2').catch(() => undefined);
     await cluster.until(() => !leader.isRunning);
     expect(leader.failure?.message).toMatch(
-      /a2\.dat: the service needs a block.*cluster repair BACKUP_DIR.*restore the same backup/s,
+      /a2\.dat: the service needs a file block.*cluster repair BACKUP_DIR.*restore the same backup/s,
     );
     leader.disk.restore(intact);
     await cluster.recover();

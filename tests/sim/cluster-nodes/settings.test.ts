@@ -53,7 +53,7 @@ it("Java Aeron's settings for its timer wheel are accepted, and reported once as
     const launching = ConsensusModule.launch({ ...options, logger: warningLogger((text) => notices.push(text)) });
     await expect(launching).rejects.toThrow('existing consensus module detected');
     expect(notices).toEqual([
-      'aeron.cluster.ticks.per.wheel=256 has no effect here, because timers are always kept in a heap [SETTING_NOT_APPLIED]',
+      'aeron.cluster.ticks.per.wheel=256 has no effect here, because timers are always stored in a priority heap [SETTING_NOT_APPLIED]',
     ]);
   }));
 

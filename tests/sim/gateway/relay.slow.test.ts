@@ -62,10 +62,10 @@ it('vouches for clients only, and only with the key of a member', () =>
       await expect(client.setLimit('tableMemoryBytes', '64m')).rejects.toMatchObject({ code: 'FORBIDDEN' });
     }
     for (const name of [undefined, 'member', 'hex:00']) {
-      await expect(gateways.connect(shop, name)).rejects.toThrow('cannot assert this caller identity');
+      await expect(gateways.connect(shop, name)).rejects.toThrow('cannot act on behalf of this caller');
     }
     const impostor = new Gateways(cluster, 1, await startMachine(cluster, 'eve', 8));
-    await expect(impostor.connect(shop, 'ann')).rejects.toThrow('only a member may assert');
+    await expect(impostor.connect(shop, 'ann')).rejects.toThrow('only a member may act on behalf of');
   }));
 
 it('lets no other publication use a relayed session, even with the same name', () =>

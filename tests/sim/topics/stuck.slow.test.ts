@@ -131,7 +131,7 @@ it('why reports that a worker is lost, while the worker still holds its message'
       expect(await why()).toMatch(/: active\n.*\n.* 1 +connected\n.* 0 +connected\n/);
       await lost.cluster.close();
       await cluster.advance(500);
-      expect(await why()).toMatch(/: a lost worker holds messages.*\n.*\n.* 1 +lost\n.* 0 +connected\n/);
+      expect(await why()).toMatch(/: a disconnected worker holds messages.*\n.*\n.* 1 +lost\n.* 0 +connected\n/);
     },
     { nodes: 1 },
   ));
@@ -205,7 +205,7 @@ it('evicts the instance of an exclusive consumer, and skips its next message @we
       instances: [],
       messages: [{ key: 'a', state: 'ready' }, { state: 'behind' }],
     });
-    await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toThrow('is waiting for an earlier one');
+    await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toThrow('is waiting for an earlier message');
     await expect(client.admin.skip('hooks', 'journal', 9999)).rejects.toThrow('no such message yet');
     await client.admin.skip('hooks', 'journal', 0);
     await expect(client.admin.skip('hooks', 'journal', 0)).rejects.toThrow('this message is already acknowledged');
@@ -252,7 +252,7 @@ it.each(checkpoints)('shows what has stopped a consumer whose checkpoint %s, and
     await Promise.all(cluster.nodes.map((node) => node.stop()));
     await cluster.recover();
     await expect(consume()).rejects.toThrow('a bug of the program');
-    await expectStop(3, 'left its loop');
+    await expectStop(3, 'left its consume loop');
     expect(seen).toEqual(expected);
 
     const force = kind !== 'the cluster stores';

@@ -307,7 +307,9 @@ describe('changed code under an unchanged version', () => {
         await client.transfer(pay(1, 1000n));
         for (let start = 0; start < 2; start++) {
           deploy(node, bankWith({}, { fee: 1n }));
-          expect(await rejectionOf(cluster, node)).toMatch(/results that differ from this member's earlier results/);
+          expect(await rejectionOf(cluster, node)).toMatch(
+            /results that differ from those this member originally produced/,
+          );
         }
         deploy(node, bankV1);
         expect(await client.balance('b')).toBe(2000n);
@@ -335,7 +337,7 @@ describe('changed code under an unchanged version', () => {
         }
         expect(lines.filter((line) => line.includes('different results'))).toHaveLength(1);
         expect(lines.join('\n')).toMatch(
-          /the .* of this version changed after it was activated.*accept\.changed\.code/,
+          /the .* of this service version changed after it was activated.*accept\.changed\.code/,
         );
       },
     );

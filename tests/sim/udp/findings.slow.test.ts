@@ -96,7 +96,7 @@ it.each(Array.from({ length: SEED_COUNT }, (_, index) => index + 1))(
       if (reader !== 'quick' && publisher === 'floods') {
         const isSeen = view !== 'publisher' || receiving === sending;
         expect(`${fixture} ${findings[0]?.text} ${findings[0]?.advice}`).toMatch(
-          isSeen ? /The subscriber of stream 1001 / : /receiving driver was not observed/,
+          isSeen ? /The subscriber of stream 1001 / : /receiving driver is not visible to this tool/,
         );
       }
     }

@@ -196,7 +196,9 @@ describe('an ArchiveClient', () => {
     const options = { aeron: stage.connect(), messageTimeoutNs: '1s', controlRequestStreamId: 11 };
     await expect(stage.settle(ArchiveClient.connect(options))).rejects.toMatchObject({
       code: 'TIMEOUT',
-      message: expect.stringMatching(/hung.*can it reach controlResponseChannel\?.* controlResponseChannel=aeron:ipc/),
+      message: expect.stringMatching(
+        /hung.*check that it can reach controlResponseChannel.* controlResponseChannel=aeron:ipc/,
+      ),
     });
   });
 

@@ -67,7 +67,7 @@ describe('authentication of an archive client', () => {
 
   it('names the step that takes too long', async () => {
     await expect(connect('silence')).rejects.toThrow(
-      /can it reach controlResponseChannel.*step=AWAIT_CONNECT_RESPONSE/,
+      /check that it can reach controlResponseChannel.*step=AWAIT_CONNECT_RESPONSE/,
     );
     await expect(connect('name', 'silence')).rejects.toThrow(/authenticator.*step=AWAIT_CHALLENGE_RESPONSE/);
   });

@@ -197,7 +197,7 @@ describe('verify', () => {
   it('finds the end of a recording whose archive was killed, as describe does', async () => {
     const end = record(10_000, false);
     await run('describe 0');
-    expect(output.at(-1)).toContain(`the archive is not running: stopPosition=${end}`);
+    expect(output.at(-1)).toContain(`the archive is not running. It will have stopPosition=${end}`);
     await run('verify');
     expect(output.at(-2)).toContain(`stopPosition=${end} oldStopPosition=-1`);
     expect(stateOf(0).stopPosition).toBe(end);

@@ -336,7 +336,7 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
       expect(() => claim.putBytes(Buffer.alloc(2), 0, 3)).toThrow("message exceeds its buffer's bounds");
       claim.commit();
       expect(() => claim.commit()).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
-      expect(() => claim.abort()).toThrow('no active claim');
+      expect(() => claim.abort()).toThrow('no active buffer claim');
       expect(() => claim.uncheckedBuffer.putInt32(claim.uncheckedOffset, 1)).toThrow(RangeError);
     });
 

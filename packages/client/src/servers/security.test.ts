@@ -109,7 +109,7 @@ describe('SimpleAuthorisationService', () => {
 
   it('rejects a rule that names a type for all actions', () => {
     expect(() => new SimpleAuthorisationService([{ protocolId: ARCHIVE, type: 1, isAllowed: true }])).toThrow(
-      'a rule for a type requires an actionId: protocolId=101 type=1',
+      'an authorisation rule that specifies a type also requires an actionId: protocolId=101 type=1',
     );
   });
 });

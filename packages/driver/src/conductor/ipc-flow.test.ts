@@ -174,7 +174,7 @@ describe('IpcFlow', () => {
       return true;
     };
     expect(() => flow.discardAhead({ discard, path: '/log' }, 4096, 8192)).toThrow(
-      'while its pages were being released',
+      'while its log buffer pages were being released',
     );
   });
 

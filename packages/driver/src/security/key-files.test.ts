@@ -58,7 +58,7 @@ it.each([
   [formatPrivateKey(own.privateKey), /line 1: the first word/],
   [`member ${formatPrivateKey(own.privateKey)}`, /line 1: the second word/],
   [`member ${own.key} 10.0.0.1`, /line 1: the third word/],
-  [`member ${own.key} own node0:9000`, /line 1: the words after the name/],
+  [`member ${own.key} own node0:9000`, /line 1: the fields after the name/],
   [`member ${own.key} own cluster=`, /line 1: the cluster name/],
   [formatPeer({ ...other, cluster: 'staging' }), /clusterOfKey=test clustersInFile=staging/],
   [`${formatPeer(own)}\nclient ${own.key} again`, /line 2: duplicate of a key on an earlier line/],

@@ -486,7 +486,7 @@ describe('keys', () => {
     a.setKeys(keys.a, { ...keys.b, role: 'client' });
     fixture.elapse(1000, () => [a.send('x', b.address), b.send('x', a.address)], 10);
     expect([a.received, b.received, a.sessionCount]).toEqual([[], [], 0]);
-    expect(a.errors[0]).toMatch(/the peer is a client, and the channel is for members.*key=b /);
+    expect(a.errors[0]).toMatch(/the peer has a client key, and the channel is for members.*key=b /);
   });
 
   it.each([

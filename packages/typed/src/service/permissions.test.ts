@@ -393,7 +393,7 @@ describe('a rejection', () => {
     [/Only the cluster writes/, { call: 'aeron.publish', about: EVENTS }],
     [/'consumers' and 'admin'/, { call: 'aeron.delete', about: EVENTS }],
     [/has no topics/, { call: 'aeron.create', code: defineService({ version: 1 }) }],
-    [/service's code denies it/, { call: 'aeron.take', code: noReading }],
+    [/service's code denies this call/, { call: 'aeron.take', code: noReading }],
     [/needs a key or a principal/, { call: 'aeron.read', is: { name: '', key: 'keyless' } }],
     [/for operators: name=aeron.grant caller=bob/, { call: 'aeron.grant' }],
     [/topic not found: topic=trips/, { call: 'aeron.delete', about: { topic: 'trips' }, code: open }],

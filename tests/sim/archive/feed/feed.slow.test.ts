@@ -432,7 +432,9 @@ describe('the claims and batches of a publication with autoRecover', () => {
     wait.catch(() => undefined); // it may reject before the test checks it below
     await fixture.advance(1000, STEP_MS);
     claim.commit();
-    await expect(settle(wait)).rejects.toEqual(notRecorded('replaced a claim with padding'));
+    await expect(settle(wait)).rejects.toEqual(
+      notRecorded('replaced an uncommitted buffer claim (tryClaim) with padding'),
+    );
     expect(publication.ackedPosition).toBe(64);
   });
 

@@ -32,7 +32,9 @@ it('a run continues after a purge, copies only what is new, and each point resto
       await vault.expectRestore({ pointId }, lengths);
     }
     expect(await vault.run('prune-points', { keepLast: 1, isDryRun: true })).toContain('ids=[1,2,3]');
-    expect(await vault.run('prune-points', { keepLast: 1, keepWithinMs: '1d' })).toBe('0 kept points: count=4');
+    expect(await vault.run('prune-points', { keepLast: 1, keepWithinMs: '1d' })).toBe(
+      '0 retained restore points: count=4',
+    );
     expect(await vault.run('prune-points', { keepWithinMs: 0 })).toMatch(/ids=\[1,2,3\] freedBytes=7\d{4}\n/);
     await vault.expectRestore({}, last.lengths);
   }));
@@ -79,7 +81,7 @@ it('a directory takes points of a new incarnation, whose files have the same nam
     await restored.append('a', 150);
     await site.cluster.snapshot();
     const young = await new BackupHost(restored).backUp();
-    expect(await vault.run(RESTORE, { to: '256' })).toMatch(/different incarnations .* --point 1 or --point 3/);
+    expect(await vault.run(RESTORE, { to: '256' })).toMatch(/different cluster incarnations .* --point 1 or --point 3/);
     expect(backupFileSources(vault.files, BACKUP).map(({ label }) => label.at(-1))).toEqual(['4', '2']);
     for (const [{ pointId, lengths }, blockCount] of [
       [old, 2],

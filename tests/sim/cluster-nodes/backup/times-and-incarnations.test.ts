@@ -47,7 +47,7 @@ it('an emptied server is backed up only once it is accepted, and the old points 
     leader.wipeDisk();
     await cluster.recover();
     await vault.accept('differs from the one in the previous backup', { keepLast: 1, acceptedIncarnation: 'another' });
-    expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*earlier incarnations are kept/s);
+    expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*earlier incarnations are retained/s);
     const [old, young] = vault.points.map(({ incarnation }) => ({ droppedIncarnation: incarnation }));
     expect(await vault.run('prune-points', young)).toContain('only the restore points of an earlier incarnation');
     expect(await vault.run('prune-points', old)).toMatch(/^0 .*ids=\[1\]/s);
@@ -137,7 +137,9 @@ it('a restored cluster offers no restore for a time in a gap between the points 
     expect(await vault.run(RESTORE, { to })).toContain('does not cover');
     await vault.expectRestore({ pointId }, lengths);
     await vault.accept('differs from the one in the previous backup');
-    expect(await vault.run(RESTORE, { to })).toMatch(/point 2 shows that an earlier incarnation.*add --point 3/);
+    expect(await vault.run(RESTORE, { to })).toMatch(
+      /point 2 shows that an earlier cluster incarnation.*add --point 3/,
+    );
     await vault.expectRestore({ to, pointId: 3 }, lengths);
   }));
 

@@ -22,8 +22,8 @@ const FIXES = [
   ['shutdown', /cluster-tool CLUSTER_DIR shutdown/],
   ['newer snapshot', NEWER_SNAPSHOT],
   ['newer code', /Deploy the newer code/],
-  ['restore', /Restore (them|these tables|the code|the earlier definitions)/],
-  ['undo', /[Uu]ndo the last deployment/],
+  ['restore', /Restore (the messages|these tables|the code|the earlier definitions)/],
+  ['undo', /[Rr]oll back the last deployment/],
 ] as const;
 
 export class ReleaseOperator {

@@ -106,7 +106,7 @@ describe('a named consumer', () => {
     const platform = stage.platform();
     const other = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), platform }));
     await stage.settle(other.consume(0, { name: NAME })[Symbol.asyncIterator]().next());
-    const rejection = /the consumer name is in use by another loop: name=billing .* use a topic/;
+    const rejection = /the consumer name is in use by another reader: name=billing .* use a topic/;
     await expect(consume(1)).rejects.toThrow(rejection);
     await expect(consume(1, { loadCheckpoint: () => undefined })).rejects.toThrow(rejection);
     expect(await consume(1, { name: 'another' })).toEqual(['a']);

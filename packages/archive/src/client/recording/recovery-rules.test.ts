@@ -52,9 +52,9 @@ describe('a publication that has followed session 1 at position 64, with the ses
   });
 
   it.each([
-    [2, 128, { initialTermId: 8 }, 'reassigned the id to another recording'],
+    [2, 128, { initialTermId: 8 }, 'reassigned the recording id to another recording'],
     [2, 96, { retainedPosition: 128 }, 'lost messages'],
-    [2, 160, { latePosition: 128 }, 'replaced a claim with padding'],
+    [2, 160, { latePosition: 128 }, 'replaced an uncommitted buffer claim (tryClaim) with padding'],
     [4, 160, { latePosition: 128 }, 'another publication'],
     [3, 288, {}, 'another publication'],
     [1, 128, {}, 'another publication'],

@@ -263,7 +263,9 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     store.files.open = (...args) =>
       Object.assign(open(...args), { nextData: () => undefined, nextHole: () => undefined });
     open(store.pathOf(0, 0), 'read-write').write(offset, new Uint8Array(length), 0, length);
-    expect(rewrite).toThrow(`unsynced data was lost, truncate the recording: recordingId=0 position=${position}`);
+    expect(rewrite).toThrow(
+      `unsynced data was lost, so the recording must be truncated: recordingId=0 position=${position}`,
+    );
     expect(catalog.durablePosition(0)).toBe(2048);
   });
 
@@ -271,6 +273,6 @@ describe.each([true, false])('the unsynced end of a stopped recording, with a fa
     const { catalog, recording, rewrite } = stopped();
     const spans = [{ position: 0, minEpoch: 1, maxEpoch: 1 }];
     catalog.commitRecords.load({ generation: 1, descriptor: recording(), durablePosition: 2048, spans });
-    expect(rewrite).toThrow('unsynced data was lost, truncate the recording: recordingId=0 position=2048');
+    expect(rewrite).toThrow('unsynced data was lost, so the recording must be truncated: recordingId=0 position=2048');
   });
 });

@@ -7,7 +7,7 @@ const SHORT = { ...OPEN, isMemoryStarved: true };
 
 it.each([
   ['has room', [OPEN, OPEN, OPEN], undefined],
-  ['is not read', [UNREAD, UNREAD, UNREAD], 'are not reading it'],
+  ['is not read', [UNREAD, UNREAD, UNREAD], 'are not reading the log'],
   ['has no memory', [SHORT, SHORT, SHORT], 'no shared memory'],
   ['has only just become full', [OPEN, UNREAD, UNREAD], undefined],
   ['moves with little memory', [SHORT, SHORT, { ...SHORT, position: 128 }], undefined],
