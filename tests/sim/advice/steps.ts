@@ -98,7 +98,7 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
     const printed = await site.shell(machine, command);
     expect(printed).toContain(cost);
     if (!cost.includes('nothing')) {
-      site.keepUpTo(Number(/kept: .*logPosition=(\d+)/.exec(printed)?.[1]));
+      site.keepUpTo(Number(/retained: .*logPosition=(\d+)/.exec(printed)?.[1]));
     }
     await goOnFrom(site, machine, printed);
   },

@@ -103,7 +103,7 @@ it('a member reports that its log keeps the old term length', async () => {
     node.properties['aeron.cluster.log.channel'] = 'aeron:udp?term-length=128k';
     await cluster.recover();
   });
-  expect(trace.filter((line) => line.includes('the log keeps term-length=262144'))).toHaveLength(1);
+  expect(trace.filter((line) => line.includes('the existing log still uses term-length=262144'))).toHaveLength(1);
 });
 
 it('an empty member takes the format of the log from the cluster, whatever its own setting', () =>

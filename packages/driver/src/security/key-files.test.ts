@@ -55,9 +55,9 @@ itUnless(NOT_POSIX).each([
 });
 
 it.each([
-  [formatPrivateKey(own.privateKey), /line 1: the first word/],
-  [`member ${formatPrivateKey(own.privateKey)}`, /line 1: the second word/],
-  [`member ${own.key} 10.0.0.1`, /line 1: the third word/],
+  [formatPrivateKey(own.privateKey), /line 1: the first field/],
+  [`member ${formatPrivateKey(own.privateKey)}`, /line 1: the second field/],
+  [`member ${own.key} 10.0.0.1`, /line 1: the third field/],
   [`member ${own.key} own node0:9000`, /line 1: the fields after the name/],
   [`member ${own.key} own cluster=`, /line 1: the cluster name/],
   [formatPeer({ ...other, cluster: 'staging' }), /clusterOfKey=test clustersInFile=staging/],

@@ -209,7 +209,7 @@ export class StorageOperator {
     site.cluster.permitLoss();
     const { isDone, text } = await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'salvage']);
     if (isDone) {
-      const keptPosition = figureOf('logPosition', /^kept: .*/m.exec(text)?.[0] ?? '');
+      const keptPosition = figureOf('logPosition', /^retained: .*/m.exec(text)?.[0] ?? '');
       site.model = text.includes('discarded: nothing') ? site.model : site.model.at(keptPosition);
       site.incarnation++;
       site.start();
