@@ -2,17 +2,26 @@
 // The pages are written for GitHub. This plugin of markdown-it makes their links, diagrams and inline code work on the
 // site.
 import { existsSync } from 'node:fs';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, posix, resolve } from 'node:path';
+import { isGuide, linkToSource, root, toRepositoryPath } from './sources.mjs';
 
 const ELSEWHERE = /^([a-z]+:|#)/;
 
-/** @param options `docs` is the folder of the pages. `sources` is the URL of the repository, or undefined. */
-export function asOnGitHub(markdown, options) {
+export function asOnGitHub(markdown) {
   markdown.core.ruler.push('github-links', ({ tokens, env }) => {
     // Titles and other fragments are rendered without a page.
     if (env.path !== undefined) {
+      const base = resolve(root, env.frontmatter?.linkBase ?? dirname(env.path));
       for (const { children } of tokens) {
-        adaptLinks(children ?? [], env.path, options);
+        adaptLinks(children ?? [], env.path, base);
+      }
+    }
+  });
+  // The examples in docstrings are indented. TypeDoc takes them for prose, and escapes them.
+  markdown.core.ruler.push('indented-examples', ({ tokens, env }) => {
+    if (env.relativePath?.startsWith('api/')) {
+      for (const token of tokens.filter(({ type }) => type === 'code_block')) {
+        Object.assign(token, { type: 'fence', info: 'ts', content: markdown.utils.unescapeAll(token.content) });
       }
     }
   });
@@ -27,28 +36,30 @@ export function asOnGitHub(markdown, options) {
   };
 }
 
-/** @throws Error for a link to a file that does not exist. */
-function adaptLinks(tokens, page, { docs, sources }) {
-  for (const [index, token] of tokens.entries()) {
-    const link = token.type === 'link_open' ? token.attrGet('href') : null;
-    if (link === null || ELSEWHERE.test(link)) {
+/**
+ * @param base the directory to which the links are relative. For a page below /source, that of its original.
+ * @throws Error for a link to a file that does not exist.
+ */
+function adaptLinks(tokens, page, base) {
+  for (const token of tokens.filter(({ type }) => type === 'link_open' || type === 'image')) {
+    const link = token.attrGet(token.type === 'image' ? 'src' : 'href');
+    if (ELSEWHERE.test(link)) {
       continue;
     }
     const [file, anchor = ''] = link.split(/(?=#)/);
-    const target = resolve(dirname(page), decodeURI(file));
+    const target = resolve(base, decodeURI(file));
     if (!existsSync(target)) {
       throw new Error(`dead link: page=${page} link=${link}`);
     }
-    const path = relative(resolve(docs, '..'), target).replaceAll(sep, '/');
-    if (target.startsWith(docs) && target.endsWith('.md')) {
-      token.attrSet('href', link.replace('README.md', 'index.md'));
-    } else if (sources !== undefined) {
-      token.attrSet('href', `${sources}/${path}${anchor}`);
+    const path = toRepositoryPath(target);
+    if (token.type === 'image') {
+      token.attrSet('src', posix.relative(toRepositoryPath(dirname(page)), path));
+    } else if (isGuide(path)) {
+      token.attrSet('href', `${path.slice('docs'.length).replace(/README\.md$/, 'index.md')}${anchor}`);
     } else {
-      // There is nothing to link to, so a tooltip names the file.
-      const end = tokens.slice(index).find(({ type }) => type === 'link_close');
-      Object.assign(token, { type: 'html_inline', content: `<abbr title="${encodeURI(path)}">` });
-      Object.assign(end, { type: 'html_inline', content: '</abbr>' });
+      for (const [name, value] of Object.entries(linkToSource(path, anchor))) {
+        token.attrSet(name, value);
+      }
     }
   }
 }

@@ -156,10 +156,10 @@ async function check() {
   return 0;
 }
 
-/** The generated pages, and the API reference, which is not committed. `--emit none` only checks it. */
-function docs(typedocArgs = []) {
+/** Writes the generated pages, and checks the API reference. Only the site's `config` also writes that reference. */
+function docs(typedocArgs, config = 'typedoc.config.mjs') {
   const pages = node(bin('tsx'), [join(root, 'tools', 'docs', 'main.ts')]);
-  const options = join(root, 'tools', 'docs', 'typedoc.config.mjs');
+  const options = join(root, 'tools', 'docs', config);
   return pages === 0 ? node(bin('typedoc'), ['--options', options, ...typedocArgs]) : pages;
 }
 
@@ -169,7 +169,8 @@ function site() {
   ensureInstalled(directory);
   const vitepress = (command) =>
     node(join(directory, 'node_modules', 'vitepress', 'bin', 'vitepress.js'), [command, directory]);
-  return docs() || vitepress('build') || (args.includes('--serve') ? vitepress('preview') : 0);
+  const status = docs([], 'typedoc.site.mjs') || vitepress('build');
+  return status || (args.includes('--serve') ? vitepress('preview') : 0);
 }
 
 /** Stryker is installed only here. */

@@ -7,7 +7,7 @@ import { anchorsOf, decisionsCitedIn, linksOf, pagesCitedIn, pathsNamedIn } from
 
 const root = join(__dirname, '..', '..');
 /** Pages that are not ours, not committed, or generated and checked by another command. */
-const LEFT_OUT = ['node_modules', 'dist', 'target', '.git', join('docs', 'api')];
+const LEFT_OUT = ['node_modules', 'dist', 'target', '.git', join('docs', 'api'), join('docs', 'source')];
 
 function pagesBelow(directory: string): string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {

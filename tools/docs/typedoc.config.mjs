@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Options for the API reference in docs/api. The command fails if a public export has no docstring, or a link is
-// broken.
+// Options with which `npm run docs` checks the API reference. It fails if a public export has no docstring, or a link
+// is broken. typedoc.site.mjs extends them, and writes the pages.
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OptionDefaults } from 'typedoc';
@@ -12,7 +12,6 @@ const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
 
 /** @type {Partial<import('typedoc').TypeDocOptions>} */
 export default {
-  name: 'Aeron in TypeScript',
   entryPoints: published.flatMap(({ directory, publicEntryPoints }) =>
     publicEntryPoints.map((entryPoint) => join(root, directory, 'src', `${entryPoint}.ts`)),
   ),
@@ -21,7 +20,7 @@ export default {
   skipErrorChecking: true, // `npm run check` checks the types
   readme: 'none',
   plugin: [nameEntries],
-  out: join(root, 'docs', 'api'),
+  emit: 'none',
   excludePrivate: true,
   excludeProtected: true,
   excludeInternal: true,

@@ -5,6 +5,7 @@ import DefaultTheme from 'vitepress/theme';
 import { h, onMounted, ref, watch } from 'vue';
 import './site.css';
 
+const MIN_SCALE = 0.65;
 let diagramCount = 0;
 
 const MermaidDiagram = {
@@ -19,7 +20,12 @@ const MermaidDiagram = {
         theme: isDark.value ? 'dark' : 'neutral',
         sequence: { mirrorActors: false },
       });
-      picture.value = (await mermaid.render(`diagram-${diagramCount++}`, decodeURIComponent(props.source))).svg;
+      const { svg } = await mermaid.render(`diagram-${diagramCount++}`, decodeURIComponent(props.source));
+      // On a phone, a wide diagram scrolls instead of shrinking until its labels are unreadable.
+      picture.value = svg.replace(
+        /max-width: ([\d.]+)px;/,
+        (style, width) => `${style} min-width: ${width * MIN_SCALE}px;`,
+      );
     }
     // Mermaid measures text, so it needs a browser.
     onMounted(() => watch(isDark, draw, { immediate: true }));
