@@ -17,6 +17,7 @@ const pagesBelow = (directory: string): string[] =>
     .map((name) => `${directory}/${name.replaceAll(sep, '/')}`);
 const pages = [
   'README.md',
+  'docs/README.md',
   ...pagesBelow('docs/guides'),
   ...pagesBelow('samples/src'),
   'docs/reference/TOOLS.md',
