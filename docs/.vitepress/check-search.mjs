@@ -20,7 +20,7 @@ export const searchOptions = {
       return 1;
     }
     const name = id.slice(id.lastIndexOf('/') + 1, id.indexOf('.html'));
-    return name.toLowerCase() === term && /[a-z][A-Z]/.test(name) ? 3 : 0.3;
+    return name.toLowerCase() === term && /[a-z][A-Z]/.test(name) ? 0.6 : 0.3;
   },
 };
 
