@@ -13,7 +13,7 @@ const ROOT = join(__dirname, '..', '..');
 const TOOL_CODE =
   /[\\/](bin|tools?|points)[\\/]|[\\/](internal-)?tool\.ts$|health-settings|retention-plan|aeron-view\.ts/;
 /** What holds the values of options. */
-const HOLDER = /settings|options|given|call\b|(Tool|File)Context|resolve|config|rules|limits/i;
+const HOLDER = /settings|options|given|call\b|context|flags|resolve|config|rules|limits/i;
 /** The names under which a program passes a setting on to its commands. */
 const PASSED_AS: Readonly<Record<string, readonly string[]>> = {
   all: ['isComplete'],

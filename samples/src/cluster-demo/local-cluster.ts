@@ -55,7 +55,7 @@ export class LocalCluster implements AsyncDisposable {
       // Ctrl-C stops only this process, which then shuts the nodes down gracefully.
       detached: true,
       windowsHide: true,
-      // Servers started by npx also exit when their parent is killed.
+      // Servers started by `npx` also exit when their parent is killed.
       env: { ...process.env, npm_command: 'exec' },
     });
     return new LocalCluster(directory, launcher);

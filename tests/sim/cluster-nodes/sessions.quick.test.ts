@@ -152,7 +152,7 @@ it('a leader that knows a session only from a snapshot does not authorise it as 
       await cluster.until(() => node.isReady);
     }
     await Promise.all([once(guest, 'leaderChanged'), leader.stop()]);
-    await expect(guest.requestSnapshot()).rejects.toThrow(/UNAUTHORISED_ACCESS.*reconnect/);
+    await expect(guest.requestSnapshot()).rejects.toThrow(/UNAUTHORISED_ACCESS.*Reconnect/);
   });
 });
 

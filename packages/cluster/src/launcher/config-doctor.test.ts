@@ -69,7 +69,7 @@ it('finds a port that is in use', async () => {
 });
 
 it.each([
-  [12, true, [/^error +shared memory: insufficient to run: free=12m/]],
+  [12, true, [/^error +shared memory: insufficient to run the node: free=12m/]],
   [1024, false, [/^warning shared memory: elections and snapshots may run out of shared memory/]],
   [1024, true, []],
 ])(

@@ -395,7 +395,7 @@ describe('a rejection', () => {
     [/has no topics/, { call: 'aeron.create', code: defineService({ version: 1 }) }],
     [/service's code denies this call/, { call: 'aeron.take', code: noReading }],
     [/needs a key or a principal/, { call: 'aeron.read', is: { name: '', key: 'keyless' } }],
-    [/for operators: name=aeron.grant caller=bob/, { call: 'aeron.grant' }],
+    [/operator permissions: name=aeron.grant caller=bob/, { call: 'aeron.grant' }],
     [/topic not found: topic=trips/, { call: 'aeron.delete', about: { topic: 'trips' }, code: open }],
   ])('reports what would help: %s', (advice, { call, about, permissions = [], is, code }) => {
     const { service, grant } = start(code);

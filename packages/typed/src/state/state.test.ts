@@ -314,7 +314,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['96d1aaea04750257', '96d1aaea04750257']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['23e18eba431a34f0', '23e18eba431a34f0']);
   });
 
   it('terminates the member, without a repair, if it has a later format or feature level', async () => {
