@@ -32,6 +32,12 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
   'archive/src/server/base/archive-mark-file.ts': [
     ['migrate', by('packages/archive/src/tools/migrate.test.ts', 'an archive rejects')],
   ],
+  'cluster/src/config/snapshot-versions.ts': [
+    [
+      'invalidate-latest-snapshot',
+      by('tests/sim/cluster-nodes/rollback.slow.test.ts', 'that the old build wrote before the marker'),
+    ],
+  ],
   'cluster/src/files/member-files.ts': [['RESTORE', 'RECORD_LOST']],
   'cluster/src/files/service-file-list.ts': [['repair', 'FILE_CORRUPT']],
   'cluster/src/module/base/log-publisher.ts': [['seed-recording-log-from-snapshot', 'LOG_FULL']],
@@ -119,10 +125,6 @@ export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
     'unless the operator accepts it',
   ),
   'to roll back, first disable the feature flag': by('tests/cluster/rollback.test.ts', 'all members together'),
-  'Delete that file, and start the member with the newest service version': by(
-    'tests/sim/cluster-nodes/rollback.slow.test.ts',
-    'a corrupt record',
-  ),
   'To run without it, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
   'Delete data, or add space': by('tests/sim/topics/log.slow.test.ts', 'at a full disk refuses to publish'),
   'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'rejects a directory that is in use'),

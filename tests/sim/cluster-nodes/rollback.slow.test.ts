@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Old code never replays log entries that were applied with a feature flag that it does not know. */
-import type { ClusterClient, ClusteredService } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import type { Cluster, ClusterClient, ClusteredService, ServiceFiles } from '@aeron/cluster';
+import { type Release, type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { BACKUP, BackupFixture, VAULT } from './backup/backup-fixture.ts';
 import { runTool } from './operator/machine.ts';
 
 const ACCEPT = 'aeron.cluster.accept.snapshot.version';
-const PATH = '/data/cluster/min-reader-version-0.dat';
 const REJECTION =
   /the log requires a newer version.* minReaderVersion=0.0.2 appVersion=0.0.1 logPosition=\d+.* version 0.0.2 again/;
 
@@ -47,6 +47,8 @@ const newer = {
   }),
 };
 const options = { ...newer, allowsNodeFailures: true, stepMs: 4 };
+/** For tests in which the old build applies the entries before the marker, with other results. */
+const divergingOptions = { ...options, checksDeterminism: false, observesServices: false };
 type Tallies = SimulatedCluster<Tally>;
 
 async function send(client: ClusterClient, ...texts: string[]): Promise<number> {
@@ -57,7 +59,7 @@ async function send(client: ClusterClient, ...texts: string[]): Promise<number> 
   return Number(response);
 }
 
-function restartAll(cluster: Tallies, release: typeof older): void {
+function restartAll(cluster: Tallies, release: Release<Tally>): void {
   for (const node of cluster.nodes.filter(({ isRunning }) => isRunning)) {
     node.losePower('lost');
   }
@@ -73,13 +75,35 @@ async function expectNoService(cluster: Tallies): Promise<void> {
   await cluster.throughout(10_000, () => expect(cluster.leader?.id).toBeUndefined());
 }
 
+/** Restarts all members with the old build, and then with the new one. @returns the total. */
+async function rollBackAndRecover(cluster: Tallies): Promise<number> {
+  restartAll(cluster, older);
+  await expectNoService(cluster);
+  restartAll(cluster, newer);
+  await cluster.awaitLeader();
+  return send(await cluster.connect(), 'get');
+}
+
+/** Commits entries that the leader's service does not apply, so that it requests no marker. @returns the leader. */
+async function commitWithoutMarker(cluster: Tallies, ...texts: string[]): Promise<SimulatedNode<Tally>> {
+  const client = await cluster.connect();
+  await cluster.settle();
+  const leader = await cluster.awaitLeader();
+  leader.pause('service');
+  for (const text of texts) {
+    expect(client.offer(Buffer.from(text))).toBeGreaterThan(0);
+  }
+  await cluster.advance(200);
+  return leader;
+}
+
 it.each([
   [1, ['on'], 1],
   [1, ['on', 'add', 'off'], 11],
   [3, ['on'], 1],
   [3, ['on', 'add'], 11],
 ])('%d members reject a rollback after %j and a power failure, and lose nothing', (nodes, texts, total) =>
-  simulate({ ...options, nodes }, async (cluster) => {
+  simulate({ ...divergingOptions, nodes }, async (cluster) => {
     const client = await cluster.connect();
     await send(client, 'add');
     await cluster.snapshot();
@@ -93,26 +117,208 @@ it.each([
   }),
 );
 
-it('acknowledges the feature flag only when a majority would reject the rollback', () =>
+it('acknowledges the feature flag only when its marker is committed, however long that takes', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();
-    const followers = cluster.nodes.filter((node) => node !== cluster.leader);
-    for (const node of followers) {
-      node.pause('service');
-    }
+    const leader = await cluster.awaitLeader();
     let isAcknowledged = false;
+    leader.pause('service');
     const response = send(client, 'on').then(() => {
       isAcknowledged = true;
     });
-    await cluster.throughout(3000, () => expect(isAcknowledged).toBe(false));
-    followers[0]?.resume();
+    await cluster.advance(200);
+    expect(await runTool(cluster, leader.host.name, ['/data/cluster', 'suspend'])).toMatchObject({ isDone: true });
+    leader.resume();
+    await cluster.until(() => leader.service.isOn);
+    await cluster.throughout(12_000, () => expect(isAcknowledged).toBe(false));
+    await runTool(cluster, leader.host.name, ['/data/cluster', 'resume']);
     await cluster.until(() => isAcknowledged, 1000);
     await response;
+  }));
+
+it('rejects the rollback although only the leader has applied the feature flag', () =>
+  simulate(divergingOptions, async (cluster) => {
+    const client = await cluster.connect();
+    await cluster.settle();
+    for (const node of cluster.nodes.filter((each) => each !== cluster.leader)) {
+      node.pause('service');
+    }
+    await send(client, 'on', 'add');
+    expect(await rollBackAndRecover(cluster)).toBe(10);
+  }));
+
+it('stops an old build on a member that was down while the feature flag was on', () =>
+  simulate(divergingOptions, async (cluster) => {
+    await cluster.settle();
+    const absent = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode<Tally>;
+    absent.kill();
+    await send(await cluster.connect(), 'on', 'add', 'off');
+    await cluster.snapshot();
+    await cluster.snapshot();
     restartAll(cluster, older);
+    await cluster.until(() => absent.isReady || !absent.isRunning);
+    expect(absent.failure?.message).toMatch(REJECTION);
+    expect(await send(await cluster.connect(), 'get')).toBe(10);
+    cluster.deploy(absent, newer);
+    await cluster.until(() => absent.isReady && absent.service.total === 10);
+  }));
+
+it('stops a follower that still runs the old build', () =>
+  simulate(divergingOptions, async (cluster) => {
+    await cluster.settle();
+    const [old, slow] = cluster.nodes.filter((node) => node !== cluster.leader);
+    cluster.deploy(old as SimulatedNode<Tally>, older);
+    await cluster.settle();
+    const client = await cluster.connect();
+    slow?.pause('service');
+    await send(client, 'on');
+    await cluster.until(() => isRejected(old as SimulatedNode));
+    expect(await send(client, 'add')).toBe(10);
+    expect(await rollBackAndRecover(cluster)).toBe(10);
+  }));
+
+it('protects the responses of another service once the marker is committed', () => {
+  const silent = (): Tally => {
+    const service = newer.service();
+    return {
+      ...service,
+      onSessionMessage(_, ...rest) {
+        service.onSessionMessage?.call(this, undefined, ...rest);
+      },
+    };
+  };
+  const release = { ...newer, service: [older.service, silent] };
+  return simulate({ ...divergingOptions, ...release }, async (cluster) => {
+    const client = await cluster.connect();
+    await cluster.settle();
+    for (const node of cluster.nodes.filter((each) => each !== cluster.leader)) {
+      node.pause('service');
+    }
+    await send(client, 'on', 'add');
+    restartAll(cluster, { ...older, service: [older.service, older.service] });
+    await expectNoService(cluster);
+    restartAll(cluster, release);
+    await cluster.until(() => cluster.leader?.services[1]?.total === 10);
+  });
+});
+
+it('a new leader appends the marker that its predecessor did not', () =>
+  simulate(divergingOptions, async (cluster) => {
+    (await commitWithoutMarker(cluster, 'on')).kill();
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'add')).toBe(10);
+    expect(await rollBackAndRecover(cluster)).toBe(10);
+  }));
+
+it('a leader that starts from a snapshot between the feature flag and its marker appends that marker', () => {
+  const lines: string[] = [];
+  return simulate({ ...divergingOptions, log: (line) => void lines.push(line) }, async (cluster) => {
+    const former = await commitWithoutMarker(cluster, 'on', 'off');
+    const others = cluster.nodes.filter((node) => node !== former);
+    expect(cluster.requestSnapshot()).toBe(true);
+    await cluster.until(() => lines.filter((line) => line.includes('[SNAPSHOT_TAKEN]')).length === 2);
+    for (const node of cluster.nodes) {
+      node.kill();
+    }
+    for (const node of others) {
+      cluster.deploy(node, newer);
+    }
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'add')).toBe(1);
+    cluster.deploy(former, older);
+    await cluster.until(() => former.isReady || !former.isRunning);
+    expect(former.failure?.message).toMatch(REJECTION);
+    cluster.deploy(former, newer);
+    await cluster.until(() => former.isReady && former.service.total === 1);
+  });
+});
+
+it('rejects a snapshot that the old build wrote before the marker, until that is invalidated', () =>
+  simulate({ ...divergingOptions, nodes: 1 }, async (cluster) => {
+    const node = await commitWithoutMarker(cluster, 'on', 'add');
+    const invalidate = () => runTool(cluster, 'node0', ['/data/cluster', 'invalidate-latest-snapshot']);
+    expect(cluster.requestSnapshot()).toBe(true);
+    await cluster.advance(200);
+    restartAll(cluster, newer); // a new term starts between the snapshot and the marker
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'add')).toBe(20);
+    await cluster.advance(2000); // the replayed snapshot is stored
+    await node.stop();
+    expect(await invalidate()).toMatchObject({ isDone: true }); // as if a crash had interrupted the snapshot
+    // The old build is slow at that term's first entry, so that it completes its snapshot.
+    function* delay(): Generator<void> {
+      for (const endMs = cluster.nowMs + 2000; cluster.nowMs < endMs; ) {
+        yield;
+      }
+    }
+    let context: Cluster;
+    const service = (): Tally => ({
+      ...older.service(),
+      onStart(started) {
+        context = started;
+      },
+      onNewLeadershipTerm: () => context.continueEntry(delay()),
+    });
+    restartAll(cluster, { ...older, service });
     await expectNoService(cluster);
     restartAll(cluster, newer);
+    await cluster.until(() => node.isReady || !node.isRunning);
+    expect(node.failure?.message).toContain('an older version wrote the snapshot');
+    expect(await invalidate()).toMatchObject({ isDone: true });
+    restartAll(cluster, newer);
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'get')).toBe(20);
   }));
+
+it('rejects the rollback after a restore from a backup', () =>
+  simulate(divergingOptions, async (cluster) => {
+    const fixture = new BackupFixture(cluster as never);
+    const client = await cluster.connect();
+    await cluster.snapshot();
+    await send(client, 'on', 'add');
+    expect(await fixture.tool(VAULT, BACKUP, ['backup', fixture.endpoints])).toMatch(/^0 /);
+    for (const node of cluster.nodes) {
+      node.wipeDisk();
+    }
+    for (const node of cluster.nodes) {
+      await fixture.restore(node);
+    }
+    expect(await rollBackAndRecover(cluster)).toBe(10);
+  }));
+
+it('the new build recovers the service files that the old build rewrote before the marker', () => {
+  let readAll = (): string[] => [];
+  const withFile = (create: () => Tally) => (): Tally => {
+    const service = create();
+    let files: ServiceFiles;
+    return {
+      ...service,
+      onStart(cluster, snapshot) {
+        ({ files } = cluster);
+        readAll = () =>
+          files.scan('totals', 0, files.length('totals') ?? 0).map(({ bytes }) => Buffer.from(bytes ?? []).toString());
+        return service.onStart?.call(this, cluster, snapshot);
+      },
+      onSessionMessage(...message) {
+        service.onSessionMessage?.apply(this, message);
+        files.append('totals', Buffer.from(String(this.total)));
+      },
+    };
+  };
+  const release = { ...newer, service: withFile(newer.service) };
+  return simulate({ ...divergingOptions, ...release, nodes: 1 }, async (cluster) => {
+    await send(await cluster.connect(), 'add');
+    await cluster.snapshot();
+    (await commitWithoutMarker(cluster, 'on', 'add')).resume();
+    await send(await cluster.connect(), 'add');
+    restartAll(cluster, { ...older, service: withFile(older.service) });
+    await expectNoService(cluster);
+    restartAll(cluster, release);
+    expect(await send(await cluster.connect(), 'get')).toBe(21);
+    expect(readAll()).toEqual(['1', '1', '11', '21', '21']);
+  });
+});
 
 it('responds immediately after a failover and after a restart', () =>
   simulate(options, async (cluster) => {
@@ -126,20 +332,6 @@ it('responds immediately after a failover and after a restart', () =>
       expect(cluster.nowMs - startMs).toBeLessThan(1000);
     }
   }));
-
-it('responds with a warning if the other members never compare their results', () => {
-  const lines: string[] = [];
-  return simulate({ ...options, log: (line) => void lines.push(line) }, async (cluster) => {
-    const leader = await cluster.awaitLeader();
-    for (const node of cluster.nodes.filter((each) => each !== leader)) {
-      node.properties['aeron.cluster.service.divergence.check'] = 'false';
-      cluster.deploy(node, newer);
-      await cluster.settle();
-    }
-    expect(await send(await cluster.connect(), 'on', 'add')).toBe(10);
-    expect(lines.filter((line) => line.includes('[WEAK_DURABILITY]'))).toHaveLength(1);
-  });
-});
 
 it.each([
   ['was never on', ['add'], false, 1],
@@ -155,7 +347,6 @@ it.each([
     restartAll(cluster, older);
     await cluster.awaitLeader();
     expect(await send(await cluster.connect(), 'get')).toBe(total + 1);
-    expect(cluster.nodes.map(({ disk }) => disk.files().includes(PATH))).toEqual(Array(3).fill(takesSnapshot));
   }),
 );
 
@@ -195,32 +386,6 @@ it.each([
     expect(await send(await cluster.connect(), 'get')).toBe(10);
   }),
 );
-
-it('does not respond if the record cannot be written', () =>
-  simulate({ ...options, nodes: 1 }, async (cluster) => {
-    const node = await cluster.awaitLeader();
-    const client = await cluster.connect();
-    node.disk.failSyncs(1, PATH);
-    await expect(client.request('on', () => true, { timeoutMs: 3000 })).rejects.toThrow();
-    expect(node.failure?.message).toContain(PATH);
-    await cluster.recover();
-    await cluster.until(() => node.disk.files().includes(PATH));
-  }));
-
-it('does not start with a corrupt record, until that is deleted', () =>
-  simulate({ ...options, nodes: 1 }, async (cluster) => {
-    const node = await cluster.awaitLeader();
-    await send(await cluster.connect(), 'on');
-    node.kill();
-    const text = Buffer.from(cluster.world.platform('node0').files.read(PATH)).toString();
-    node.disk.flipBit(PATH, text.indexOf('"minReaderVersion":2') + '"minReaderVersion":'.length, 1);
-    restartAll(cluster, older);
-    await cluster.until(() => !node.isRunning);
-    expect(node.failure?.message).toMatch(/is corrupt: path=.*min-reader-version-0.dat/);
-    node.disk.delete(PATH);
-    restartAll(cluster, newer);
-    await cluster.until(() => node.disk.files().includes(PATH));
-  }));
 
 it("a declaration that throws counts as the member's own version, and does not stop the member", () => {
   const service = (): Tally => ({

@@ -36,7 +36,6 @@ const MEMBER_ROWS: readonly Row[] = [
   ...headerRows(FORMATS.memberRecord, '/data/cluster/member-state-0.dat'),
   [FORMATS.memberRecord, '/data/cluster/member-state-1.dat'],
   [FORMATS.results, '/data/cluster/typed-results.dat'],
-  [FORMATS.minReader, '/data/cluster/min-reader-version-0.dat'],
   [FORMATS.commitFile, '/data/archive/0.commit'],
   [FORMATS.timeIndex, '/data/archive/0.time'],
   [FORMATS.pendingChanges, '/data/archive/archive-pending.dat'],

@@ -28,8 +28,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   CLEANUP_FAILED: 'A cleanup step failed during driver shutdown. The message names the step.',
   LOG_DROPPED: 'Log messages were dropped because the output was full or closed, or the logger threw or was blocked.',
   ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
-  WEAK_DURABILITY:
-    "Durability is not guaranteed. Either the archive may not sync and verify the cluster's recordings, or a majority of members has not confirmed storing a new `minReaderVersion`.",
+  WEAK_DURABILITY: "Durability is not guaranteed. The archive may not sync and verify the cluster's recordings.",
   PUBLIC_WITHOUT_KEYS: 'A driver without encryption keys is listening on a public address.',
 
   // The media driver.

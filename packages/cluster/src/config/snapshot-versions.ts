@@ -40,11 +40,11 @@ interface SnapshotOwner {
 export interface SnapshotVersions {
   /** The version that wrote the snapshot. */
   readonly appVersion: number;
-  /** A log entry at which version `appVersion` raised its `minReaderVersion`. */
+  /** The oldest version that can read it. */
   readonly minReaderVersion: number;
 }
 
-/** A log entry that has raised the declaration of the version `appVersion`. */
+/** A log entry at which version `appVersion` raised its `minReaderVersion`. */
 export interface VersionRise extends SnapshotVersions {
   /** The log position at the end of the entry. */
   readonly logPosition: number;
@@ -131,4 +131,22 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
     'SNAPSHOT_VERSION_OVERRIDDEN',
     withFields`replaying the log of a newer service version, because aeron.cluster.accept.snapshot.version allows it: ${details}. Keep that setting until the deployed version has taken two snapshots`,
   );
+}
+
+/**
+ * Throws CLUSTER_APP_VERSION if older code wrote the snapshot after the rise, before it reached the marker.
+ */
+export function requireSnapshotOfReader(
+  snapshot: { readonly appVersion: number; readonly logPosition: number },
+  rise: VersionRise,
+  { acceptedSnapshotVersion = 0 }: SnapshotReader,
+): void {
+  const isAfterRise = snapshot.logPosition >= rise.logPosition;
+  if (isAfterRise && snapshot.appVersion < rise.minReaderVersion && rise.appVersion > acceptedSnapshotVersion) {
+    const details = withFields`snapshotVersion=${formatVersion(snapshot.appVersion)} minReaderVersion=${formatVersion(rise.minReaderVersion)} logPosition=${rise.logPosition}`;
+    throw new AeronError(
+      'CLUSTER_APP_VERSION',
+      withFields`an older version wrote the snapshot after a feature flag was turned on, so its state may be wrong: ${details}. Run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot", and start this member again`,
+    );
+  }
 }

@@ -12,8 +12,6 @@ export class ResponseHold {
   /** The end position of the last entry whose callback failed. Responses sent after it wait until it is released. */
   failedPosition = 0;
   releasedPosition = 0;
-  /** The position up to which the members have compared digests. Unlike `releasedPosition`, no timeout advances it. */
-  ackedPosition = 0;
   /** Set by `RollbackGuard` to hold all responses. */
   isBlocked = false;
   #deadlinePosition = 0;
@@ -24,7 +22,6 @@ export class ResponseHold {
   }
 
   release(logPosition: number): void {
-    this.ackedPosition = Math.max(this.ackedPosition, logPosition);
     this.releasedPosition = Math.max(this.releasedPosition, logPosition);
   }
 

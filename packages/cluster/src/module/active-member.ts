@@ -152,7 +152,7 @@ export class ActiveMember {
     this.#clients = clients;
     this.#divergence = this.#createDivergenceGuard(dependencies, hasJavaPeer, trySnapshot);
     const backups = new BackupRequests(sessions);
-    this.#leaderAppender = new LeaderAppender(sessions);
+    this.#leaderAppender = new LeaderAppender(sessions, serviceLink);
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 

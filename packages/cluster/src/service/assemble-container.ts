@@ -36,7 +36,6 @@ import {
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
 import { hasMemberRecord } from '../files/member-record.ts';
-import { MinReaderFile } from '../files/min-reader-file.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { ArchiveFileSource } from '../recordings/file-sources.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
@@ -189,7 +188,19 @@ async function assemble(
     clock: platform.clock,
     isRespondingService: config.isRespondingService,
   });
+  const rollbackGuard = new RollbackGuard({
+    service,
+    config,
+    state,
+    link,
+    sessions,
+    ioObserver,
+    failures,
+    clock: platform.clock,
+    logger: plan.logger,
+  });
   const entries = new LogEntries({
+    rollbackGuard,
     service,
     link,
     meter,
@@ -214,7 +225,6 @@ async function assemble(
   });
   const files = new FileMaintenance({ ...fileDependencies, serviceId, fileRepair, readiness });
   const serviceFiles = new ServiceFiles({ store, state, callbacks, corruption: fileRepair });
-  const file = new MinReaderFile(platform.files, config.clusterDirectoryName, serviceId);
   const dependencies = {
     aeron,
     clock: platform.clock,
@@ -252,16 +262,7 @@ async function assemble(
       platform.clock,
     ),
     replayCost: new ReplayCost(counters),
-    rollbackGuard: new RollbackGuard({
-      service,
-      config,
-      file,
-      state,
-      link,
-      tap: ioObserver,
-      failures,
-      logger: plan.logger,
-    }),
+    rollbackGuard,
     readiness,
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
@@ -428,7 +429,7 @@ class ServiceAgent implements Agent {
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
       this.#stepName = this.#task.next().value;
-      this.#dependencies.rollbackGuard.poll(nowNs);
+      this.#dependencies.rollbackGuard.poll();
       let workCount = inputCount + this.#lifecycle.workCount + sessions.poll(nowNs) + this.#lifecycle.snapshots.poll();
       workCount += readers.hasReaders ? readers.poll(nowNs) : 0;
       workCount += this.#doBackgroundWork(nowNs);

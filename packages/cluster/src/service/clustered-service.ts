@@ -97,7 +97,7 @@ export interface ClusteredService {
    *
    * Use a function if a feature flag in the state turns a new format or rule on. It is called after each log entry and
    * for each snapshot, so it must be cheap, and must not change the state. When an entry raises the result, older code
-   * also refuses to replay that entry. A version that is invalid, or newer than this release, fails the start or the
+   * also stops when it replays the log. A version that is invalid, or newer than this release, fails the start or the
    * snapshot.
    */
   readonly minReaderVersion?: string | (() => string) | undefined;

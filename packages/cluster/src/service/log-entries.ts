@@ -48,6 +48,7 @@ import type { ClusteredService } from './clustered-service.ts';
 import type { CostMeter } from './cost-meter.ts';
 import type { FileStore } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
+import type { RollbackGuard } from './rollback-guard.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
@@ -67,6 +68,7 @@ export interface LogEntriesDependencies {
   readonly link: ModuleLink;
   readonly meter: CostMeter;
   readonly sessions: ClientSessions;
+  readonly rollbackGuard: RollbackGuard;
   readonly config: AppVersionRule & { readonly isRespondingService: boolean };
   readonly logger: ComponentLogger;
   readonly onError: ErrorHandler;
@@ -98,6 +100,10 @@ export class LogEntries {
       SessionCloseEvent: (event, header) => this.#onSessionClose(event, header),
       ClusterActionRequest: (request, header) => this.#onAction(request, header),
       NewLeadershipTermEvent: (event, header) => this.#onNewLeadershipTerm(event, header),
+      MinReaderMarker: (marker, header) => {
+        dependencies.rollbackGuard.onMarker(marker);
+        this.#advance(header, marker);
+      },
     });
   }
 

@@ -1,29 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps older code from replaying the entries that were applied after a feature flag raised `minReaderVersion`. See
+ * Puts a marker into the log when a feature flag raises `minReaderVersion`, and stops older code at that marker. See
  * docs/internals/recovery.md#rollback.
  */
-import { formatVersion } from '@aeron/codecs/internal';
-import { type ComponentLogger, withFields } from '@aeron/core/internal';
-import { declaredVersions, requireReplayable, type SnapshotReader } from '../config/snapshot-versions.ts';
-import type { MinReaderFile } from '../files/min-reader-file.ts';
+import { type MinReaderMarkerFields, MinReaderMarkerFlyweight } from '@aeron/codecs/internal-cluster';
+import type { Clock, ComponentLogger } from '@aeron/core/internal';
+import {
+  declaredVersions,
+  requireReplayable,
+  requireSnapshotOfReader,
+  type SnapshotReader,
+  type VersionRise,
+} from '../config/snapshot-versions.ts';
+import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
 import type { ServiceLogState } from '../state/service-log-state.ts';
+import type { ClientSessions } from './client-sessions.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceFailures } from './service-failures.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
-/** Timeout for a majority to confirm a version increase. They never do if their divergence check is disabled. */
-const CONFIRMATION_TIMEOUT_NS = 10e9;
-
 interface GuardDependencies {
   readonly service: ClusteredService;
-  readonly config: SnapshotReader;
-  readonly file: MinReaderFile;
+  readonly config: SnapshotReader & { readonly serviceId: number };
   readonly state: ServiceLogState;
   readonly link: ModuleLink;
-  readonly tap: ServiceIoObserver;
+  readonly sessions: ClientSessions;
+  readonly ioObserver: ServiceIoObserver;
   readonly failures: ServiceFailures;
+  readonly clock: Clock;
   readonly logger: ComponentLogger;
 }
 
@@ -34,21 +39,28 @@ export class RollbackGuard {
   #declared: unknown;
   #hasFailed = false;
   #isInEntry = false;
-  /** The entry that last raised the version. A leader defers responses until a majority has applied and stored it. */
-  #increasePosition = 0;
-  #deadlineNs: number | undefined;
+  /** A rise whose marker has not been applied. Followers track it too, because they may become leader. */
+  #pending: VersionRise | undefined;
+  /** The term in which this service requested the marker. The module drops the request when that term ends. */
+  #requestedTermId: number | undefined;
+  #snapshot: { readonly appVersion: number; readonly logPosition: number } | undefined;
 
   constructor(dependencies: GuardDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** @throws AeronError CLUSTER_APP_VERSION if this version must not replay the log after this position. */
-  checkReplay(startPosition: number): void {
-    const { config, file, logger } = this.#dependencies;
-    const increases = file.read().filter(({ logPosition }) => logPosition > startPosition);
-    for (const increase of increases.sort((a, b) => b.appVersion - a.appVersion)) {
-      requireReplayable(increase, config, logger);
+  /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that excludes this version. */
+  onSnapshotLoad(appVersion: number, pending: VersionRise | undefined): void {
+    const { config, logger, state } = this.#dependencies;
+    if (pending !== undefined) {
+      requireReplayable(pending, config, logger);
     }
+    this.#snapshot = { appVersion, logPosition: state.logPosition };
+    this.#pending = pending;
+  }
+
+  snapshotEntries(): SnapshotEntry[] {
+    return this.#pending === undefined ? [] : [['MinReaderMarker', this.#marker(this.#pending)]];
   }
 
   /**
@@ -57,10 +69,10 @@ export class RollbackGuard {
    * @throws AeronError INVALID_ARGUMENT if the version is invalid, so that the deployment fails.
    */
   start(): void {
-    const { config, service, tap } = this.#dependencies;
+    const { config, service, ioObserver } = this.#dependencies;
     this.#version = declaredVersions(config.appVersion, service).minReaderVersion;
     if (typeof service.minReaderVersion === 'function') {
-      tap.entryListener = this;
+      ioObserver.entryListener = this;
     }
   }
 
@@ -70,47 +82,56 @@ export class RollbackGuard {
     this.#updateHold();
   }
 
-  /** Persists a version increase. @throws AeronError FILE_ACCESS, in which case responses stay blocked. */
   onEntryEnd(): void {
-    const { config, file, link, state, tap } = this.#dependencies;
+    const { config, link, state } = this.#dependencies;
     const minReaderVersion = this.#currentVersion();
-    if (minReaderVersion > this.#version) {
-      file.add({ appVersion: config.appVersion, minReaderVersion, logPosition: state.logPosition });
-      // Followers track the position too, because they may become leader before a majority has reached it.
-      if (link.hasExtendedProtocol && tap.digests !== undefined) {
-        this.#increasePosition = state.logPosition;
-        tap.digests.post();
-      }
+    // A pending marker also covers this entry, because it follows it in the log. A Java module can't append a marker.
+    if (minReaderVersion > Math.max(this.#version, this.#pending?.minReaderVersion ?? 0) && link.hasExtendedProtocol) {
+      const { logPosition } = this.#pending ?? state;
+      this.#pending = { appVersion: config.appVersion, minReaderVersion, logPosition };
+      this.#requestedTermId = undefined;
     }
     this.#version = minReaderVersion;
     this.#isInEntry = false;
+    this.poll();
+  }
+
+  /** Applies the marker of any service. @throws AeronError CLUSTER_APP_VERSION if this service must not continue. */
+  onMarker(marker: VersionRise & { readonly serviceId: number }): void {
+    const { clock, config, logger, sessions } = this.#dependencies;
+    requireReplayable(marker, config, logger);
+    if (this.#snapshot !== undefined) {
+      requireSnapshotOfReader(this.#snapshot, marker, config);
+    }
+    if (marker.serviceId === config.serviceId && marker.minReaderVersion >= (this.#pending?.minReaderVersion ?? 0)) {
+      this.#pending = undefined;
+      this.#updateHold();
+      sessions.poll(clock.nanoTime()); // sends the responses now, because the next entry may block them again
+    }
+  }
+
+  poll(): void {
+    const { link, state } = this.#dependencies;
+    if (this.#pending !== undefined && this.#isLeader && this.#requestedTermId !== state.leadershipTermId) {
+      this.#requestedTermId = state.leadershipTermId;
+      link.post(new MinReaderMarkerFlyweight(), this.#marker(this.#pending));
+    }
     this.#updateHold();
   }
 
-  poll(nowNs: number): void {
-    if (this.#increasePosition === 0) {
-      return;
-    }
-    const { link, logger, state } = this.#dependencies;
-    this.#deadlineNs = state.role === 'LEADER' ? (this.#deadlineNs ?? nowNs + CONFIRMATION_TIMEOUT_NS) : undefined;
-    const isConfirmed = link.hold.ackedPosition >= this.#increasePosition;
-    if (isConfirmed || (this.#deadlineNs !== undefined && nowNs >= this.#deadlineNs)) {
-      if (!isConfirmed) {
-        const details = withFields`minReaderVersion=${formatVersion(this.#version)} logPosition=${this.#increasePosition}`;
-        logger.log(
-          'WEAK_DURABILITY',
-          withFields`no majority acknowledged storing the new minReaderVersion: ${details}. Take a snapshot before any rollback`,
-        );
-      }
-      this.#increasePosition = 0;
-      this.#deadlineNs = undefined;
-    }
-    this.#updateHold();
+  /** Whether this service is on the leader, and its module can append a marker. */
+  get #isLeader(): boolean {
+    const { link, state } = this.#dependencies;
+    return state.role === 'LEADER' && link.hasExtendedProtocol;
+  }
+
+  #marker(rise: VersionRise): MinReaderMarkerFields {
+    const { config, state } = this.#dependencies;
+    return { ...rise, serviceId: config.serviceId, leadershipTermId: state.leadershipTermId, timestamp: 0 };
   }
 
   #updateHold(): void {
-    const { link, state } = this.#dependencies;
-    link.hold.isBlocked = state.role === 'LEADER' && (this.#isInEntry || this.#increasePosition > 0);
+    this.#dependencies.link.hold.isBlocked = this.#isLeader && (this.#isInEntry || this.#pending !== undefined);
   }
 
   /** Reads `minReaderVersion`. Falls back to `appVersion` on an error, which would otherwise stop all members. */

@@ -111,8 +111,6 @@ export class ServiceLifecycle {
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
     let failure: Error | undefined;
     try {
-      // This check comes first, because loading truncates the files of the service.
-      rollbackGuard.checkReplay(logPosition);
       const recordingId = snapshotRecordingIds[config.serviceId];
       if (recordingId === undefined) {
         yield* this.#dependencies.files.load([]);
@@ -154,9 +152,10 @@ export class ServiceLifecycle {
   }
 
   *#load(archive: ArchiveSession, recordingId: number): Task<void> {
-    const { state, sessions, config } = this.#dependencies;
+    const { state, sessions, config, rollbackGuard } = this.#dependencies;
     const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, this.#dependencies.logger);
     try {
+      rollbackGuard.onSnapshotLoad(snapshot.appVersion, snapshot.pendingRise);
       for (const session of snapshot.sessions) {
         sessions.add(session);
       }

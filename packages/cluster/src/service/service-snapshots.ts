@@ -26,7 +26,12 @@ import {
   until,
   withFields,
 } from '@aeron/core/internal';
-import { declaredVersions, requireReadable, type SnapshotReader } from '../config/snapshot-versions.ts';
+import {
+  declaredVersions,
+  requireReadable,
+  type SnapshotReader,
+  type VersionRise,
+} from '../config/snapshot-versions.ts';
 import { type AppVersionRule, acceptsAppVersion, incompatibleVersionText } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
@@ -202,9 +207,9 @@ export class ServiceSnapshots {
     }
   }
 
-  /** Returns the head of the snapshot: its label, the client sessions and the file list. */
+  /** Returns the head of the snapshot: its label, the client sessions, the file list and a pending marker. */
   #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
-    const { config, files, service, sessions, state } = this.#dependencies;
+    const { config, files, rollbackGuard, service, sessions, state } = this.#dependencies;
     const entries = sessions.infos().map((info): SnapshotEntry => ['ClientSession', info]);
     return {
       owner: 'service',
@@ -214,7 +219,7 @@ export class ServiceSnapshots {
       logPosition: state.logPosition,
       ...declaredVersions(config.appVersion, service),
       timeUnit: state.timeUnit ?? 'MILLIS',
-      entries: [...entries, ...files.list()],
+      entries: [...entries, ...files.list(), ...rollbackGuard.snapshotEntries()],
     };
   }
 
@@ -380,6 +385,8 @@ const timeUnitName = enumNames(ClusterTimeUnit);
 export interface LoadedSnapshot {
   readonly sessions: readonly ClientSessionInfo[];
   readonly files: readonly ListedFile[];
+  /** A rise of `minReaderVersion` whose marker was not in the log before the snapshot. */
+  readonly pendingRise: VersionRise | undefined;
   readonly timeUnit: ClusterTimeUnitName;
   readonly appVersion: number;
   /** The messages of the service. Read them before the snapshot is closed. */
@@ -400,7 +407,13 @@ export function* loadSnapshot(
   logger: ComponentLogger,
 ): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
-  const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
+  let pendingRise: VersionRise | undefined;
+  const router = new SbeRouter(CLUSTER_SCHEMA, {
+    ClientSession: (session) => void sessions.push(session.toObject()),
+    MinReaderMarker: (marker) => {
+      pendingRise = marker.toObject();
+    },
+  });
   const { label, files, range, replay } = yield* openSnapshot(
     archive,
     { ...location, owner: 'service' },
@@ -415,6 +428,7 @@ export function* loadSnapshot(
   return {
     sessions,
     files,
+    pendingRise,
     timeUnit: timeUnitName(label.timeUnit) ?? 'MILLIS',
     appVersion: label.appVersion,
     messages: {

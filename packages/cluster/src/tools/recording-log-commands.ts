@@ -2,7 +2,6 @@
 /** The commands that print or change recording.log. */
 import { AeronError, EXIT_FAILURE, EXIT_SUCCESS, syncFile, withFields, withOpenFile } from '@aeron/core/internal';
 import { COPY_NAMES } from '../files/member-record.ts';
-import { deleteMinReaderFiles } from '../files/min-reader-file.ts';
 import {
   type IndexedEntry,
   RECORDING_LOG_NAME,
@@ -12,7 +11,7 @@ import {
 } from '../files/recording-log.ts';
 import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import { withNode, withNodeArchive } from './live-node.ts';
-import { isStopped, servicesDirectory, whileStopped } from './mark-files.ts';
+import { isStopped, whileStopped } from './mark-files.ts';
 import { isLeader } from './members.ts';
 import { applyToggle } from './toggles.ts';
 import { type ClusterToolContext, fail, fieldsText, limitMs, waitFor } from './tool-context.ts';
@@ -52,8 +51,7 @@ export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
     platform: { files },
   } = context;
   const path = `${directory}/${RECORDING_LOG_NAME}`;
-  return whileStopped(context, async () => {
-    const root = await servicesDirectory(context);
+  return whileStopped(context, () => {
     const snapshots = latestSnapshots(readRecordingLog(files, directory));
     files.write(`${path}.bak`, files.read(path));
     syncFile(files, `${path}.bak`);
@@ -70,7 +68,6 @@ export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
         snapshots.map((entry) => ({ ...entry, termBaseLogPosition: 0, logPosition: 0 })).reverse(),
       );
     }
-    deleteMinReaderFiles(files, root); // last, because they protect the old log for as long as it exists
     const logPosition = snapshots?.[0]?.logPosition;
     const effect =
       logPosition === undefined

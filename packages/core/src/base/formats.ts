@@ -27,7 +27,6 @@ export const FORMATS = {
   checkpoint: { magic: 'aeron-checkpoint', version: 1, fileName: /\.checkpoint$/ },
   memberRecord: { magic: 'aeron-member', version: 1, fileName: /^member-state-[01]\.dat$/ },
   results: { magic: 'aeron-results', version: 1, fileName: /^typed-results\.dat$/ },
-  minReader: { magic: 'aeron-min-reader', version: 1, fileName: /^min-reader-version-\d+\.dat$/ },
   restorePoint: { magic: 'aeron-point', version: 1, fileName: /^(\d+\.point|unfinished)$/ },
   serviceFile: { magic: 'aeron-service-file', version: 2 },
   topicSegment: { magic: 'aeron-topic', version: 1 },

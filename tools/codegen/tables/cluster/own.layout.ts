@@ -194,3 +194,20 @@ export const releaseFiles = message(
   { logPosition: i64.at(0).about('Position of the oldest snapshot that the member retains.') },
   { doc: 'The files that the services deleted up to this position may be removed from disk.' },
 );
+
+export const minReaderMarker = message(
+  cluster,
+  1180,
+  'MinReaderMarker',
+  {
+    leadershipTermId: LEADERSHIP_TERM_ID.at(0),
+    timestamp: TIMESTAMP.at(8),
+    logPosition: i64.at(16).about('End of the entry that raised the version.'),
+    serviceId: i32.at(24),
+    appVersion: i32.at(28).about('Version of the service that applied that entry.'),
+    minReaderVersion: i32.at(32),
+  },
+  {
+    doc: "A log entry: an earlier entry raised a service's minReaderVersion. The leader's service requests it with the same message, and a snapshot contains it while it is pending.",
+  },
+);

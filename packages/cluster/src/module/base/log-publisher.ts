@@ -97,6 +97,10 @@ export class LogPublisher {
     return this.#offer(this.#writer.encode('SessionCloseEvent', fields));
   }
 
+  appendMinReaderMarker(fields: ClusterMessageFields<'MinReaderMarker'>): number | undefined {
+    return this.#offer(this.#writer.encode('MinReaderMarker', fields));
+  }
+
   /** Appends an entry of an extension. */
   appendBytes(bytes: Uint8Array): number | undefined {
     return this.#offer(bytes.length, bytes);

@@ -10,6 +10,7 @@ import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
+  type MinReaderMarkerFields,
   type ReaderQueryFields,
   type RewriteRequestFields,
   type ServiceCostsFields,
@@ -80,6 +81,8 @@ export class ServiceLink {
   readonly deletedFilePositions = new Map<number, number>();
   /** The pending requests to rewrite files. */
   readonly rewriteRequests: RewriteRequestFields[] = [];
+  /** Per service id, the marker that the service asked the leader to append. */
+  readonly markerRequests = new Map<number, MinReaderMarkerFields>();
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
@@ -138,6 +141,7 @@ export class ServiceLink {
           this.capabilities = this.#serviceCount === 1 ? { validates, hasTypedCalls } : this.capabilities;
         },
         RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
+        MinReaderMarker: (marker) => void this.markerRequests.set(marker.serviceId, marker.toObject()),
         DeletedFiles: ({ serviceId, logPosition }) => {
           if (logPosition < 0) {
             this.deletedFilePositions.delete(serviceId);

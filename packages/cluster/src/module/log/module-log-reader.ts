@@ -142,6 +142,7 @@ export function logEntryHandlers(targets: LogEntryTargets): LogEntryHandlers {
       clusterClock.advanceTo(timestamp);
       timers.onTimerEvent({ correlationId, logPosition, timestamp });
     },
+    MinReaderMarker: ({ timestamp }) => void clusterClock.advanceTo(timestamp),
     SessionOpenEvent: (event, openedLogPosition) => {
       const { clusterSessionId, correlationId, responseStreamId, responseChannel, timestamp } = event;
       clusterClock.advanceTo(timestamp);

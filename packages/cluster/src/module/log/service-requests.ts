@@ -118,21 +118,39 @@ export class MemberPositions {
   }
 }
 
-/** Appends the entries that come from the leader itself: expired timers, and messages from its services. */
+/** Appends the entries that come from the leader itself: expired timers, and markers and messages from its services. */
 export class LeaderAppender {
   readonly #dependencies: SessionDependencies;
+  readonly #markers: ServiceLink['markerRequests'];
 
-  constructor(dependencies: SessionDependencies) {
+  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink) {
     this.#dependencies = dependencies;
+    this.#markers = serviceLink.markerRequests;
   }
 
   poll(): number {
     const { clusterClock, state } = this.#dependencies;
-    let count = state.timers.poll(clusterClock.time(), this.#appendTimer);
+    let count = this.#markers.size === 0 ? 0 : this.#appendMarkers();
+    count += state.timers.poll(clusterClock.time(), this.#appendTimer);
     for (const messages of state.serviceMessages) {
       count += messages.append(this.#appendMessage);
     }
     return count;
+  }
+
+  /** Drops the requests of earlier terms, because a service repeats its request in each term until it is applied. */
+  #appendMarkers(): number {
+    const { clusterClock, publisher, view } = this.#dependencies;
+    const { size } = this.#markers;
+    for (const [serviceId, marker] of this.#markers) {
+      if (
+        marker.leadershipTermId !== view.leadershipTermId ||
+        publisher.appendMinReaderMarker({ ...marker, timestamp: clusterClock.time() }) !== undefined
+      ) {
+        this.#markers.delete(serviceId);
+      }
+    }
+    return size - this.#markers.size;
   }
 
   readonly #appendTimer = (correlationId: bigint, timestamp: number): number | undefined => {

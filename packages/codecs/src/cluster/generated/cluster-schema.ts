@@ -45,6 +45,7 @@ import { MemberRequestFlyweight } from './member-request.ts';
 import { MemberResponseFlyweight } from './member-response.ts';
 import { MemberStoppingFlyweight } from './member-stopping.ts';
 import { MembershipChangeEventFlyweight } from './membership-change-event.ts';
+import { MinReaderMarkerFlyweight } from './min-reader-marker.ts';
 import { ModuleHelloFlyweight } from './module-hello.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
 import { NewLeadershipTermEventFlyweight } from './new-leadership-term-event.ts';
@@ -207,6 +208,7 @@ export const CLUSTER_SCHEMA = {
     ReleaseFiles: { templateId: 1172, sinceVersion: 0, Flyweight: ReleaseFilesFlyweight },
     RewriteRequest: { templateId: 1178, sinceVersion: 0, Flyweight: RewriteRequestFlyweight },
     RewriteRejection: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRejectionFlyweight },
+    MinReaderMarker: { templateId: 1180, sinceVersion: 0, Flyweight: MinReaderMarkerFlyweight },
     BackupOrigin: { templateId: 1257, sinceVersion: 0, Flyweight: BackupOriginFlyweight },
     BackupSummary: { templateId: 1259, sinceVersion: 0, Flyweight: BackupSummaryFlyweight },
   },

@@ -56,6 +56,7 @@ export * from './member-request.ts';
 export * from './member-response.ts';
 export * from './member-stopping.ts';
 export * from './membership-change-event.ts';
+export * from './min-reader-marker.ts';
 export * from './module-hello.ts';
 export * from './new-leader-event.ts';
 export * from './new-leadership-term.ts';
