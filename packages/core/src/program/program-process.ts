@@ -60,7 +60,7 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
 }
 
 /**
- * If `npx` started this process through a shell, aborts `stopping` when that shell exits. npx passes SIGTERM only to the
+ * If `npx` started this process through a shell, aborts `stopping` when it exits. npx passes SIGTERM only to the
  * shell, so a server would otherwise keep running unnoticed.
  */
 export function stopWithNpx(stopping: AbortController): void {
