@@ -246,10 +246,10 @@ describe('awaitDurable of a recording without protection', () => {
       60_000,
     );
     await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow(
-      'may hold other data than was published there',
+      'may hold data from that other publication',
     );
     await expect(stage.settle(member.client.awaitDurable(0, END, { publication }))).rejects.toThrow(
-      'may hold other data than was published there',
+      'may hold data from that other publication',
     );
     expect(await stage.settle(member.client.awaitDurable(0, END))).toBe(END);
   });
@@ -280,7 +280,7 @@ describe('awaitDurable of a recording without protection', () => {
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     resume();
-    expect(await stage.settle(outcome)).toMatch('may hold other data than was published there');
+    expect(await stage.settle(outcome)).toMatch('may hold data from that other publication');
   });
 
   it('does not acknowledge a position of a closed publication that another client has truncated and filled again', async () => {
@@ -294,7 +294,7 @@ describe('awaitDurable of a recording without protection', () => {
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow(
-      'may hold other data than was published there',
+      'may hold data from that other publication',
     );
   });
 });
