@@ -23,7 +23,7 @@ Admission also charges each call for its execution time.`;
 
 const PERMISSIONS = `## Required permissions
 
-[The guide](../guides/topics/operating.md#decide-who-may-do-what) shows how a caller gets permissions on topics.
+[The guide](../guides/topics/operating.md#access-control) shows how a caller gets permissions on topics.
 For the events of a service, [its permissions](SERVICES.md#permissions) apply instead.
 A replica key cannot send any of the commands.`;
 
