@@ -213,5 +213,8 @@ it('salvage reports that an intact member needs none', () =>
     const follower = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
     await cluster.settle();
     await follower.stop();
-    expect(await run(cluster, follower, 'salvage', {})).toEqual([1, expect.stringMatching(/is intact.*Start it/)]);
+    expect(await run(cluster, follower, 'salvage', {})).toEqual([
+      1,
+      expect.stringMatching(/is intact.*Start the member/),
+    ]);
   }));

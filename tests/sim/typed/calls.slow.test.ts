@@ -81,7 +81,7 @@ describe('a command', () => {
       expect(results[2]).toMatchObject({ reason: notApplied('HANDLER_FAILED') });
       expect(await client.all()).toBe('a,1 b,1 c,1');
       expect((await client.events.info()).nextOffset).toBe(0);
-      expect(cluster.leader?.errors.join()).toMatch(/the call crash has failed.*a bug/);
+      expect(cluster.leader?.errors.join()).toMatch(/the call crash failed.*a bug/);
     });
   });
 
@@ -263,7 +263,7 @@ it('a client reports what it has got from a cluster that runs another kind of se
       signal: undefined,
       batchLength: 1000,
     });
-    await expect(opening).rejects.toThrow(/typed service: length=3 firstBytes=ca00fe. Check that the option members/);
+    await expect(opening).rejects.toThrow(/typed service: length=3 firstBytes=ca00fe. Check that the members option/);
   });
 });
 

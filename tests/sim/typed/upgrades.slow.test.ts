@@ -291,7 +291,7 @@ describe('changed code under an unchanged version', () => {
           node,
           original.command('two', v.void(), () => 2),
         );
-        expect(await rejectionOf(cluster, node)).toMatch(/other commands.*make the change in a new version/);
+        expect(await rejectionOf(cluster, node)).toMatch(/the commands .*changed.*make the change in a new version/);
         deploy(node, rewritten);
         expect(await client.one()).toBe(1);
       },

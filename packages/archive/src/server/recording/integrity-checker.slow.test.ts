@@ -245,9 +245,7 @@ describe('awaitDurable of a recording without protection', () => {
       () => first.session?.state === 'CONNECTED' && first.archiveId === member.client.archiveId,
       60_000,
     );
-    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow(
-      'may hold data from that other publication',
-    );
+    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold data from that other publication');
     await expect(stage.settle(member.client.awaitDurable(0, END, { publication }))).rejects.toThrow(
       'may hold data from that other publication',
     );
@@ -280,7 +278,7 @@ describe('awaitDurable of a recording without protection', () => {
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     resume();
-    expect(await stage.settle(outcome)).toMatch('may hold data from that other publication');
+    expect(await stage.settle(outcome)).toMatch('may hold other data than was published there');
   });
 
   it('does not acknowledge a position of a closed publication that another client has truncated and filled again', async () => {
@@ -293,9 +291,7 @@ describe('awaitDurable of a recording without protection', () => {
     await stage.advance(5);
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
-    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow(
-      'may hold data from that other publication',
-    );
+    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold data from that other publication');
   });
 });
 
