@@ -90,7 +90,7 @@ export const SCENARIOS: Readonly<Record<string, (shell: Shell) => Promise<void>>
 
     await shell.machine.reboot();
     await shell.untilHealthy(...NODES);
-    assert.match(await shell.runModule(guideClient), /answered: hello$/m);
+    assert.match(await shell.runModule(guideClient), /responded: hello$/m);
   },
 
   /** Each gateway requires a token. No acknowledged write is lost in a reboot or a power failure under traffic. */

@@ -40,7 +40,7 @@ ${GENERATED} Type ids, labels and keys are those of the Java and C drivers.
 
 Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for humans, and a key of at most 112
 bytes for applications. [\`aeron-stat\`](TOOLS.md#aeron-stat) shows them live. Applications read them with \`aeron.countersReader\`.
-[Metrics](../guides/operating/monitoring.md#metrics) export them to Prometheus and OpenTelemetry, under the names in the last column.
+[Metrics](../guides/operating/monitoring.md#metrics-for-prometheus-and-opentelemetry) export them to Prometheus and OpenTelemetry, under the names in the last column.
 
 A \`count\` only increases. A \`gauge\` can also decrease. Metrics convert ns and ms to seconds. Two metrics do not come from counters: \`aeron_up\`, and
 \`aeron_driver_heartbeat_age_seconds\`.`;
@@ -94,7 +94,7 @@ Keys are little-endian. A channel that is too long is truncated.`;
 const APPLICATION = `## Counters of applications
 
 \`aeron.addCounter(typeId, …)\` accepts type ids of ${FIRST_APPLICATION_COUNTER_TYPE_ID} and above. These counters become the metric \`aeron_counter\` with labels, or a metric with
-[a name of your choice](../guides/operating/monitoring.md#metrics). Lower type ids are reserved for Aeron's components:`;
+[a name of your choice](../guides/operating/monitoring.md#metrics-for-prometheus-and-opentelemetry). Lower type ids are reserved for Aeron's components:`;
 
 /** Names of the keys in the page, and their layouts. */
 const KEY_NAMES: Readonly<Record<CounterKeyKind, string>> = {

@@ -35,7 +35,7 @@ Wrong types and impossible states do not throw an \`AeronError\`: they are progr
 
 const WARNINGS = `## Warnings
 
-A warning is an \`AeronError\` too. Its code appears in [the log](../guides/operating/monitoring.md#the-log), as does the code of each reason why a member is not ready.`;
+A warning is an \`AeronError\` too. Its code appears in [the log](../guides/operating/monitoring.md#logging), as does the code of each reason why a member is not ready.`;
 
 const DRIVER_ERRORS = `## Driver error codes
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The table "What each symptom means" of docs/guides/operating/driver.md, as rules. */
+/** The table "Diagnose performance problems" of docs/guides/operating/driver.md, as rules. */
 import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
 import { fatalErrorOf, groupByCause, headlineOf, loggedErrorCode } from './causes.ts';
 import { diagnoseConsumer, groupIntoClusters, unreachableFollowers } from './clusters.ts';
