@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Evaluates what the workers of one topic have done, by "Work" and "Repeats" in docs/reference/TOPICS.md. */
+/** Evaluates the workers of a topic, by "Worker semantics" and "Redelivery reasons" in docs/reference/TOPICS.md. */
 import {
   type Consumer,
   FAILING_KEYS,
