@@ -24,7 +24,7 @@ ${GENERATED}
 Each limit is checked before the resource is allocated, and is counted per identity. An identity is the name of a [key](../guides/operating/security.md), or an IP address on a
 channel without keys. Addresses can be forged, so only keys reliably distinguish peers. Members with keys and local clients have no individual limits.
 
-Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. A driver also has [fixed bounds](TRANSPORT.md#bounds-of-a-driver).`;
+Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. A driver also has [fixed bounds](TRANSPORT.md#driver-limits).`;
 
 const QUOTAS = `## Quotas
 
