@@ -152,7 +152,7 @@ describe('tokens', () => {
     const staging = await start({ peersFile: shared }, { cluster: 'staging' });
     expect((await staging.open(trial.token)).first).toMatchObject({ type: 'accepted' });
     expect((await staging.open(live.token)).first).toEqual(
-      rejected('UNAUTHENTICATED', 'production, but this is staging'),
+      rejected('UNAUTHENTICATED', 'production, but this cluster is staging'),
     );
     const edited = await start({ peersFile: write('edited', live.line.replace('production', 'staging')) });
     expect((await edited.open(live.token)).first).toEqual(rejected('UNAUTHENTICATED', '"aud"'));
@@ -396,7 +396,7 @@ describe('a hostile peer', () => {
         held.push(await open(token));
       }
     }
-    expect(await held[11]?.next()).toEqual(rejected('LIMIT_REACHED', 'uses the most: caller=guest0'));
+    expect(await held[11]?.next()).toEqual(rejected('LIMIT_REACHED', 'uses the most of it: caller=guest0'));
     await held[11]?.closed;
     expect((await open(shop.token)).first).toMatchObject({ type: 'accepted' });
   });

@@ -76,37 +76,37 @@ const ROWS: Record<string, Row> = {
   'aeron-agent': { badValue: 'status -t soon', failures: ['status -d MISSING'], reports: 'event-log.test.ts' },
   'aeron-key': {
     badValue: 'new MISSING --role soon',
-    failures: ['list --peers DAMAGED/cnc.dat'],
+    failures: ['list --peers CORRUPT/cnc.dat'],
     reports: ['new NEW.key --role client'],
   },
   'aeron-sbe': {
     badValue: 'SCHEMA NEW --int64 soon',
-    failures: ['MISSING NEW', 'DAMAGED/cnc.dat NEW'],
+    failures: ['MISSING NEW', 'CORRUPT/cnc.dat NEW'],
     reports: ['SCHEMA NEW'],
   },
   'archive-tool': {
     badValue: 'ARCHIVE retain --max-age soon',
-    failures: ['MISSING describe', 'DAMAGED describe'],
+    failures: ['MISSING describe', 'CORRUPT describe'],
     reports: ['ARCHIVE list', 'ARCHIVE describe-all', 'ARCHIVE dump', 'ARCHIVE errors', 'ARCHIVE retain --max-age 7d'],
   },
   'cluster-tool': {
-    badValue: 'DAMAGED members --timeout soon',
-    failures: ['MISSING members', 'DAMAGED describe'],
+    badValue: 'CORRUPT members --timeout soon',
+    failures: ['MISSING members', 'CORRUPT describe'],
     reports: 'tests/sim/cluster-nodes/backup/member-commands.test.ts',
   },
   'aeron-typed': {
-    badValue: 'DAMAGED inspect MISSING calls --from soon',
-    failures: ['MISSING members', 'DAMAGED describe'],
+    badValue: 'CORRUPT inspect MISSING calls --from soon',
+    failures: ['MISSING members', 'CORRUPT describe'],
     reports: 'tests/cluster/typed-inspect.test.ts',
   },
-  'aeron-stat': { ...driverTool(' watch=false'), failures: ['-d MISSING', '-d DAMAGED'] },
+  'aeron-stat': { ...driverTool(' watch=false'), failures: ['-d MISSING', '-d CORRUPT'] },
   'backlog-stat': driverTool(),
   'driver-tool': driverTool(),
   'error-stat': driverTool(),
   'loss-stat': driverTool(),
   'stream-stat': driverTool(),
   'set-controllable-idle-strategy': { ...driverTool(' 1'), reports: 'its own test below' },
-  'log-inspector': { badValue: 'MISSING soon', failures: ['DAMAGED/cnc.dat'], reports: 'tools.test.ts' },
+  'log-inspector': { badValue: 'MISSING soon', failures: ['CORRUPT/cnc.dat'], reports: 'tools.test.ts' },
 };
 
 const fixture = new SystemFixture();
@@ -243,7 +243,7 @@ it('the help of aeron-topics serve fits on one screen, and --help-all has the re
 it('a command rejects the options of other commands, and its help leaves them out @weekly', async () => {
   await expectUsageError(
     'cluster-tool',
-    'DAMAGED restore NEW NEW --follow',
+    'CORRUPT restore NEW NEW --follow',
     'unknown option for command restore: option=--follow',
   );
   const { stdout } = await start('cluster-tool', 'restore --help').ended;
