@@ -11,8 +11,8 @@ import { AtomicBuffer, ConfigurationError, createConfigured, loadOptionalModule 
 import { computeCrc, createCrcTable } from './crc-table.ts';
 
 /**
- * Computes the checksum of a range of bytes, as a 32-bit integer. It must depend only on those bytes, and must not
- * change them.
+ * Computes the checksum of a range of bytes, as a 32-bit integer. The result must depend only on those bytes, and the
+ * function must not change them.
  *
  * @source aeron-archive/Checksum
  */

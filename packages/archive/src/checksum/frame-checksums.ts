@@ -63,7 +63,10 @@ function frameDigest(buffer: AtomicBuffer, offset: number, frameLength: number):
 
 // Maps the frames of a recording to the epochs in which they were recorded. Pure functions.
 
-/** A range of a recording, up to the next span, and its frames' possible epochs. Earlier frames have no checksum. */
+/**
+ * A range of a recording that ends at the next span, with the epochs that its frames may have. Frames before the first
+ * span have no checksum.
+ */
 export interface EpochSpan {
   readonly position: number;
   /** `NO_EPOCH` if another implementation wrote frames of this span. */

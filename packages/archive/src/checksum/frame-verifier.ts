@@ -107,7 +107,10 @@ export class FrameVerifier {
   }
 }
 
-/** Whether a frame has a valid payload checksum, which `aeron.archive.record.checksum` and the tools write instead. */
+/**
+ * Whether a frame has a valid payload checksum. `aeron.archive.record.checksum` and the tools write that kind instead
+ * of a frame checksum.
+ */
 function hasPayloadChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
   const length = alignFrame(frameLength);
   return (

@@ -210,9 +210,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 
   /**
-   * Like `startRecording`, and appends to a recording that has stopped. The publication must continue it: same stream
-   * id, term length, MTU and initial term id, and the stop position of the recording as initial position. If it does
-   * not, `requestError` is emitted.
+   * Like `startRecording`, but appends to a recording that has stopped. The publication must continue the recording:
+   * same stream id, term length, MTU and initial term id, and the stop position of the recording as initial position.
+   * Otherwise `requestError` is emitted.
    *
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING; otherwise as `startRecording`.
    */
@@ -436,7 +436,7 @@ function recordOptionsOf(sourceLocation: SourceLocationName, args: boolean | Rec
   return options;
 }
 
-/** Runs a session's task to completion. On failure, the task has released its resources. */
+/** Runs a session's task to completion. If the task fails, it has already released its resources. */
 async function runTask<T>(session: ArchiveSession, task: Task<T>, signal?: AbortSignal): Promise<T> {
   const step = (): { readonly value: T } | undefined => {
     session.poll();

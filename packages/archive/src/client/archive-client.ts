@@ -136,7 +136,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
-        // Skips the error handler on the first attempt, where `connect` rejects, and for timeouts, which add nothing.
+        // Skips the error handler on the first attempt, because `connect` rejects with the error. Timeouts are skipped
+        // too, because they add no information.
         const isStillUnreachable = isAeronError(error, 'TIMEOUT') || isAeronError(error, 'DRIVER_TIMEOUT');
         if (!this.emit('connectError', error) && this.#hasConnected && !isStillUnreachable) {
           config.errorHandler(error);
@@ -325,7 +326,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @returns the recorded position.
    * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued the
    * recording; ARCHIVE_DISCONNECTED if the connection is lost meanwhile. For a `RecoveringPublication`, the wait
-   * outlasts an interruption, and fails with NOT_RECORDED if the publication does.
+   * continues through an interruption, and fails with NOT_RECORDED if the publication fails.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     return this.#awaitPosition('recorded', recordingId, position, options);
@@ -496,7 +497,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return isDone;
   }
 
-  /** Waits until the archive acknowledges the recording up to `end`. Also true if it has stopped or was deleted. */
+  /**
+   * Waits until the archive acknowledges the recording up to `end`. Also returns true if the recording has stopped or
+   * was deleted.
+   */
   #awaitAck(recordingId: number, end: number): Promise<boolean> {
     const timeoutMs = this.#link.aeron.deliveries.closeTimeoutNs / NS_PER_MS;
     return this.#positionWaits.wait('recorded', recordingId, end, { timeoutMs }).then(

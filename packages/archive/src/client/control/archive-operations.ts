@@ -97,7 +97,10 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingsRequest', fields, options)).descriptors;
   }
 
-  /** Like `listRecordings`, but only for one stream, and channels with a substring. @throws as `request`. */
+  /**
+   * Like `listRecordings`, but only for one stream id, and only for channels that contain a given substring. @throws as
+   * `request`.
+   */
   async listRecordingsForUri(
     fromRecordingId: number,
     recordCount: number,

@@ -56,7 +56,7 @@ export class ArchiveSession {
   readonly config: ArchiveClientConfig;
   readonly proxy: ArchiveProxy;
   listener: ArchiveSessionListener = {};
-  /** Id of the archive; -1 if it is too old to report it. `AsyncConnect` sets it. */
+  /** Id of the archive; -1 if the archive is too old to report its id. `AsyncConnect` sets it. */
   archiveId = -1n;
   /** Semantic version of the archive's protocol. `AsyncConnect` sets it. */
   archiveVersion = 0;

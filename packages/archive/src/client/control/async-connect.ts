@@ -80,8 +80,8 @@ export class AsyncConnect {
    * Performs the next step.
    *
    * @returns the session once it is open; undefined until then.
-   * @throws ArchiveError if the archive rejects it; RegistrationError if the media driver does; AeronError TIMEOUT if
-   * one step takes longer than the message timeout. Everything is closed then.
+   * @throws ArchiveError if the archive rejects the connection; RegistrationError if the media driver rejects a stream;
+   * AeronError TIMEOUT if one step takes longer than the message timeout. Everything is closed then.
    */
   poll(): ArchiveSession | undefined {
     try {

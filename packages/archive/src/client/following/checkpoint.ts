@@ -139,7 +139,9 @@ export class CheckpointFile {
   }
 }
 
-/** Limits concurrent saves. Each blocks the thread briefly, so with many consumers they could starve reading. */
+/**
+ * Limits concurrent saves. Each save blocks the thread briefly, so the saves of many consumers could starve reading.
+ */
 export class SaveQueue {
   readonly #waiting: (() => void)[] = [];
   #runningCount = 0;

@@ -105,7 +105,10 @@ export function* compareSpans(
   return true;
 }
 
-/** Reads a replay up to the position `end`, and returns the hash of its payloads; undefined if it closes earlier. */
+/**
+ * Reads a replay up to the position `end`, and returns the hash of its payloads; undefined if the replay closes
+ * earlier.
+ */
 export function* hashReplay(
   image: Image,
   end: number,
@@ -147,7 +150,7 @@ function hashOfWords(source: Pick<Message, 'getInt32' | 'getUint8'>, offset: num
   return hash;
 }
 
-/** Mixes a word into a hash. It is bijective per word, so different hashes stay different for equal input. */
+/** Mixes a word into a hash. Two different hashes stay different when the same word is mixed into both. */
 export function mix(hash: number, word: number): number {
   const product = Math.imul((hash ^ word) + 1, 0x9e3779b1);
   return product ^ (product >>> 15);

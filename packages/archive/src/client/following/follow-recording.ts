@@ -51,7 +51,7 @@ export interface FollowListener {
   /**
    * Called when a step has failed and will be retried, and with LIVE_NOT_JOINED if the live stream does not arrive. If
    * this callback is not set, the errors go to the client's error handler, at most once in 10 s. A
-   * PersistentSubscription also calls it with its final failure, which a loop throws instead.
+   * PersistentSubscription also calls it with its final failure; a `for await` loop throws that failure instead.
    */
   onError?(error: Error): void;
 }
@@ -64,7 +64,7 @@ export interface FollowClient {
 }
 
 export class RecordingFollower {
-  /** How far the live image was ahead of the reader when it arrived. Undefined while there is no live image. */
+  /** How far the live image was ahead of the reader when the image arrived. Undefined while there is no live image. */
   joinDifference: number | undefined;
   readonly #client: FollowClient;
   readonly #options: FollowOptions;
@@ -329,7 +329,10 @@ export class RecordingFollower {
     }
   }
 
-  /** Whether a replay has ended. A new session also ends it, because the old image lingers after an archive restart. */
+  /**
+   * Whether a replay has ended. A new session also ends the replay, because the old image lingers after an archive
+   * restart.
+   */
   #hasReplayEnded({ image }: Replay, session: ArchiveSession): boolean {
     return image.isClosed || image.isEndOfStream || (this.#client.session ?? session) !== session;
   }

@@ -51,7 +51,8 @@ export interface FollowOptions {
   readonly advice?: string | undefined;
   /**
    * Whether the reader behaves as Java's PersistentSubscription does. It uses the replay channel as given. It fails if
-   * another publisher takes over the live channel, and soon if a running archive has stopped recording the stream.
+   * another publisher takes over the live channel. It also fails after a short wait if a running archive has stopped
+   * recording the stream.
    */
   readonly isJavaCompatible?: boolean | undefined;
 }
@@ -102,7 +103,10 @@ export class FollowedRecording {
     return descriptor;
   }
 
-  /** Waits until the recording contains the reader's position. @throws FollowError if it never does. */
+  /**
+   * Waits until the recording contains the reader's position. @throws FollowError if the recording never reaches that
+   * position.
+   */
   *awaitReadPosition(session: ArchiveSession): QueryTask<RecordingDescriptor> {
     const stream = this.#stream;
     let extent = yield* this.#queryExtent(session);
