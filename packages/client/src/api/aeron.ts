@@ -122,7 +122,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /**
    * Runs `program` with a client, and closes the client when `program` finishes. If the driver is lost, `signal`
-   * aborts, and once `program` has finished it runs again with a new client as soon as the driver is back. So `program`
+   * aborts, and `program` is called again with a new client once it has finished and the driver is back. So `program`
    * needs no reconnect logic: it adds its publications and subscriptions, and works until the signal aborts.
    *
    * The process stays alive during the run. Each time connecting times out, the error handler receives the error and
@@ -575,7 +575,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Runs an async call and periodically yields, so that retrying a call that fails immediately cannot block the loop.
+   * Runs an async call, and periodically yields to the event loop. Otherwise an application that keeps retrying a call
+   * that fails immediately would block the event loop.
    */
   #call<T>(call: () => Promise<T>): Promise<T> {
     return this.waitSchedule.yielder.settleFairly(call());

@@ -112,7 +112,8 @@ export class DriverDirectory {
   }
 
   /**
-   * Asks the driver to shut down. Its termination validator decides whether it does. The driver sends no response.
+   * Asks the driver to shut down. The driver's termination validator accepts or ignores the request. The driver sends
+   * no response.
    *
    * @param token passed to the validator.
    * @returns false when there is no CnC file, or the driver's command buffer is full.

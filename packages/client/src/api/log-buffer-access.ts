@@ -121,7 +121,7 @@ export const LogBufferDescriptor = {
   activeTermCount,
   /** The number of transports on which an image recently received frames. */
   activeTransportCount,
-  /** The position at which the stream ends. While the stream is open, it is larger than any position. */
+  /** The position at which the stream ends. While the stream is open, this value is larger than any position. */
   endOfStreamPosition,
   /** Whether the publication has a subscriber. */
   isConnected,
@@ -170,7 +170,10 @@ export const TermBlockScanner = {
 
 /** Reads the fragments of a term without a subscription. @source aeron-client/TermReader */
 export class TermReader {
-  /** The term offset at which the last `read` stopped. If the handler threw, it is after that fragment. */
+  /**
+   * The term offset at which the last `read` stopped. If the handler threw, the offset is just after the fragment that
+   * caused the error.
+   */
   offset = 0;
   readonly #header: Header;
 

@@ -10,7 +10,10 @@ import type { AwaitableMessage } from '../publication/offer-queue.ts';
 const MAX_COUNT_PER_REQUESTER = 256;
 /** Above this many bytes of pending responses, requests are read only from identities with no pending response. */
 const HIGH_WATER_MARK_BYTES = 16 * 1024 * 1024;
-/** The hard limit on pending responses. It is a count, so that one identity's large responses cannot block others. */
+/**
+ * The hard limit on pending responses. It limits their number and not their bytes, so that one identity's large
+ * responses cannot block others.
+ */
 const MAX_COUNT = 4096;
 /**
  * The memory overhead per pending response: its promises, timer and queue entry, plus the Node buffer pool block that

@@ -161,7 +161,10 @@ export class Requester {
     this.close();
   }
 
-  /** Sends a back-pressured request. `offerAsync` handles the timeout until then, because its error names the cause. */
+  /**
+   * Sends a back-pressured request. Until the request is sent, `offerAsync` enforces the timeout, because its timeout
+   * error explains why sending was not possible.
+   */
   async #sendLater(message: AwaitableMessage, request: OutstandingRequest): Promise<void> {
     const { key, timeoutMs, signal } = request;
     const reservedValueSupplier = (): bigint => {

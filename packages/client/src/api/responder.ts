@@ -267,8 +267,8 @@ export class Responder {
   }
 
   /**
-   * Adds the publication for one requester's responses. A rejection is retried, because the old publication of a
-   * restarted responder may still use the session id.
+   * Adds the publication for one requester's responses. If the driver rejects the command, it is retried, because after
+   * a responder restart the old publication may still use the session id.
    */
   async #addPublication(image: Image): Promise<ExclusivePublication> {
     const { isIpc, responseChannel } = checkRequestChannels(this.#channels);

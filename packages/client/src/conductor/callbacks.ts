@@ -85,7 +85,8 @@ export class Callbacks {
   }
 
   /**
-   * Receives the errors that fragment handlers throw. It throws if the application's `subscriberErrorHandler` throws.
+   * Receives the errors that fragment handlers throw. This function throws if the application's
+   * `subscriberErrorHandler` throws.
    */
   readonly onSubscriberError = (error: Error): void => {
     const { subscriberErrorHandler } = this.#dependencies;

@@ -182,9 +182,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
   }
 
   /**
-   * Closes the client because of an error. Its resources close now, and the client itself closes in the next duty
-   * cycle. The application is notified in this event loop iteration, before any of its own code can run into a closed
-   * resource.
+   * Closes the client because of an error. The client's resources close now, and the client itself closes in the next
+   * duty cycle. The application is notified in this event loop iteration, before any application code can encounter a
+   * closed resource.
    */
   terminate(reason: Error): void {
     if (!this.callbacks.guard.isActive) {

@@ -94,7 +94,10 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     }
   }
 
-  /** Closes a subscription and removes it from the driver. `isCancellation` means that it is still unconfirmed. */
+  /**
+   * Closes a subscription and removes it from the driver. `isCancellation` means that the driver has not confirmed the
+   * subscription yet.
+   */
   removeSubscription(subscription: Subscription, isCancellation: boolean): void {
     const { resources, commands, callbacks } = this.#conductor;
     const { registrationId } = subscription;

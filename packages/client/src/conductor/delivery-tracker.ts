@@ -21,7 +21,7 @@ const DELIVERED: DeliveryProbe = () => 'delivered';
 export class DeliveryTracker {
   /**
    * How long closing waits for delivery; 0 if it does not wait. The default is 0 if the application runs the client's
-   * duty cycles, because it may stop running them after the close.
+   * duty cycles, because the application may stop running them after the close.
    */
   readonly closeTimeoutNs: number;
   readonly #conductor: ConductorDependencies;

@@ -54,7 +54,10 @@ export interface PendingCommand {
 
 interface CommandWaiter {
   readonly deadlineNs: number;
-  /** How far each response to an earlier command extends this command's deadline. 0 if the caller set a timeout. */
+  /**
+   * Each response to an earlier command extends this command's deadline to this long after that response. 0 if the
+   * caller set an explicit timeout.
+   */
   readonly timeoutNs: number;
   resolve(result: unknown): void;
   reject(reason: unknown): void;

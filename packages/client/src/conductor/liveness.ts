@@ -80,8 +80,8 @@ export class Liveness {
         ]),
       );
     }
-    // Count at most half the driver timeout for one pause, because after a suspend the client may resume before the
-    // driver.
+    // A pause of this process counts as at most half the driver timeout, because after a suspend the client may resume
+    // before the driver does.
     this.#driverHeartbeatNs += Math.max(0, intervalNs - (this.#config.settings.driverTimeoutMs * NS_PER_MS) / 2);
     this.#lastServiceNs = nowNs;
   }
@@ -98,7 +98,7 @@ export class Liveness {
   /**
    * Once per keep-alive interval, checks the driver's heartbeat and writes the client's.
    *
-   * @returns 1 if it did, else 0.
+   * @returns 1 if the interval had elapsed, else 0.
    * @throws DriverTimeoutError when the driver is gone; AeronError when the driver has removed this client.
    */
   keepAlive(nowNs: number): number {
@@ -128,7 +128,8 @@ export class Liveness {
   }
 
   /**
-   * Throws if the driver is gone. It checks that the heartbeat changes, not its age, because the wall clock may jump.
+   * Throws if the driver is gone. The test is whether the heartbeat still changes, not how old it is, because the wall
+   * clock may jump.
    */
   #checkDriver(nowNs: number): void {
     const { aeronDirectory, platform, settings } = this.#config;

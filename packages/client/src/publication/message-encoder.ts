@@ -24,7 +24,8 @@ export class MessageEncoder {
   #view: DataView = NO_VIEW;
   #viewBytes: Uint8Array;
 
-  // Dependent fields are set here, because the CommonJS build initializes private fields before public ones.
+  // The fields that depend on `buffer` are set here, because the CommonJS build initializes private fields before
+  // public ones.
   constructor() {
     this.buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
     this.#bytes = toNodeBuffer(this.buffer);

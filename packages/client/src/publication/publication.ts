@@ -391,7 +391,7 @@ export abstract class Publication {
     let next = from;
     while (next < messages.length) {
       if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {
-        break; // The caller needs the count of published messages, so only its next call throws.
+        break; // Return the count so far; the caller's next call throws the error.
       }
       const result = this.offerNext(messages, next);
       if (result < 0) {
@@ -490,8 +490,8 @@ export abstract class Publication {
     const probe = (): true | undefined => {
       this.#ensureOpen();
       this.windowWatch.requestArm();
-      // Also wait for the first position limit, which the driver sets just after connecting. An earlier offer would be
-      // back-pressured.
+      // Also wait for the first position limit, which the driver sets just after connecting. Until then, an offer would
+      // be back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
     await waitFor(this.conductor, { wakeSource: this.#window, what, advice }, probe, options);

@@ -30,8 +30,8 @@ export interface SessionProxy {
 }
 
 /**
- * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called repeatedly until they decide, so a
- * decision can wait for an external system. They must never block.
+ * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called repeatedly until they accept or
+ * reject the client, so a decision can wait for an external system. They must never block.
  *
  * A method may be `async`: the client then waits for its promise. The client is rejected if a method throws or its
  * promise rejects, even after `authenticate` in the same call. The client is also rejected if a method returns an

@@ -82,8 +82,8 @@ export class PeerReader {
   /**
    * Reads fragments from the peers round-robin. Use one reader for each subscription.
    *
-   * @param nowNs the current time. If it is given, a peer whose many images were all empty is skipped for a moment
-   * while another peer is sending.
+   * @param nowNs the current time. If it is given, idle peers with many images are briefly skipped while another peer
+   * is sending.
    * @returns the number of fragments read.
    */
   poll({ images }: { readonly images: readonly Image[] }, fragmentLimit: number, nowNs?: number): number {
@@ -303,7 +303,10 @@ class PeerAssembler {
     return action;
   }
 
-  /** Passes a complete message to the delegate. On ABORT, restores `limit`, which excludes the last fragment. */
+  /**
+   * Passes a complete message to the delegate. If the delegate returns ABORT, the builder is truncated to `limit`,
+   * which removes the last fragment.
+   */
   #deliver(builder: BufferBuilder, limit: number, header: Header): ControlledAction {
     const action = this.#delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
     const image = header.context as Image;
@@ -352,7 +355,8 @@ class PeerAssembler {
   }
 
   /**
-   * Frees empty buffers, and then rejects images, largest peer and buffer first, until usage is within the limit. @cold
+   * Frees empty buffers, and then rejects images until memory usage is within the limit. It starts with the largest
+   * buffer of the peer that uses the most memory. @cold
    */
   #reclaimMemory(): void {
     const quotas = this.#quotas;

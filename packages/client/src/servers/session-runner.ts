@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls a client of an archive or a cluster from the event loop. While a result is awaited, every signal of the Aeron
- * client causes a poll. Otherwise only signals of the polled client's own subscription do. A poll also happens at the
- * client's next deadline.
+ * Polls a client of an archive or a cluster from the event loop. While a caller awaits a result, every wake-up of the
+ * underlying Aeron client causes a poll. Otherwise only wake-ups of the polled client's own subscription do. A poll
+ * also happens at the polled client's next deadline.
  */
 
 import { type AgentInvoker, NS_PER_MS, type Platform } from '@aeron/core/internal';
@@ -10,13 +10,13 @@ import type { Aeron } from '../api/aeron.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
 
-/** Without wake-ups, the number of idle polls in consecutive event loop iterations before polling backs off. */
+/** If wake-ups are unavailable, the number of empty polls, one per event loop iteration, before polling backs off. */
 const EAGER_POLLS = 100;
 /** The interval between retries. A subscription whose publisher sends no wake-ups is also polled at this interval. */
 const RETRY_INTERVAL_MS = 20;
 /**
- * The maximum poll interval. It bounds how late the runner notices the deadline of a request that the application made
- * directly on the session.
+ * The maximum poll interval. The application may make a request directly on the session, without waking the runner.
+ * This interval bounds how late the runner notices such a request's deadline.
  */
 const MAX_POLL_DELAY_NS = 1_000_000_000;
 
@@ -112,7 +112,10 @@ export class SessionRunner {
     }
   }
 
-  /** Stops polling, and calls each pending probe one last time. A probe must then throw, or its wait never ends. */
+  /**
+   * Stops polling, and calls the `probe` function of each pending `until` call one last time. A `probe` that has no
+   * result must then throw, or its promise never settles.
+   */
   stop(): void {
     this.#isStopped = true;
     this.checkConditions();

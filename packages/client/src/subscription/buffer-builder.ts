@@ -106,8 +106,8 @@ export class BufferBuilder {
     source.boundsCheck(sourceOffset, length + headersLength);
     const target = this.#buffer;
     for (let to = this.#limit, from = sourceOffset; to < requiredCapacity; to += step) {
-      // Choose the copy function by the buffer's capacity, which shows whether this session sends large messages. The
-      // length of the current message is not known yet.
+      // The length of the current message is not known yet. So choose the copy function by the buffer's capacity, which
+      // shows whether this session has sent large messages.
       if (target.capacity >= LONG_MESSAGE_LENGTH) {
         copyFragment(target, to, source, from, Math.min(step, requiredCapacity - to));
       } else {

@@ -99,14 +99,17 @@ export abstract class ImageState {
   readonly subscriberPositionId: number;
   /** @internal The mapped log, for use by the conductor. */
   readonly logBuffers: LogBuffers;
-  /** @internal Wakes this client when the image has new data. An agent with its own watch may close it. */
+  /** @internal Wakes this client when the image has new data. An agent with its own watch may close this one. */
   dataWatch: Watch;
 
   /** @internal */
   readonly dataWaitQueue: WaitQueue;
   /** @internal */
   protected readonly consumedWaitQueue: WaitQueue;
-  /** The position bits whose change wakes the driver, so that it is signalled once per step, not per poll. @internal */
+  /**
+   * A mask for the high bits of the position. A poll wakes the driver only when these bits change, so that not every
+   * poll sends a wake-up. @internal
+   */
   protected readonly stepMask: number = 0;
   /** @internal */
   protected readonly counterValues: AtomicBuffer = NO_COUNTERS;

@@ -453,8 +453,8 @@ export class Image extends ImageState {
       this.consumedWaitQueue.signal();
     }
     if ((changedBits & -this.termBufferLength) !== 0) {
-      // The position has entered a new term, which may have data. Signal that, because a poll that only skipped the
-      // padding at the end of a term returns 0, and its caller would go to sleep.
+      // The position has entered a new term, which may have data. Notify the waiters. Otherwise the caller would go to
+      // sleep, because a poll that only skipped the padding at the end of a term returns 0.
       this.dataWaitQueue.signal();
     }
   }

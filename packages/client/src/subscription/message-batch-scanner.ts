@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a handler of `Image.pollBatched` consume the small messages that follow its message and start with the same
- * bytes. So a reader decodes and checks that common prefix only once.
+ * Lets a handler of `Image.pollBatched` also consume the small messages that follow the current message, if they start
+ * with the same bytes. So a reader decodes and checks that common prefix only once.
  *
  * @hot
  */

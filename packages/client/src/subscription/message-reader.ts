@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads single messages from a subscription. A message that is returned as a view counts as read only when the next one
- * is requested or reading stops. Until then the publisher cannot overwrite it.
+ * is requested or reading stops. Until then the publisher cannot overwrite the message's bytes.
  *
  * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at
  * any point.

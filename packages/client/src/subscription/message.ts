@@ -171,8 +171,9 @@ function copyPayloadBytes(buffer: AtomicBuffer, offset: number, length: number):
 }
 
 /**
- * The size of a block that small message copies share: the largest that Node allocates from its buffer pool. Pooled
- * memory cannot be transferred to another thread, so one message cannot detach the others' block.
+ * The size of a memory block that the copies of small messages share. It is the largest size that Node allocates from
+ * its buffer pool. Pooled memory cannot be transferred to another thread, so transferring one message cannot detach the
+ * block that other messages use.
  */
 const BLOCK_LENGTH = 4088;
 const MAX_SHARED_LENGTH = 512;
