@@ -84,7 +84,7 @@ export function resolveArchiveConfig(
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = withAnyPort(settings);
-  // Except on Linux, recovery needs checksums to distinguish a message of zeros from a lost page.
+  // On systems other than Linux, recovery needs checksums to distinguish an all-zero message from a lost page.
   const needsChecksums =
     host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
   const { protectRecordings = needsChecksums, fileSyncLevel = Number(protectRecordings) } = settings;
@@ -139,7 +139,10 @@ function tryParse(channel: string): ChannelUri | string {
   }
 }
 
-/** Rejects a catalog sync level below the data's, with which a catalog entry could be older than its data. */
+/**
+ * Rejects a catalog sync level below the file sync level, because a catalog entry on disk could then be older than its
+ * data.
+ */
 function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Settings): string | undefined {
   return catalogFileSyncLevel === undefined || catalogFileSyncLevel >= fileSyncLevel
     ? undefined

@@ -17,8 +17,9 @@ export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
 /**
- * The backoff for a dedicated thread: 100 yields, which take as long as Java Aeron's 20, because a yield here is not a
- * system call. With 20 (about 5 µs) the thread would park too early, and a park costs at least 50 µs.
+ * The backoff for a dedicated thread. It uses 100 yields, which take as long as Java Aeron's 20, because a yield here
+ * is not a system call. With only 20 yields (about 5 µs) the thread would park too early, and a park costs at least 50
+ * µs.
  */
 const DEDICATED_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 
@@ -40,7 +41,7 @@ const PARK_WITH_WAKE_UPS_NS = 100_000_000;
 /** The maximum park time with a Java or C driver, which sends no wake-up signals. */
 const PARK_WITHOUT_WAKE_UPS_NS = 20_000_000;
 
-/** The maximum park time of an idle conductor. It can delay timers, but not syncs. */
+/** The maximum park time of an idle conductor. Parking can delay timers, but not syncs. */
 export function maxParkNs(isWoken: boolean): number {
   return isWoken ? PARK_WITH_WAKE_UPS_NS : PARK_WITHOUT_WAKE_UPS_NS;
 }

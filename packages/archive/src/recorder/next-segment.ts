@@ -42,7 +42,10 @@ export class NextSegment {
     return this.#file.linkCount() === 0;
   }
 
-  /** Reserves up to `length` bytes in total. Stops if the disk has no space, takes too long, or can't reserve. */
+  /**
+   * Reserves up to `length` bytes in total. Stops if the disk is full, if reserving is too slow, or if the file system
+   * can't reserve space.
+   */
   reserve(length: number, segmentFileLength: number): void {
     const end = Math.min(length, segmentFileLength);
     for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < end; steps--) {

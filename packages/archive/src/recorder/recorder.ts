@@ -40,7 +40,10 @@ const WATCH_INTERVAL_NS = 100_000_000;
 const IDLE_WATCH_INTERVAL_NS = 500_000_000;
 /** Maximum duration of a duty cycle that keeps writing. Ending the cycle after each write would add latency. */
 const BUSY_CYCLE_NS = 500_000;
-/** Maximum empty polls after a write. They take microseconds, enough for a publisher that awaits each message. */
+/**
+ * The maximum number of empty polls after a write. Together they take a few microseconds, which is enough to catch the
+ * next message of a publisher that waits for each message to be recorded.
+ */
 const EMPTY_POLLS_MAX = 400;
 
 /** The dependencies that the recorder's thread provides. */
@@ -397,8 +400,8 @@ export class Recorder implements Agent {
   }
 
   /**
-   * Warns immediately if a write failed for lack of space. Postpones the next check, so that it can't clear the
-   * warning.
+   * Warns immediately if a write failed for lack of space. Postpones the next check, so that the check can't clear the
+   * warning at once.
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
@@ -415,7 +418,8 @@ export class Recorder implements Agent {
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      // The disk stays low until space is freed, because `isLowOnSpace` alone resets with each new segment.
+      // Keep the low-space state until space is freed. `isLowOnSpace` alone is not enough, because it resets with each
+      // new segment.
       const lowBytes = Math.max(this.#lowUsableBytes, isLowOnSpace ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, lowBytes);
       this.#lowUsableBytes = isLow ? lowBytes : 0;

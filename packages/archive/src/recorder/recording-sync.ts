@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Group commit: forces one recording to disk in the background, while the recorder keeps writing. One sync covers all
- * that was written to a segment before it. At sync level 1 or 2 the next sync follows immediately. At level 0 it waits
- * for the interval, a request or the end of the recording.
+ * that was written to a segment before it. At sync level 1 or 2 the next sync follows immediately. At level 0 the next
+ * sync waits for the interval, a request or the end of the recording.
  *
  * A protected recording writes each synced position to its commit file before any client learns that position. This
  * entry is called a sync marker. The marker itself is synced a little later, so a commit waits for only one sync
@@ -94,7 +94,7 @@ export class RecordingSync {
     this.checkpointPosition = recording.durablePosition;
   }
 
-  /** Whether it has stopped, and no sync is left to do. */
+  /** Whether the recording has stopped, and no sync is left to do. */
   get isDone(): boolean {
     return (
       this.isStopped &&
@@ -104,7 +104,7 @@ export class RecordingSync {
     );
   }
 
-  /** Whether it waits for the end of a sync. */
+  /** Whether a sync is in progress. */
   get isSyncing(): boolean {
     return this.#syncs !== undefined || this.#markerSync !== undefined;
   }
@@ -119,7 +119,10 @@ export class RecordingSync {
     );
   }
 
-  /** Adopts the conductor's state. After a truncation, a running sync's success is ignored, but not its failure. */
+  /**
+   * Adopts the conductor's state. If a truncation happened during a sync, a success of that sync is ignored, but a
+   * failure still counts.
+   */
   update(recording: SyncedRecording, position: number): void {
     if (recording.revision !== this.recording.revision) {
       const { durablePosition } = recording;
@@ -176,7 +179,10 @@ export class RecordingSync {
     return workCount;
   }
 
-  /** Blocks until all data is durable. Rewrites the unsynced data first, in case a running sync fails and drops it. */
+  /**
+   * Blocks until all data is durable. Rewrites the unsynced data first, in case a running sync fails and the operating
+   * system drops that data.
+   */
   finishNow(): void {
     this.#dependencies.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
     this.#writeSyncMarker(this.writtenPosition, (file) => file.syncData());
@@ -254,7 +260,8 @@ export class RecordingSync {
     this.#syncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
-      // A segment's first sync marker must be synced, or losing the whole file would look like an unfinished write.
+      // Wait for the sync of a segment's first sync marker. Otherwise the loss of the whole segment file would look
+      // like an unfinished write.
       if (position > this.#directorySyncedEnd || this.#syncLevel === 0) {
         this.#awaitedEnd = position;
       }

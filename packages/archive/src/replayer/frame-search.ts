@@ -15,7 +15,10 @@ import type { StartReplayCommand } from './replayer-commands.ts';
 
 /** The size of each read. It exceeds the maximum data frame length, so one read finds a data frame's header. */
 const READ_LENGTH = 64 * 1024;
-/** Limits the search, which blocks other replays. Only a padding frame can be longer. */
+/**
+ * The maximum distance of the backward search for a frame header, because the search blocks other replays. Only a
+ * padding frame can be longer than this.
+ */
 const MAX_SEARCH_LENGTH = 16 * READ_LENGTH;
 
 type Recording = Pick<StartReplayCommand, 'startPosition' | 'termBufferLength' | 'initialTermId' | 'streamId'>;

@@ -56,7 +56,8 @@ export function rewriteFrames(
     }
     words[index + sessionIdWord] = sessionId;
     words[index + streamIdWord] = streamId;
-    // Updates the step only when the length changes, so that branch prediction avoids waiting for each load.
+    // Updates `step` only when the frame length changes. With branch prediction, the CPU can then start on the next
+    // frame without waiting for this length to load.
     if (frameLength > step || frameLength < step - alignmentMask) {
       step = (frameLength + alignmentMask) & ~alignmentMask;
     }

@@ -84,7 +84,7 @@ export interface ReplayEndedReply {
   readonly replaySessionId: bigint;
   /** Everything before this position was sent. */
   readonly position: number;
-  /** Whether everything was sent. If so, the conductor closes the publication; otherwise it revokes it. */
+  /** Whether everything was sent. If so, the conductor closes the publication; otherwise it revokes the publication. */
   readonly isComplete: boolean;
   readonly error?: ArchiveFailure;
 }

@@ -51,8 +51,8 @@ export function openStorage(
     deleteRecordings(files, archiveDirectoryName);
   }
   const isOwnVersion = hasOwnVersion(files, config);
-  // Replace unreadable files only if no catalog entry is lost by that. If there are segments but no commit files,
-  // nothing could restore the catalog, so the start fails with the read error instead.
+  // Replace unreadable files only if that loses no catalog entry. If there are segments but no commit files, nothing
+  // could restore the catalog, so the start fails with the read error instead.
   if (isOwnVersion) {
     replaceUnreadableFiles(files, archiveDirectoryName, logger);
   }

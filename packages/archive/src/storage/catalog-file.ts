@@ -29,7 +29,10 @@ export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalo
 /** Called with the old and the new length of the catalog file, in bytes. */
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
-/** When a change is synced: per the sync level, immediately, by `pollDurable`, or only along with a later change. */
+/**
+ * When a change is synced: as the sync level requires, immediately, by `pollDurable`, or only together with a later
+ * change.
+ */
 export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
 /** The maximum length of the file, because Java Aeron's offsets into the catalog are int32. */
@@ -44,7 +47,10 @@ export class CatalogFile {
   #file: OpenFile;
   #content: AtomicBuffer;
   readonly #onResize: OnCatalogResize | undefined;
-  /** The sequence number of the last change. The initial 1 covers whatever the previous run left unsynced. */
+  /**
+   * The sequence number of the last change. It starts at 1, so that anything that the previous run left unsynced counts
+   * as a change to sync.
+   */
   #changeCount = 1;
   #durableCount = 0;
   #backgroundSync: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
@@ -59,8 +65,8 @@ export class CatalogFile {
     this.#config = config;
     this.#path = `${config.archiveDirectoryName}/${CATALOG_FILE_NAME}`;
     if (files.kind(this.#path) === 'none') {
-      // Sync the parent directories first. Later startups skip this once the file exists, so a failed sync would
-      // otherwise never be retried.
+      // Sync the parent directories before creating the file. Once the file exists, later startups skip this step, and
+      // so would never retry a failed sync.
       syncParentDirectories(files, config.archiveDirectoryName);
     }
     this.#file = files.open(this.#path, 'open-or-create');
@@ -265,7 +271,7 @@ export class CatalogFile {
     }
   }
 
-  /** Undoes a change that was written but failed to sync. Otherwise it would reappear after a restart. */
+  /** Undoes a change that was written but failed to sync. Otherwise the change would reappear after a restart. */
   #tryToRestore(offset: number, length: number): void {
     try {
       this.#file.write(offset, this.#content.bytes, offset, length);

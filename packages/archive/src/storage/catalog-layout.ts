@@ -116,7 +116,7 @@ export function endOfEntries(entries: readonly CatalogEntry[]): number {
   return last === undefined ? CATALOG_HEADER_LENGTH : last.offset + last.length;
 }
 
-/** Finds all entries. The search continues past a corrupt entry, so that the later entries are not lost. */
+/** Finds all entries. The scan continues past a corrupt entry, so that the later entries are not lost. */
 export function scanCatalog(content: AtomicBuffer): CatalogScan {
   const headerAlignment = content.getInt32(CATALOG_HEADER_ALIGNMENT_OFFSET);
   const alignment = headerAlignment === 0 ? OLD_ENTRY_LENGTH : headerAlignment;
@@ -180,7 +180,10 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
   return gaps;
 }
 
-/** Drops entries whose id breaks the ascending order. A too-high id drops only its own entry, not the later ones. */
+/**
+ * Drops entries whose id breaks the ascending order. If an id is too high, only that entry is dropped, and not the
+ * entries after it.
+ */
 function sortedById(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;
   return entries.filter(({ recordingId }, index) => {

@@ -268,8 +268,8 @@ export class Catalog {
   }
 
   /**
-   * Records that all data before `position` is on the disk. Recovery starts its search at that position. Clients may be
-   * told the position once the catalog entry is on the disk too.
+   * Records that all data before `position` is on the disk. Recovery starts to scan for the recording's end at that
+   * position. Clients may be told the position once the catalog entry is on the disk too.
    *
    * @param boot identifies the boot of the machine during which the data after `position` was written.
    */

@@ -34,7 +34,10 @@ export const COMMIT_RECORDS_OFFSET = 4096;
 const shortBuffer = AtomicBuffer.allocate(128);
 const encoder = new TextEncoder();
 
-/** The position up to which the recorder has synced an active recording. It is written before any client learns it. */
+/**
+ * The position up to which the recorder has synced an active recording. The marker is written before any client learns
+ * that position.
+ */
 export interface SyncMarker {
   readonly position: number;
   readonly epoch: number;

@@ -42,7 +42,10 @@ export class CommitRecords {
     this.#durable.add(record);
   }
 
-  /** Updates a commit record after a catalog change. Write errors are ignored, since the catalog change stands. */
+  /**
+   * Updates a commit record after a catalog change. Write errors are ignored, since the catalog change remains in
+   * effect anyway.
+   */
   put(record: CommitRecord, waitsForDisk: boolean): void {
     const { recordingId, state } = record.descriptor;
     this.#records.set(recordingId, record);

@@ -48,7 +48,8 @@ export class FrameCursor {
   readsAhead = true;
   /**
    * Set this if the recording may grow during the walk: the cursor then queries the next hole before each read.
-   * Otherwise it lists a segment's holes once, which is safer because on ext4 a read can make a lost page look written.
+   * Otherwise the cursor lists a segment's holes once, before reading. That is safer, because on ext4 a read can make a
+   * lost page look written.
    */
   mayGrow = false;
   /** Set this after a power failure. `isWritten` is then true only if the file system's holes are exact. */

@@ -79,7 +79,10 @@ export interface ProtectedPlan extends End {
   readonly corruption: Corruption | undefined;
 }
 
-/** Plans the repair of an unprotected recording. It can't record corruption, so it is truncated at the first fault. */
+/**
+ * Plans the repair of an unprotected recording. Such a recording can't be marked as corrupt, so it is truncated at the
+ * first fault.
+ */
 export function planUnprotectedRepair(info: UnprotectedInfo): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
@@ -145,8 +148,8 @@ function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: End, durableP
 
 function planSync({ descriptor, mark, boot }: UnprotectedInfo, stopPosition: number) {
   if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
-    // No rewrite is needed without a recovery mark. Nor is it after a reboot, because then the data was read from the
-    // disk and is durable.
+    // No rewrite is needed without a recovery mark. None is needed after a reboot either, because then the data was
+    // read from the disk and is durable.
     return { rewritePosition: undefined, isDurable: mark !== undefined };
   }
   const from = Math.max(descriptor.startPosition, mark.durablePosition);

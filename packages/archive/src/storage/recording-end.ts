@@ -26,9 +26,7 @@ export interface CommonInfo {
   readonly descriptor: RecordingDescriptor;
   /** Whether unsynced writes may be lost, because the machine may have gone down. */
   readonly mayHaveMissingBlocks: boolean;
-  /**
-   * The position at which the last complete frame ends. If the recording needed no search, this is its stop position.
-   */
+  /** The position at which the last complete frame ends. If the recording needed no scan, this is its stop position. */
   readonly intactPosition: number;
 }
 
@@ -83,8 +81,8 @@ export function inspectUnprotected(
     (mayHaveMissingBlocks && mark.durablePosition < descriptor.stopPosition)
   ) {
     const from = mayHaveMissingBlocks ? mark.durablePosition : lastSegmentPosition;
-    // Drop the page cache: after an earlier read, such as a backup, lost pages would look written. Keep it after a
-    // failed sync, because it may hold the only copy of the data.
+    // Drop the page cache, because an earlier read, such as by a backup, would make lost pages look written. Keep the
+    // cache after a failed sync, because it may then hold the only copy of the data.
     if (mayHaveMissingBlocks && mark.boot !== FAILED_SYNC_BOOT) {
       store.dropCache(descriptor, Math.max(descriptor.startPosition, from));
     }

@@ -8,10 +8,10 @@
  *   | check | durable position | boot   | generation |
  * ```
  *
- * `check` is a checksum of the mark and of the ids of the last request that extended the recording. It does not match
- * if Java Aeron has extended the recording since, or if a power failure has torn the entry. After a mismatch, no data
- * of the recording is known to be on the disk. For a protected recording, which has a generation, the check covers the
- * whole entry.
+ * `check` is a checksum of the mark and of the ids of the last request that extended the recording. The checksum does
+ * not match if Java Aeron has extended the recording since, or if a power failure has torn the entry. After a mismatch,
+ * no data of the recording is known to be on the disk. For a protected recording, which has a generation, the check
+ * covers the whole entry.
  */
 import { RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer } from '@aeron/core/internal';

@@ -17,7 +17,10 @@ import type { RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { isResourceExhausted, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
-/** The fields that an extension changes. Two must differ to prove an extension, since one could be a flipped bit. */
+/**
+ * The fields that an extension changes. At least two of them must differ to prove an extension, since a single
+ * difference could be a bit flip.
+ */
 const EXTENSION_FIELDS = ['controlSessionId', 'correlationId', 'sessionId', 'stopTimestamp'] as const;
 const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 
@@ -131,7 +134,7 @@ function restoreEntry(
     record.durablePosition > record.descriptor.startPosition &&
     !store.list().has(recordingId)
   ) {
-    return invalidateRecording(catalog, recordingId, entry); // Java Aeron has purged it, and compacted the catalog
+    return invalidateRecording(catalog, recordingId, entry); // Java Aeron has purged the recording, and compacted the catalog
   }
   catalog.putProtected(isIntact || entry === undefined ? record : withExternalChanges(store, record, entry), 'always');
   return 'restored a catalog entry that was stale, corrupt, or changed by another implementation';

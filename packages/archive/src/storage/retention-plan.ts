@@ -94,7 +94,10 @@ export function planRetention(
   });
 }
 
-/** The oldest stopped recordings in excess of `maxCount`. Sorted by segment times, which resist wall-clock jumps. */
+/**
+ * The oldest stopped recordings in excess of `maxCount`. They are ordered by the write times of their segments, which
+ * are robust against wall-clock jumps.
+ */
 function excessRecordings(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
   const excess = Math.max(0, recordings.length - maxCount);
   const writtenMs = ({ segments }: RetainedRecording): number => segments.at(-1)?.modifiedMs ?? Number.MIN_SAFE_INTEGER;

@@ -105,8 +105,8 @@ export class SegmentStore {
       this.remove(recordingId, each);
     }
     if (bases.length > 0) {
-      // No power failure needs this sync here, because our recovery stops at the cleared tail. But Java
-      // Aeron would look for the end of the recording in the last segment file.
+      // No power failure needs this sync here, because our recovery stops at the cleared tail. The sync is for Java
+      // Aeron, which would look for the end of the recording in the last segment file.
       this.files.syncDirectory(this.directory);
     }
   }

@@ -123,7 +123,7 @@ function advance(frame: FrameCursor): boolean {
 
 /**
  * Tries to repair a frame by flipping each bit in turn until the checksum matches. Other corruption is mistaken for a
- * single wrong bit in at most 1 of 100,000 frames of the usual MTU.
+ * single bit flip in at most 1 of 100,000 frames of the usual MTU.
  */
 function correctOneBit(
   verifier: FrameVerifier,
@@ -132,12 +132,12 @@ function correctOneBit(
 ): boolean {
   const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : frameLength;
   const { minEpoch, maxEpoch } = spanAt(verifier.spans, position);
-  // If the epoch is not known exactly, several checksums count as right, so a correction could not be trusted.
+  // If the epoch is not known exactly, several checksums would be valid, so a correction could not be trusted.
   if (minEpoch !== maxEpoch || length > MAX_CORRECTED_LENGTH) {
     return false;
   }
-  // A wrong bit in the checksum can look like a wrong bit in the header fields before it. So the search starts at the
-  // checksum, and a candidate must also have the right term offset.
+  // A bit flip in the checksum can look like a bit flip in the header fields before it. So the bits of the checksum are
+  // tried first, and a corrected frame must also have the right term offset.
   for (let bit = 0; bit < 8 * length; bit++) {
     const at = offset + ((DATA_HEADER_SESSION_ID_OFFSET + (bit >> 3)) % length);
     const originalByte = buffer.getUint8(at);

@@ -160,7 +160,8 @@ export function positionInIndex(
   epochMs: number,
 ): number {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
-  // Entries of the same millisecond are excluded, because they may cover a message that came after the given time.
+  // Entries with exactly the given millisecond are excluded, because they may cover a message that came after the given
+  // time.
   return files.kind(path) === 'file'
     ? withOpenFile(files, path, 'read', (file) => lastEntry(file, (entryMs) => entryMs < epochMs).position)
     : 0;

@@ -95,7 +95,8 @@ function runStep(
     replaceFile(platform.files, journal, encodeVersionedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
-    // The renames are ordered so that each target is free. If it exists, an interrupted run already did this rename.
+    // The renames are ordered so that each target is free. If the target exists, an interrupted run already did this
+    // rename.
     if (platform.files.kind(`${directory}/${target}`) === 'none') {
       platform.files.rename(`${directory}/${source}`, `${directory}/${target}`);
       context.print(`renamed ${source} to ${target}`);
@@ -139,8 +140,8 @@ function planRenames(context: ArchiveToolContext, newPosition: MigrationStep['ne
 
 /**
  * Reads the renames of an interrupted migration from its journal.
- * @throws AeronError FILE_ACCESS if Java Aeron wrote the journal. Its journal is empty, and does not say what is left
- * to do.
+ * @throws AeronError FILE_ACCESS if Java Aeron wrote the journal. Java Aeron's journal is empty, and does not say what
+ * is left to do.
  */
 function readJournal({ platform }: ArchiveToolContext, journal: string): readonly Rename[] {
   const renames = decodeVersionedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];

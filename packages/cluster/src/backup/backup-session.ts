@@ -157,7 +157,7 @@ export class BackupSession {
     }
     this.#hasCheckedFiles = true;
     // Add the copies to the recording log immediately, so that a later failure does not cause a second copy. The
-    // consensus module's entry comes last, because it marks the set as complete.
+    // consensus module's entry comes last, because that entry marks the set of snapshots as complete.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
       recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
     }

@@ -80,7 +80,7 @@ function* hash(
   const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'log comparison stalled:');
   const task = hashReplay(replay.image, params.position + params.length, 'fragment');
   try {
-    // A replay that closes early never gives a hash, so it fails as a stall.
+    // A replay that closes early never yields a hash, so the wait for the hash fails as stalled.
     let step = task.next();
     for (; !step.done || step.value === undefined; step = task.next()) {
       checkProgress(replay.image.position);

@@ -76,11 +76,17 @@ export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LE
 const SEND_ATTEMPTS = 3;
 /** The interval at which a session without a leader sends a keep-alive to all members. */
 export const BROADCAST_INTERVAL_NS = 250e6;
-/** If the session that broadcasts keep-alives for an Aeron client is not polled for this long, another takes over. */
+/**
+ * If the session that broadcasts keep-alives for an Aeron client is not polled for this long, another session takes
+ * over.
+ */
 const BROADCASTER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
-/** A close notice that overtook the session's last messages on another stream. It is deferred until they are read. */
+/**
+ * A close notice that overtook the session's last messages on another stream. The notice is deferred until those
+ * messages are read.
+ */
 interface EarlyClose {
   readonly event: ClusterSessionEvent;
   /** The read position of the egress image. `readNs` is when it last advanced. */
@@ -417,8 +423,8 @@ export class AeronCluster {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
       }
     } else if (from === 'AWAIT_NEW_LEADER') {
-      // Extend the deadline whenever the new leader contacts another session of this Aeron client, because it contacts
-      // clients sequentially. Giving up early and reconnecting would make the leader open the streams twice.
+      // Extend the deadline whenever the new leader contacts another session of this Aeron client, because the leader
+      // contacts clients sequentially. Giving up early and reconnecting would make the leader open the streams twice.
       this.#deadlineNs = Math.max(this.#deadlineNs, this.#shared.contactedNs + this.#newLeaderTimeoutNs);
       this.#broadcastKeepAlive();
     }

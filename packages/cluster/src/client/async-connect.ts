@@ -8,8 +8,8 @@
  *                                     └── another member leads ──────────┘
  * ```
  *
- * The timeout counts from the last progress. A member that does not respond may only be slow, so its response still
- * counts after another member was tried. See docs/internals/consensus.md#client-sessions.
+ * The timeout counts from the last progress. A member that does not respond may only be slow, so its late response is
+ * still accepted after another member was tried. See docs/internals/consensus.md#client-sessions.
  */
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
@@ -100,7 +100,9 @@ export class AsyncConnect {
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #deadlineNs = 0;
-  /** The steps reached so far. Each restarts the timeout only once, so that the attempt can't last indefinitely. */
+  /**
+   * The steps reached so far. Each restarts the timeout only once, so that the connect attempt can't last indefinitely.
+   */
   readonly #milestones = new Set<string>();
   /** The time at which the client stops waiting for the current member's response. */
   #overdueNs = Number.POSITIVE_INFINITY;
@@ -209,8 +211,8 @@ export class AsyncConnect {
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
-        // Retry if the request was redirected only because it named another incarnation. Standbys send such redirects
-        // too, so this one must not count as evidence of a voter (see `isFromVoter`).
+        // Retry if the request was redirected only because the request named another incarnation. Standbys send such
+        // redirects too, so this redirect does not prove that its sender is a voter (see `isFromVoter`).
         if (!mayFollow || (reportedIncarnation && known.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : FOREIGN_RETRY_DELAY_NS);
           continue;
@@ -220,8 +222,8 @@ export class AsyncConnect {
         // redirect.
         known.onMemberContact(member.ingress.endpoint);
       }
-      // Only a voter redirects or opens an ordinary session. A Java leader opens one even if the client requested a
-      // read-only standby session, which Java Aeron does not support.
+      // Only a voter sends a redirect or opens an ordinary session. A Java leader opens an ordinary session even if the
+      // client requested a read-only standby session, because Java Aeron does not support those.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readFromStandby) {
         const text = 'the member is not a standby, or its service has no onStandbyQuery';

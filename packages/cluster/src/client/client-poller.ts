@@ -111,8 +111,8 @@ export class ClientPoller {
       correlationIdOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.link.offer(message, isQuery),
-      // The queue uses this time to detect a query that may have blocked the leader, and does not resend it. A query to
-      // a standby never runs on a leader, so it is always resent.
+      // The queue uses this time to detect a query that may have blocked the leader. Such a query is not resent. A
+      // query to a standby never runs on a leader, so it is always resent.
       leaderSeenNs: () => (config.settings.readFromStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
       describeStall: () => this.#unavailableReason(),
       maxLength: () => this.link.maxMessageLength,

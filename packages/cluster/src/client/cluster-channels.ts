@@ -54,8 +54,8 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
       withFields`replyEndpoints requires a UDP egress channel with port 0: egressChannel=${egress}`,
     );
   }
-  // With reply endpoints, the client's address may not be unique: it listens on all interfaces, and may receive what a
-  // member sends to the same private address in another network.
+  // With reply endpoints, the client's address may not be unique: the client listens on all interfaces, and may receive
+  // what a member sends to the same private address in another network.
   const hasOwnAddress = hasOwnPort && replyEndpoints.size === 0;
   // On a shared stream, a client that stops reading would block the responses to all others. So a client that may share
   // its address picks a random stream id. The id is high, because applications use low ids.
@@ -95,8 +95,8 @@ function egressChannel(configured: string | undefined, ingress: ChannelUri, targ
 }
 
 /**
- * Returns advice for the connect timeout message. One possible cause is a loopback egress address with remote members,
- * which is not rejected at startup because a member's host name may resolve to this machine.
+ * Returns advice for the connect timeout message. One possible cause is a loopback egress address while the members are
+ * remote. That combination is not rejected at startup, because a member's host name may resolve to this machine.
  */
 export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): MessageText {
   if (ChannelUri.parse(ingress).isIpc) {

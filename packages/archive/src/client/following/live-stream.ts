@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Subscribes to a recording's live stream by session id, so that it does not affect other publications' flow control.
+ * Subscribes to a recording's live stream by session id, so that the subscription does not affect the flow control of
+ * other publications.
  */
 import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
@@ -16,7 +17,7 @@ export interface LiveChannel {
   readonly streamId: number;
 }
 
-/** How long only other publications must be present before that counts as a takeover of the live channel. */
+/** How long the live channel must carry only other publications before one of them counts as having taken it over. */
 const TAKEOVER_NS = 2_000_000_000;
 
 export class LiveStream {
@@ -82,7 +83,7 @@ export class LiveStream {
     this.#allSessions = undefined;
   }
 
-  /** Returns a warning once for each time that the image stays missing for the message timeout. */
+  /** Returns a warning if the image has been missing for the message timeout, once per outage. */
   pollWarning(): AeronError | undefined {
     if (this.#clock.nanoTime() - this.#missingSinceNs < this.#timeoutNs) {
       return undefined;
@@ -108,7 +109,10 @@ export class LiveStream {
     return pending.poll(this.#clock.nanoTime())?.images.filter(({ isEndOfStream }) => !isEndOfStream) ?? [];
   }
 
-  /** Whether the image can be the recorded stream. Its random initial term id is kept when a recording is extended. */
+  /**
+   * Whether the image can be the recorded stream. The random initial term id identifies that stream, because the id
+   * does not change when a recording is extended.
+   */
   #hasRecordedPositions({ initialTermId, termBufferLength }: Image): boolean {
     return initialTermId === this.#descriptor.initialTermId && termBufferLength === this.#descriptor.termBufferLength;
   }

@@ -153,7 +153,10 @@ export class PersistentSubscription {
     return this.#state === 'REPLAY' || this.#state === 'ATTEMPT_SWITCH';
   }
 
-  /** Whether it has failed permanently; see `failureReason`. The listener's `onError` gets that error once. */
+  /**
+   * Whether the subscription has failed permanently; see `failureReason`. The listener's `onError` gets that error
+   * once.
+   */
   get hasFailed(): boolean {
     return this.#failure !== undefined;
   }

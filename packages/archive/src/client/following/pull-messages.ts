@@ -11,7 +11,9 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
-/** The initial backoff of an idle loop. It must poll, because the source's timers and promises don't wake it. */
+/**
+ * The initial backoff of an idle loop. The loop must poll, because the source's timers and promises cause no wake-up.
+ */
 const INITIAL_BACKOFF_NS = 1_000_000;
 const MAX_BACKOFF_NS = 20_000_000;
 

@@ -63,7 +63,7 @@ export class QueriedRecording {
   #session: ArchiveSession | undefined;
   readonly #backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
 
-  /** Without `session`, the waits belong to the next one. After `onIdle`, this object must not be reused. */
+  /** Without `session`, the waits belong to the next session. After `onIdle`, this object must not be reused. */
   constructor(
     client: ArchiveAccess,
     session: ArchiveSession | undefined,
@@ -110,7 +110,10 @@ export class QueriedRecording {
     }
   }
 
-  /** Requests a position, unless one at or below it is pending. That response triggers the next request. */
+  /**
+   * Sends a request for a position, unless a request for the same or a lower position is pending. In that case, the
+   * pending request's response triggers the next request.
+   */
   #requestPosition(position: number): void {
     if (position < (this.#pendingPositions.at(-1) ?? Number.POSITIVE_INFINITY)) {
       void this.#sendRequest(position);
@@ -207,7 +210,10 @@ export class QueriedRecording {
     };
   }
 
-  /** Probes for `AwaitPositionRequest`. Archives that ignore it respond to the following `ArchiveIdRequest` first. */
+  /**
+   * Probes for `AwaitPositionRequest`. An archive that does not support the request ignores it, and responds to the
+   * following `ArchiveIdRequest` first.
+   */
   async #probe(): Promise<boolean> {
     const client = this.#client;
     const completed = new AbortController();

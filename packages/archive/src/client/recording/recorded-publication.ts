@@ -111,7 +111,7 @@ function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channe
 
 /**
  * Sets `ssc=true` on a UDP channel, so that the archive's spy counts as a connection. With several receivers, it also
- * ties flow control to the archive, which could otherwise fall behind until the recording ends.
+ * makes flow control wait for the archive. Otherwise the archive could fall so far behind that the recording ends.
  */
 function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: string): string {
   const uri = ChannelUri.parse(channel);

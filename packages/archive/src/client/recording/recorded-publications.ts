@@ -38,7 +38,10 @@ const DEFAULT_MAX_UNACKED_BYTES = 64 * 1024 * 1024;
 export interface AutoRecoverOptions {
   /** Continues the recording after a restart of the archive or the media driver, and resends what was lost. */
   readonly autoRecover: true;
-  /** Offers are back-pressured while this much of the stream is unacknowledged, and so in memory. Default 64 MiB. */
+  /**
+   * Offers are back-pressured while this much of the stream is unacknowledged, and therefore retained in memory.
+   * Default 64 MiB.
+   */
   readonly maxUnackedBytes?: Size | undefined;
 }
 
@@ -70,7 +73,7 @@ export function checkPositionWait(recordingId: number, position: number, options
 interface Entry {
   readonly publication: Publication;
   readonly session: ArchiveSession | undefined;
-  /** The highest position that the archive acknowledged to a wait. */
+  /** The highest position that the archive has acknowledged in response to a wait. */
   ackedPosition: number;
   /** Whether the client has seen the end of the recording, and so has reported any loss. */
   hasEnded: boolean;
@@ -217,7 +220,10 @@ export class RecordedPublications {
     return ackedPosition;
   }
 
-  /** Rechecks an acknowledged durable position. Only a truncation or data loss revokes it, not an outage. */
+  /**
+   * Rechecks a position that was acknowledged as durable. Only a truncation or data loss revokes the acknowledgement;
+   * an outage does not.
+   */
   async #recheckDurable(durable: DurableEntry, position: number, options: PositionWaitOptions): Promise<number> {
     options.signal?.throwIfAborted();
     if (this.#client.session === undefined) {

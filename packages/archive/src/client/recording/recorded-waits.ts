@@ -190,7 +190,10 @@ class CounterRecording {
     });
   }
 
-  /** Resolves the waits that are due, and returns their count. On undefined the counter is gone: call `close`. */
+  /**
+   * Resolves the waits that are due. @returns their count; undefined if the counter is gone, in which case the caller
+   * must call `close`.
+   */
   poll(): number | undefined {
     const { aeron } = this.#session;
     if (aeron.isClosed || this.#client.session !== this.#session) {

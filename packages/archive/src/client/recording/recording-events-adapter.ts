@@ -20,7 +20,7 @@ import { ControlStream } from '../control/archive-proxy.ts';
 export interface RecordingEventsListener {
   /** A recording started, or was extended. */
   onStart?(event: RecordingStartedFields): void;
-  /** The archive has written up to a position. Events may be missing; the last one counts. */
+  /** The archive has written up to a position. Some of these events may be dropped, so use the latest one. */
   onProgress?(event: RecordingProgressFields): void;
   /** A recording stopped. */
   onStop?(event: RecordingStoppedFields): void;

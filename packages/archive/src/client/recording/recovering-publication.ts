@@ -54,7 +54,10 @@ import {
 import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM } from './recovery-rules.ts';
 import { framedLengthOf, UnackedMessages } from './unacked-messages.ts';
 
-/** Acks cost a sync, so they are requested only at this interval, or after this fraction of `maxUnackedBytes`. */
+/**
+ * Each ack costs a sync. So an ack is requested only at this interval, or when `ACK_FRACTION` of `maxUnackedBytes` has
+ * been published.
+ */
 const ACK_INTERVAL_MS = 500;
 const ACK_FRACTION = 1 / 4;
 const RETRY_DELAY_MS = 200;
@@ -70,8 +73,8 @@ export type PositionWait = (
 /**
  * A recorded publication that retains each message until the archive acknowledges it. If the recording ends, offers are
  * rejected until the publication has extended the recording, and has resent the lost messages. Each message keeps its
- * position. The publication fails if the archive is unavailable for `reconnectTimeoutNs`, or if it is back for that
- * long and acknowledges nothing.
+ * position. The publication fails if the archive is unavailable for `reconnectTimeoutNs`, or if the archive is
+ * available again but acknowledges nothing for that long.
  */
 export class RecoveringPublication {
   readonly channel: string;
@@ -163,7 +166,8 @@ export class RecoveringPublication {
   }
 
   /**
-   * Publishes a message, without waiting. Acknowledgements arrive only while the event loop runs, so don't spin on it.
+   * Publishes a message, without waiting. Acknowledgements arrive only while the event loop runs, so don't retry in a
+   * busy loop.
    *
    * @returns as `Publication.offer`. It is NOT_CONNECTED while the recording is interrupted, and BACK_PRESSURED also
    * while `maxUnackedBytes` are unacknowledged.
@@ -219,7 +223,7 @@ export class RecoveringPublication {
 
   /**
    * As `Publication.tryClaim`. A claim stays valid while the recording is interrupted, and after `close`. Commit or
-   * abort it soon, because nothing after it is recorded or resent until then.
+   * abort the claim soon, because no later message is recorded or resent until then.
    *
    * @param length in bytes, at most `maxPayloadLength`.
    * @returns the stream position after the message, or a negative result as from `offer`.
@@ -439,7 +443,8 @@ export class RecoveringPublication {
     this.#cancelTimer();
     this.#ackTriggerPosition = NEVER;
     try {
-      // Requests no more than `#duePosition`, so that the archive can sync before it has caught up with a fast stream.
+      // Requests an ack only up to `#duePosition`, so that the archive can sync even while it lags behind a fast
+      // stream.
       const position = Math.min(this.#position, this.#duePosition);
       await this.#waitOn(publication, stage, position, { signal: this.#end.signal });
       if (!publication.isClosed) {

@@ -27,8 +27,9 @@ export class AckedPositions {
   }
 
   /**
-   * Records an ack, and returns whether its messages can be released. An ack of `recorded` counts only from an
-   * uninterrupted archive without `durable` support, because a power failure can undo it.
+   * Records an ack, and returns whether its messages can be released. A power failure can undo an ack at the level
+   * `recorded`. Such an ack therefore counts only if the archive does not support `durable` and the recording was not
+   * interrupted.
    */
   onAck({ stage, position, strongestLevel, isInterrupted }: AckResult): boolean {
     const isCurrent = !isInterrupted && stage === strongestLevel;

@@ -101,7 +101,9 @@ class ReplayOpening {
     }
   }
 
-  /** Adds the subscription for the replay. It sets `rejoin=false`, because a lost image would rejoin with a gap. */
+  /**
+   * Adds the subscription for the replay. The channel has `rejoin=false`, because a lost image would rejoin with a gap.
+   */
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
     uri.put('rejoin', 'false');
@@ -183,7 +185,9 @@ function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
   return Number(BigInt.asIntN(32, relevantIdExact));
 }
 
-/** Opens the request stream for a replay over a response channel, by which the archive identifies `subscription`. */
+/**
+ * Opens the request stream for a replay over a response channel. The archive identifies `subscription` by that stream.
+ */
 export function* openRequestStream<Step extends string>(
   { aeron, config, controlSessionId }: ArchiveSession,
   subscription: Pick<Subscription, 'registrationId'>,

@@ -42,8 +42,8 @@ export interface ReplayMergeOptions {
   readonly subscription: Subscription;
   readonly session: ArchiveSession;
   /**
-   * Channel of the replay, with the `session-id` of the live stream. It gets the endpoint of `replayDestination`, or
-   * only the port if it has an endpoint with the port 0.
+   * Channel of the replay, with the `session-id` of the live stream. Its endpoint is taken from `replayDestination`. If
+   * this channel has its own endpoint with port 0, only the port is taken.
    */
   readonly replayChannel: string;
   /** The destination at which this client receives the replay, such as `aeron:udp?endpoint=localhost:0`. */
@@ -310,7 +310,8 @@ export class ReplayMerge {
       this.#isLiveAdded = true;
       this.#hasProgressed = true;
     }
-    // The driver ignores live data that is far ahead of the image, so only time near the end of the recording counts.
+    // The live timeout runs only while the replay is near the end of the recording, because the driver ignores live
+    // data that is far ahead of the image.
     if (this.#hasLiveTransport || missingLength > addWindow) {
       this.#liveDeadlineNs = Number.POSITIVE_INFINITY;
     } else if (nowNs >= this.#liveDeadlineNs) {

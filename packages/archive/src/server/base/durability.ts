@@ -26,7 +26,10 @@ export class Durability {
   readonly #revisions = new Map<number, number>();
   /** Recordings with a failed sync. A plain retry could succeed although the OS has dropped the data. */
   readonly #failedIds = new Set<number>();
-  /** The last result of `poll` for each recording, which is reused until the catalog entry is durable. */
+  /**
+   * The last result of `poll` for each recording. `poll` returns it again until the catalog entry with a newer position
+   * is durable.
+   */
   readonly #ackedPositions = new Map<number, number>();
   /**
    * Recordings whose truncated frames may still be on disk. Initially all, in case a crash interrupted a truncation.
@@ -140,7 +143,8 @@ export class Durability {
     if (!this.#truncatedIds.has(recordingId)) {
       return true;
     }
-    // Recovery handled truncations from before startup. For later ones, syncs the catalog first, then deletes files.
+    // Recovery has already handled truncations from before startup. For a later truncation, sync the catalog first, and
+    // then delete the files.
     const wasTruncated = this.revisionOf(recordingId) > 0;
     if ((wasTruncated && !catalog.pollDurable(recordingId)) || !sessions.tryAcquireSyncPermit()) {
       return false;

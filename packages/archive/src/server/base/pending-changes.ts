@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps a file that lists the unfinished changes that affect several segment files. If the archive is killed during
- * such a change, it finishes the change at its next start. It first checks the change against the catalog, because
+ * such a change, the next start finishes the change. That start first checks the change against the catalog, because
  * another archive may have used the directory in between.
  */
 import {

@@ -37,7 +37,10 @@ export class Sessions {
     this.job?.wake();
   }
 
-  /** Acquires this duty cycle's only permit to block for up to two syncs, so a slow disk can't starve other agents. */
+  /**
+   * Acquires the permit to block for up to two syncs. There is only one permit per duty cycle, so that a slow disk
+   * can't starve other agents.
+   */
   tryAcquireSyncPermit(): boolean {
     const isFree = this.#hasSyncPermit;
     this.#hasSyncPermit = false;

@@ -53,7 +53,10 @@ const CHANGE_REQUESTS = /Truncate|Purge|Segments|Replicate|Retention/;
 /** Maximum sessions per peer that exist only to deliver a "too many sessions" rejection. */
 const REJECTED_SESSIONS_MAX = 16;
 
-/** Maximum request length, enough for four channels and credentials. Listings and replications retain requests. */
+/**
+ * Maximum request length, enough for four channels and credentials. A limit is needed because listings and replications
+ * keep their requests in memory.
+ */
 const MAX_REQUEST_LENGTH = 32 * 1024;
 
 /** Stop requests are served even after the response channel closed, because clients send them just before closing. */
@@ -165,7 +168,10 @@ export class ControlSessions {
     }
   }
 
-  /** Sends an error response to a request from a newer release, which starts with the same fields as a keep-alive. */
+  /**
+   * Sends an error response to an unknown request from a newer release. Such a request starts with the same fields as a
+   * keep-alive.
+   */
   #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     const error = newerMessageError(ARCHIVE_SCHEMA, buffer, offset, length);
     if (error === undefined) {

@@ -320,8 +320,8 @@ function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): 
 // data look older than it is, and a file with a time in the future still ages.
 //
 // A write must have happened between two checks of its file, so the file's modification time is clamped to that range.
-// Files that existed at startup have no earlier check, so their age comes from the wall clock: the lower of the ages by
-// the clock at startup and by the current clock.
+// Files that existed at startup have no earlier check, so their age comes from the wall clock. That age is computed
+// from both the wall clock at startup and the current wall clock, and the lower result is used.
 
 interface SegmentObservation {
   /** When the file was last checked. Any change that is not recorded here happened later. */

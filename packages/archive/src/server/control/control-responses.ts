@@ -214,7 +214,8 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * Sends a heartbeat, unless the channel is filling up: pings alone must not disconnect a client that rarely polls.
+   * Sends a heartbeat, unless the response channel is filling up. Otherwise pings alone could fill the channel, and
+   * disconnect a client that rarely polls.
    */
   ping(): void {
     if (this.hasSpareCapacity) {

@@ -186,7 +186,10 @@ function busyError(recordingId: number): ArchiveError {
   return new ArchiveError('GENERIC', `another delete operation in progress for recording id: ${recordingId}`);
 }
 
-/** Rethrows any error except a full disk. The deletion frees space, so it must proceed even if it can't be logged. */
+/**
+ * Rethrows any error except a full disk. The deletion frees space, so it must proceed even if a full disk prevents
+ * logging it.
+ */
 function ignoreFullDisk(error: unknown): void {
   if (!isOutOfSpace(error)) {
     throw error;

@@ -77,7 +77,10 @@ export class RecordingSubscription implements Session {
     return this.#recordings;
   }
 
-  /** Whether the subscription is stopped or retired. Clients no longer see it then. */
+  /**
+   * Whether the subscription is stopped, or closes after its last recording (see `retire`). It is then hidden from
+   * clients.
+   */
   get isStopped(): boolean {
     return this.#isStopped || this.#isRetired;
   }

@@ -135,7 +135,10 @@ export class Replays {
     }
   }
 
-  /** A replay may be stopped by its own client, or by any client that may change the recording (so it can purge). */
+  /**
+   * A replay may be stopped by its own client, or by any client that may change the recording (because a replay would
+   * block that client's purge).
+   */
   #mayStop(
     { permissions, session }: ControlRequest,
     name: 'StopReplayRequest' | 'StopAllReplaysRequest',

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Copies the time index of a source recording to its copy, so that a point in time selects the same messages in both. A
- * Java archive has no time index. If it is the source, the copy's index holds the times at which the copied data
- * arrived. See docs/internals/archive.md#readers-and-copies.
+ * Java archive has no time index. If the source is a Java archive, the copy's index holds the times at which the copied
+ * data arrived. See docs/internals/archive.md#readers-and-copies.
  */
 import { type Task, toError, until, withFields } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';

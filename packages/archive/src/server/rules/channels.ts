@@ -65,7 +65,8 @@ export function strippedChannel(uri: ChannelUri, overrides: Parameters = {}): st
 
 /**
  * The parameters for a publication that the archive adds for a client. A remote client becomes the publication's owner,
- * so that the client's limits apply. Its `sparse` parameter is ignored, so that its request can't reserve memory.
+ * so that the client's limits apply. The `sparse` parameter of a remote client is ignored, so that the request can't
+ * reserve memory.
  */
 export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<Parameters, 'owner' | 'sparse'> {
   return identity.startsWith('local:') ? { sparse: uriParameter(uri, 'sparse') } : { owner: identity };
