@@ -520,8 +520,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Closes the client with all its publications, subscriptions and counters. Idempotent.
    *
    * It waits up to `closeTimeoutNs` until the offered messages have reached the connected receivers. The error handler
-   * receives NOT_DELIVERED for each publication with undelivered messages. The client counts as closed immediately,
-   * unless it must first publish the messages of pending `offerAsync` calls. It never rejects.
+   * receives NOT_DELIVERED for each publication with undelivered messages. The client counts as closed immediately, or,
+   * if `offerAsync` calls are pending, once their messages are published. The promise never rejects.
    *
    * @returns a promise that resolves when everything is closed and unmapped.
    */

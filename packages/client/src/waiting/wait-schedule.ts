@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the `Schedule` of one client with one pass per event loop iteration
- * (docs/internals/transport.md#waiting-in-a-client). It needs one wake pipe, one immediate and one timer, regardless of
- * the number of waiters. The schedule has two stages:
+ * Runs the `Schedule` of one client with one pass over its due jobs per event loop iteration
+ * (docs/internals/transport.md#waiting-in-a-client). The client needs only one wake pipe, one immediate and one timer,
+ * regardless of the number of waiters. The schedule has two stages:
  *
  *     a wait queue is signalled ─▶ the job of its `WakeSource` ─▶ the job of each `Waiter` that sleeps on this source
  */
@@ -38,7 +38,9 @@ export class WaitSchedule {
   readonly yielder: EventLoopYielder;
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
-  /** One callback per agent watch. Each moves its watch to the new job when a source's `agentJob` changes. */
+  /**
+   * One callback per agent watch. When a source's `agentJob` changes, each callback redirects its watch to the new job.
+   */
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
   /** The `setImmediate` handle of the next pass. */
@@ -201,8 +203,8 @@ export class WaitSchedule {
 
   #runPass(): void {
     this.#hasYielded = false;
-    // A pass after an exception only completes the pass that was interrupted. Jobs that are due may need a further
-    // pass, so keep the process alive for that.
+    // After an exception, this pass only completes the interrupted pass. Other due jobs may need one more pass, so keep
+    // the process alive until then.
     this.#wantsRefedImmediate = this.#hasThrown;
     this.#hasThrown = true;
     this.#isInPass = true;
@@ -281,7 +283,10 @@ export class WakeSource {
   agentJob: Job | undefined = undefined;
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
-  /** Whether the source has a producer that sends no wake-ups. It is updated at each attempt to arm the wait queues. */
+  /**
+   * Whether the source has a producer that sends no wake-ups. The flag is updated at each attempt to arm the wait
+   * queues.
+   */
   hasUnsignalledProducer = false;
   readonly #sleeping: SleepingWaiter[] = [];
   /** The job that owns this source's wait queues. Undefined while it has none. */
@@ -321,8 +326,8 @@ export class WakeSource {
   }
 
   /**
-   * Makes sure that the source is notified of any new work. If a wait queue is not armed, the next pass arms it, and
-   * notifies the source.
+   * Makes sure that the source is notified of any new work. If a wait queue is not armed, the schedule's next pass arms
+   * the queue and notifies the source.
    *
    * @param pollIntervalMs if a producer sends no wake-ups, the source is notified after this time instead.
    */
@@ -383,8 +388,8 @@ export class WakeSource {
       return 0;
     };
     const job = this.waitSchedule.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsIdle: true });
-    // Read `canBeWoken` before arming. Arming would claim the wake pipe too, but only `canBeWoken` also starts
-    // listening to it.
+    // Read `canBeWoken` before arming. Both claim the wake pipe, but only `canBeWoken` also starts listening to the
+    // pipe.
     job.isWatching = this.#sleeping.length > 0 && this.waitSchedule.canBeWoken;
     this.#job = job;
     return job;

@@ -161,7 +161,7 @@ export class Waiter {
       return this.#followStrategy(callback);
     }
     if (source.hasUnsignalledProducer) {
-      // Keep trying to arm the wait queues, to find out when the unsignalled producer is gone.
+      // Keep trying to arm the wait queues, to find out when the producer that sends no wake-ups is gone.
       source.expectSignal(MIN_POLL_DELAY_MS);
       return this.#followStrategy(callback);
     }
@@ -239,7 +239,10 @@ export class Waiter {
     }
   }
 
-  /** Resets the idle strategy because work is expected soon, and polls early unless the loop waits for a signal. */
+  /**
+   * Tells the waiter that work is expected soon. Resets the idle strategy, and moves the next poll forward unless the
+   * loop sleeps until a signal.
+   */
   expectWork(): void {
     const callback = this.#callback;
     this.#strategy.reset();
@@ -321,7 +324,7 @@ export class Waiter {
 /** The abort signal and the timeout of a wait. */
 export interface WaitBounds {
   readonly signal?: AbortSignal | undefined;
-  /** The wait fails with `error()` if a probe at or after `deadlineNs` finds nothing. */
+  /** The wait fails with `error()` if `probe` still returns undefined at or after `deadlineNs`. */
   readonly timeout?: { readonly clock: Pick<Clock, 'nanoTime'>; readonly deadlineNs: number; error(): Error };
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds the cost of validating a caller's input. In the log, the bounds are counts, so all members reject the same
- * inputs, also on replay. Before the log, a single member decides, so a timeout applies too.
+ * Bounds the cost of validating a caller's input. For a log entry, the bounds are deterministic counts, so all members
+ * reject the same inputs, also on replay. Before an input is logged, only one member validates it, so a timeout can
+ * apply too.
  */
 import { AeronError, withFields } from '@aeron/base/internal';
 import { MAX_DEPTH } from '../wire/frozen-copier.ts';
@@ -9,7 +10,10 @@ import { valueCountOf } from '../wire/value-counts.ts';
 import { isSmall, type Schema, validate } from './shape.ts';
 import { isRecord } from './stored-values.ts';
 
-/** A schema's read budget: per value in the input, and per value that `maxInputValues` allows. The lower applies. */
+/**
+ * How many reads a schema may make: the lower of 1000 per value in the input, and 20 per value that `maxInputValues`
+ * allows.
+ */
 const READS_PER_VALUE = 1000;
 const READS_PER_ALLOWED_VALUE = 20;
 
@@ -18,7 +22,10 @@ const BASE_LIMIT_MS = 100;
 const VALUES_PER_MS = 32;
 const BYTES_PER_MS = 1024;
 
-/** V8 keeps a byte array of up to this length in the heap, until its ArrayBuffer is accessed. So a copy is cheap. */
+/**
+ * V8 keeps a byte array of up to this length in the heap, until its ArrayBuffer is accessed. So copying such an array
+ * is cheaper than sharing its memory.
+ */
 const MAX_INLINE_LENGTH = 64;
 
 /** The part of the platform that interrupts a schema. */
@@ -66,13 +73,13 @@ export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: (
 }
 
 /**
- * Tries a schema on a copy of the input that counts its reads, and that throws when they exceed the limit. The number
- * of values alone is no bound: a schema may report hundreds of missing fields for each object, and a recursive union
- * may double its work at each level.
+ * Does a trial run of a schema on a copy of the input. The copy counts the schema's reads, and throws when they exceed
+ * the limit. Limiting the number of values is not enough: a schema may report hundreds of missing fields for each
+ * object, and a recursive union may double its work at each level.
  *
  * @param input a value without an `inputSizeProblem`.
- * @returns whether the schema may have changed the input. The copy shares the memory of large byte arrays, because a
- * new ArrayBuffer costs far more than a comparison with the original.
+ * @returns whether the schema may have changed the input. That is possible because the copy shares the memory of large
+ * byte arrays: a new ArrayBuffer costs far more than a comparison with the original.
  * @throws AeronError INVALID_ARGUMENT if the schema reads too much, or finds an issue.
  */
 export function requireBoundedValidation(schema: Schema, input: unknown, maxInputValues: number): boolean {
@@ -99,7 +106,8 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
     validate(schema, proxyOf(input, onReads), 'input', false);
   } catch (error) {
     onReads(0);
-    // Ignore other errors, which the proxies may have caused, as in `structuredClone`. The real validation decides.
+    // Ignore other errors, because the proxies may have caused them: `structuredClone`, for example, rejects a proxy.
+    // The real validation runs later and decides.
     if (error instanceof AeronError) {
       throw error;
     }
@@ -163,7 +171,7 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
 /**
  * Counts the reads of one byte array, because a record schema treats each byte as a field. Node's functions would not
  * accept a proxy as a byte array, so only the copy's prototype is a proxy. A `for … in` loop requests that prototype's
- * keys before the first iteration.
+ * keys before the first iteration, and all bytes are counted at that point.
  */
 class ByteCounter implements ProxyHandler<object> {
   readonly #Bytes = class extends Uint8Array {};
@@ -191,7 +199,10 @@ class ByteCounter implements ProxyHandler<object> {
   }
 }
 
-/** A pool of counters. A new prototype per call would be kept alive by V8's hidden classes in the old generation. */
+/**
+ * A pool of `ByteCounter` objects. Each has its own prototype, which V8's hidden classes would keep alive in the old
+ * generation, so creating one per call is costly.
+ */
 const byteCounters: ByteCounter[] = [];
 const MAX_KEPT_BYTE_COUNTERS = 256;
 let usedByteCounters = 0;

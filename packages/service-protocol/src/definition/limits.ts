@@ -35,7 +35,10 @@ const MEMORY_LIMIT_NAMES = Object.keys(HEAP_FRACTIONS) as readonly (keyof Memory
 const DISK_LIMIT_NAMES = ['eventDiskBytes', 'topicDiskBytes', 'deadLetterDiskBytes'] as const;
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
-/** The replicated inputs of the limits. The sizes are the leader's when the first version was activated. */
+/**
+ * The replicated values from which the limits are computed. The heap and disk sizes are those of the member that was
+ * leader when the first version was activated.
+ */
 export interface LimitInfo {
   readonly heapBytes: number;
   readonly diskBytes: number;
@@ -84,9 +87,9 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
 }
 
 /**
- * Returns the default disk limits per caller. All callers together may hold twice a limit. So topics take at most two
- * thirds of the unreserved disk, which leaves a third for the log, and dead letters take at most half of the disk
- * reserve. The reserve counts as at most three quarters of the disk.
+ * Returns the default disk limits per caller. All callers together may use twice the per-caller limit. So topics take
+ * at most two thirds of the unreserved disk, which leaves a third for the log, and dead letters take at most half of
+ * the disk reserve. The reserve counts as at most three quarters of the disk.
  */
 function defaultDiskLimits({ diskBytes, reserveBytes }: LimitInfo): Omit<DiskLimits, 'eventDiskBytes'> {
   const reservedBytes = Math.min(reserveBytes, (3 / 4) * diskBytes);

@@ -51,7 +51,10 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   /** The declared limits, with defaults for the others. `withEffectiveLimits` may lower the defaults. */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
-  /** The permissions of `allow`. Those of commands and queries get no input, and are checked before the schema. */
+  /**
+   * The permissions of `allow`. For commands and queries, these functions get no input, and are checked before the
+   * schema.
+   */
   readonly permissions: ReadonlyMap<string, Permission>;
   /** The permissions of `allowInput`, which get the valid input of a command or a query. */
   readonly inputPermissions: ReadonlyMap<string, Permission>;

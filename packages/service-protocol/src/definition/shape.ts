@@ -372,8 +372,9 @@ export interface VersionOptions<State, Events, Errors, Topics = None> {
 /** The options of `upgrade()` that `defineService()` does not have. */
 export interface UpgradeOptions<MigrationContext> {
   /**
-   * Runs once, when the version is activated. For many rows, write a generator that yields after each: then it runs in
-   * steps, and `maxWork` applies to each step. If it throws, nothing has changed, and this version is never activated.
+   * Runs once, when the version is activated. For many rows, write a generator that yields after each row: the
+   * migration then runs in steps, and `maxWork` applies to each step. If the migration throws, the state is unchanged,
+   * and this version is never activated.
    */
   readonly migrate?: (context: MigrationContext) => unknown;
   /** With `manual`, the version is not activated until `client.activate`, so members can be rolled back until then. */
@@ -452,7 +453,8 @@ function validateUntilFirstIssue(schema: VendorSchema, value: unknown): ReturnTy
 /**
  * Validates a value, and returns the schema's output.
  *
- * @param hasFewValues pass this if reads of `value` are tracked, because the default reads all of it.
+ * @param hasFewValues whether the schema may collect all issues. Pass it explicitly if reads of `value` are tracked,
+ * because computing the default reads all of `value`.
  * @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`.
  */
 export function validate(schema: Schema, value: unknown, what: string, hasFewValues = isSmall(value)): unknown {

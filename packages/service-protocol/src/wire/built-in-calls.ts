@@ -108,8 +108,8 @@ export type CallRow = Subject & {
    */
   readonly grows: readonly Resource[];
   /**
-   * The fixed cost of the call in `maxWork` units; a per-byte cost is added. It limits how many commands one log entry
-   * runs. Admission control also charges each call for its execution time.
+   * The fixed cost of the call in `maxWork` units; a per-byte cost is added. This cost limits how many commands one log
+   * entry runs. Admission control also charges each call for its execution time.
    */
   readonly work: number;
 };

@@ -15,8 +15,8 @@ export interface CorruptMessages {
 /** A corrupt byte range of a topic's segment file, and the offsets of its messages (none if the bytes are an index). */
 export interface Loss {
   /**
-   * Identifies the segment: its first offset, and the cursor fingerprint there, which distinguishes topics with the
-   * same name.
+   * Identifies the segment by its first offset, and by the cursor fingerprint at that offset. The fingerprint
+   * distinguishes topics with the same name.
    */
   readonly segmentOffset: number;
   readonly segmentFingerprint: number;
@@ -30,7 +30,10 @@ export interface Loss {
 }
 
 export interface CorruptionReport extends Loss {
-  /** True if another member may have an intact copy, because the search is in progress or did not reach all members. */
+  /**
+   * True if another member may have an intact copy, because the search for a copy is in progress or did not reach all
+   * members.
+   */
   readonly mayHaveCopy: boolean;
   /** The reason why the range was not repaired. */
   readonly problem: string;

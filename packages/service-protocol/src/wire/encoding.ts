@@ -42,8 +42,8 @@ extensionCodec.register({
 const encoder = new Encoder({ extensionCodec });
 const outcomeEncoder = new Encoder({ extensionCodec });
 /**
- * Disables the map key cache. For a key that is invalid UTF-8, its result depends on what this member decoded earlier,
- * so members could diverge.
+ * Disables the map key cache. For a key that is invalid UTF-8, the cached string depends on what this member decoded
+ * earlier, so members could diverge.
  */
 const decoder = new Decoder({ extensionCodec, keyDecoder: null });
 const snapshotDecoder = new Decoder({ extensionCodec });

@@ -54,8 +54,8 @@ export interface HandlerCall {
 }
 
 /**
- * The consumer offset update that a sink attaches to a command. The command also advances the sink's consumer past the
- * source message. See docs/internals/typed-services.md#consumers.
+ * The update of a consumer's offset that a sink attaches to a command. Applying the command also advances the sink's
+ * consumer past the source message. See docs/internals/typed-services.md#consumers.
  */
 export interface SinkStep {
   readonly topic: string;

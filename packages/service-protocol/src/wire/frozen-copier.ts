@@ -72,7 +72,8 @@ function detachString(text: string): string {
 /**
  * What a copy is for. The copier does only the work that the purpose needs.
  * - `state`: the copy is stored, has a hash, and shares nothing with the original. If it contains bytes or a date, its
- *   outermost object is left unfrozen. That marks it as a value that must be copied again for a handler.
+ *   outermost object is left unfrozen. The unfrozen object signals that the value must be copied again before a handler
+ *   gets it.
  * - `handler`: user code gets the copy, so it is frozen and has its own bytes and dates.
  * - `result`: the copy has a hash. It is encoded or dropped before other code runs, so it shares the original's bytes.
  * - `request`: like `result`, but without a hash.

@@ -52,8 +52,8 @@ const CONTROL_FRAMES = {
   /** The client requests a heartbeat. Browsers have no access to WebSocket pings. */
   ping: { kind: 21, fields: {} },
   /**
-   * The response to `ping`. Also sent once a second while the gateway cannot see pings, because it paused reading or is
-   * receiving a large frame.
+   * The response to `ping`. The gateway also sends `pong` once a second while pings cannot reach it, because reading is
+   * paused or a large frame is arriving.
    */
   pong: { kind: 22, fields: {} },
   /** The gateway rejects the client, and sends nothing after this frame. `code` is the code of a `CallError`. */

@@ -28,8 +28,8 @@ export interface WaitingMessage {
   /** Whether the message is a redriven dead letter. If so, `offset` is its offset in the dead-letter topic. */
   readonly isRedriven: boolean;
   /**
-   * The message's timestamp. It and `key` are null if the message is deleted or corrupt, or if the inspection reached
-   * its read limit first.
+   * The message's timestamp. This field and `key` are null if the message is deleted or corrupt, or if the inspection
+   * reached its read limit first.
    */
   readonly timeMs: number | null;
   readonly key: string | null;

@@ -141,7 +141,7 @@ export interface ConsumerInfo {
   readonly name: string;
   /** The caller that first used this name. */
   readonly owner: string;
-  /** `consume` creates a `exclusive` consumer, with one active instance. `work` creates a `shared` consumer. */
+  /** `consume` creates an `exclusive` consumer, with one active instance. `work` creates a `shared` consumer. */
   readonly kind: 'exclusive' | 'shared';
   /** The committed offset: all earlier messages are acknowledged. */
   readonly offset: number;
@@ -149,7 +149,7 @@ export interface ConsumerInfo {
   readonly lagMessages: number;
   /** The age of the oldest unacknowledged message. */
   readonly lagMs: number;
-  /** The longest time that any message has been due, excluding retry delays and scheduled delays. */
+  /** How long the most overdue message has been waiting, excluding retry delays and scheduled delays. */
   readonly overdueMs: number;
   /** The number of messages that wait for a retry. */
   readonly retryingCount: number;
@@ -213,7 +213,10 @@ export interface Acquired {
   readonly offset: number;
   readonly initialOffset: number;
   readonly isNew: boolean;
-  /** The previous instance if it did not release the consumer, and so may have processed uncommitted messages. */
+  /**
+   * The consumer's previous instance, if that instance ended without releasing the consumer. It may then have processed
+   * messages without committing them.
+   */
   readonly lost: InstanceOrigin | null;
   /** The offset ranges that an operator skipped recently. An application's stored checkpoint may precede them. */
   readonly skipped: readonly (readonly [firstOffset: number, nextOffset: number])[];

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the values in an input, to bound its validation cost. Its length is a poor measure: one byte can encode an
- * object, for which a schema reports every missing field. Counting stops at the limit, so rejection is cheap.
+ * Counts the values in an input, to bound its validation cost. The input's length in bytes is a poor measure: one byte
+ * can encode an object, for which a schema reports every missing field. Counting stops at the limit, so rejection is
+ * cheap.
  */
 import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from './encoding.ts';
@@ -45,8 +46,8 @@ export function valueCountOf(value: unknown, maxCount: number, maxDepth: number,
 }
 
 /**
- * Estimates the array slots of an object with these property names. A copy of the object gets its integer names in
- * ascending order, so it can take many slots even if the order on the wire takes none.
+ * Estimates the array slots of an object with these property names. A copy of the object adds its integer names in
+ * ascending order. So the copy can take many slots, even if the original, built in wire order, takes none.
  */
 export function slotCountOf(names: readonly (string | number)[]): number {
   const indexes = names.map(Number).filter((index) => index >= 0);

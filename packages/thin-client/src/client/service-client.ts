@@ -228,7 +228,8 @@ export interface StandbyOptions extends CallOptions {
 export interface StandbyResult<Value> {
   readonly value: Value;
   /**
-   * An upper bound for staleness: the response reflects every command committed at least this long before it arrived.
+   * An upper bound for staleness: the response reflects every command committed at least this long before the response
+   * arrived.
    */
   readonly ageMs: number;
 }

@@ -179,7 +179,7 @@ export class Calls {
     getOptions: () => SendRequestOptions,
   ): Promise<void> {
     // Only one call registers at a time, because each client id costs memory in the service. The other calls wait by
-    // sending status queries, so that each call's own timeout and signal apply.
+    // sending status queries in a loop, so that each call's own timeout and signal apply.
     while (this.#isRegistering && this.#waiters.has(waiter)) {
       await this.sendRequest((id) => ({ type: STATUS, id }), 'registration', getOptions());
     }
@@ -282,7 +282,7 @@ export class Calls {
         throw transportFailure(name, error, signal, sendCount > 0);
       }
       if (response.code === 'NOT_STARTED') {
-        continue; // Retry with a new id. This rejection is stored, so a copy with the old id can't run too.
+        continue; // Retry with a new id. The service stores this rejection, so a duplicate with the old id can't run as well.
       }
       if (response.code !== null && response.data === NOT_LOGGED && response.code in CALL_ERRORS) {
         // If the command was sent more than once, this rejection may come from an earlier leader, while the new leader

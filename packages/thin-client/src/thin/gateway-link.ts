@@ -233,7 +233,8 @@ export class GatewayLink {
 
   #onAccepted(caller: string, expiresInMs: number | null): void {
     if (this.#caller !== '' && caller !== this.#caller) {
-      // The link must close, or the pending calls would run with the permissions of another caller.
+      // The new token names another caller. The link must close, or the pending calls would run with the permissions of
+      // another caller.
       this.#reject(
         `the new token is for a different caller than the previous token: caller=${caller} lastCaller=${this.#caller}`,
       );
@@ -269,7 +270,8 @@ export class GatewayLink {
   #isFinal(reason: TransientReason | undefined): boolean {
     const canRenewToken = typeof this.#config.token === 'function';
     if (canRenewToken && reason !== undefined) {
-      // The function may return its last token for as long as the identity provider is unavailable.
+      // Keep retrying: the token function may return its last token for as long as the identity provider is
+      // unavailable.
       this.#rejectedSinceMs = undefined;
       return false;
     }

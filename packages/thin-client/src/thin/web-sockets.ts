@@ -183,7 +183,8 @@ function proxyFor(url: URL, libraries: Libraries): URL | undefined {
 /** Returns the socket options for a proxy tunnel. `signal` aborts a pending connection to the proxy. */
 function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: AbortSignal): ClientOptions {
   const tls = nodeModule<typeof import('node:tls')>('node:tls') ?? fail('a proxy needs process.getBuiltinModule');
-  // If the gateway's host is an IP address, the agent would compare the certificate with the name of the proxy.
+  // Check against the gateway's host explicitly. If that host is an IP address, the agent would otherwise compare the
+  // certificate with the name of the proxy.
   const checkServerIdentity: typeof tls.checkServerIdentity = (_, certificate) =>
     tls.checkServerIdentity(hostname.replace(/^\[|\]$/g, ''), certificate);
   // The declarations of `ws` have a wrong type for this function.
@@ -200,7 +201,8 @@ function explainResponse(response: IncomingMessage, proxyField: string, onText: 
   const end = (): void => {
     const [, code, message] =
       /^\{"code":"(\w+)","outcome":"[\w-]+","message":"((?:[^"\\\p{Cc}]|\\.)*)/u.exec(body) ?? [];
-    // Only the gateway's HTTP routes respond with these codes, so the request lost all its WebSocket headers.
+    // Only the gateway's HTTP routes respond with these codes, so the request must have lost its WebSocket headers on
+    // the way.
     const isDropped = code === 'UNAUTHENTICATED' || code === 'UNKNOWN_CALL';
     const advice =
       status === 407

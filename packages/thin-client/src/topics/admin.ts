@@ -37,7 +37,10 @@ export interface RemoveOptions extends CallOptions {
 export interface CorruptRange extends CorruptMessages {
   /** The length of the corrupt range in the file. */
   readonly bytes: number;
-  /** True if another member may have an intact copy, because the search is in progress or did not reach all members. */
+  /**
+   * True if another member may have an intact copy, because the search for a copy is in progress or did not reach all
+   * members.
+   */
   readonly mayHaveCopy: boolean;
   /** What is wrong, and what the other members responded. */
   readonly problem: string;

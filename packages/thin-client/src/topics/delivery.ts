@@ -102,8 +102,8 @@ export class InFlightMessage {
   /** The next message with the same key. It is queued when this message is done. */
   nextWithKey: InFlightMessage | undefined;
   /**
-   * True if the previous message with this key finished without publishing. Its acknowledgement goes into a periodic
-   * `take` command, which must be sent before this message's result.
+   * True if the previous message with this key finished without publishing. That message's acknowledgement goes into a
+   * periodic `take` command, which must be sent before this message's result.
    */
   followsSimpleAck = false;
   deadlineMs = 0;

@@ -119,8 +119,8 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
 const LOST_ERROR = 'its worker crashed, stalled or lost its connection while processing this message';
 
 /**
- * Wraps a decoder for dead letters, so that a value that fails the schema sets `invalid` instead of throwing. That
- * failure may be why the message is a dead letter, and must not end the loop.
+ * Wraps a decoder for dead letters, so that a value that fails the schema sets `invalid` instead of throwing. The
+ * schema failure may be why the message became a dead letter, so it must not end the loop.
  */
 export function deadLetterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
   return (stored, offset, timeMs, checkpoint) => {
@@ -157,8 +157,8 @@ function unpackedValue(bytes: Uint8Array): unknown {
 /**
  * Encodes a value and its options as a record. The record contains a copy of the value, and can be recycled.
  *
- * @param isTraced whether to add the active span as a header. It is false on the members, because each has different
- * spans but all must produce the same record.
+ * @param isTraced whether to add the active span as a header. The members pass false, because their spans differ but
+ * their records must be identical.
  * @throws CallError INVALID_INPUT.
  */
 export function encodeMessage(

@@ -28,8 +28,8 @@ const READS_AHEAD = 3;
 /** A consumer stores its position at most this often, because each stored position is an entry in the log. */
 const COMMIT_INTERVAL_MS = 100;
 /**
- * How long after a confirmation an instance may assume that it still holds its consumer. This is safe because the
- * session timeout is several seconds. After that, it checks again before yielding a message.
+ * How long an instance may assume that it still holds its consumer after the cluster confirmed this. This is safe
+ * because the session timeout is several seconds. After this time, the instance checks again before yielding a message.
  */
 const CONFIRMATION_TTL_MS = 1000;
 
@@ -134,8 +134,8 @@ export class Fetcher {
   }
 
   /**
-   * Returns the result that continues at `cursor`. A read that was sent ahead carries the loop's cursor at that time,
-   * which may be out of date. If a new leader responded from that old cursor, the loop discards its reads and retries.
+   * Returns the result that continues at `cursor`. A read-ahead request carries the cursor from when it was sent, which
+   * may be out of date. If a new leader responded from that old cursor, the loop discards its reads and retries.
    */
   async #nextResult(cursor: TopicCursor): Promise<ReadResult> {
     const { link } = this.#source;
@@ -179,7 +179,7 @@ export class Fetcher {
       signal: this.#abort.signal,
       timeoutMs: NO_TIMEOUT,
       // Mark every read as a long poll, even the first, so that it is resent after a failover. Other slow queries are
-      // not resent, in case they blocked the leader, but a read is too cheap for that.
+      // not resent, in case they blocked the leader, but a read is too cheap to block the leader.
       isLongPoll: true,
       survivesIncarnation: reader === null && isVerifiable,
     });
@@ -262,7 +262,10 @@ export async function* read<Item>(
 /** One instance's exclusive hold on a consumer. It commits the consumer's position in the background. */
 class ConsumerOwnership {
   readonly epoch: number;
-  /** The offset up to which a previous instance processed messages, as it reported after losing the consumer. */
+  /**
+   * The offset up to which a previous instance processed messages, if that instance reported it only after losing the
+   * consumer.
+   */
   lateOffset = 0;
   /** Whether the body of the loop is handling a message right now. */
   isHandling = false;
@@ -322,10 +325,10 @@ class ConsumerOwnership {
   }
 
   /**
-   * Checks that this instance still holds the consumer's name. Call it before each message.
+   * Checks that this instance still holds the consumer. Call it before each message.
    *
-   * @returns undefined if the name was confirmed recently. Otherwise a promise to await, which rejects with FENCED if
-   * another instance holds the name.
+   * @returns undefined if ownership was confirmed recently. Otherwise a promise to await, which rejects with FENCED if
+   * another instance holds the consumer.
    */
   confirm(): Promise<void> | undefined {
     if (this.#failure !== undefined) {
@@ -342,14 +345,16 @@ class ConsumerOwnership {
   }
 
   /**
-   * Commits the position and releases the consumer. If a message is in progress, it is released when the session ends.
+   * Commits the position and releases the consumer. If a message is in progress, the consumer is released only when the
+   * session ends.
    */
   readonly end = (): Promise<void> => {
     this.#cancelTimer?.();
     this.#source.link.handlers.delete(this.#untilHandled);
     this.#source.link.beforeClose.delete(this.end);
     this.#ending ??= this.#commit(true).catch((error) => {
-      // Ignore these errors: either this instance already lost the consumer, or the end of the session releases it.
+      // Ignore these errors: either this instance already lost the consumer, or the consumer is released when the
+      // session ends.
       if (
         !['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'FORBIDDEN', 'INCARNATION_CHANGED', 'CLOSED'].includes(
           error.code,
@@ -526,8 +531,8 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           if (link.isClosing) {
             return;
           }
-          // Skip the messages that an earlier instance handled, but reported only after it had lost the name. If the
-          // application stores its own checkpoint, only that checkpoint counts, so nothing is skipped.
+          // Skip the messages that an earlier instance handled, but reported only after it had lost the consumer. If
+          // the application stores its own checkpoint, only that checkpoint counts, so nothing is skipped.
           if (offset >= ownership.lateOffset || params.checkpoint !== undefined) {
             ownership.isHandling = true;
             yield item;
@@ -545,8 +550,8 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
         }
         checkIncarnation();
       }
-      // After FENCED, the loop waits for the name again. But FENCED before the instance held the name means that an
-      // operator has evicted it, which ends the loop.
+      // After FENCED, the loop waits to acquire the consumer again. But if this instance never held the consumer,
+      // FENCED means that an operator evicted the instance, which ends the loop.
       if (!hasCode(error, 'FENCED') || ownership === undefined) {
         return rethrowUnlessClosed(error, signal);
       }

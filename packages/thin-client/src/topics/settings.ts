@@ -77,7 +77,8 @@ export function differencesOf(info: TopicInfo, requested: Partial<TopicSettings>
 }
 
 /**
- * Applies the application's topic settings if that could change anything, and warns if they still differ afterwards.
+ * Applies the application's topic settings, unless the call could not change any of them. Warns if the topic's settings
+ * still differ afterwards.
  */
 export async function declare(
   link: TopicLink,

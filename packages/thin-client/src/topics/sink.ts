@@ -36,7 +36,10 @@ const MAX_BACKOFF_MS = 10_000;
 const TRANSIENT_CODES = ['FENCED', 'OUT_OF_ORDER'];
 /** These errors are not caused by the message, so the sink warns and retries. */
 const RETRY_WITH_WARNING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
-/** Errors to ignore on release: either the sink already lost the consumer, or the end of the session releases it. */
+/**
+ * Errors to ignore on release: either the sink already lost the consumer, or the consumer is released when the session
+ * ends.
+ */
 const IGNORED_RELEASE_CODES = [
   ...TRANSIENT_CODES,
   ...RETRY_WITH_WARNING_CODES,
@@ -149,7 +152,10 @@ class Sink {
     }
   }
 
-  /** Acquires the consumer and sends commands until an error occurs, or waits until another instance releases it. */
+  /**
+   * Acquires the consumer and sends commands until an error occurs. If another instance holds the consumer, waits for
+   * its release instead.
+   */
   async #serve(): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, from, signal } = this.#params;
@@ -263,7 +269,8 @@ class Sink {
     if (RETRY_WITH_WARNING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
       this.#warnedCode = error.code;
       const details = withFields`topic=${topic} consumer=${consumer} code=${error.code}`;
-      // Replace the message of INCARNATION_CHANGED, because its advice does not apply to a sink, which continues.
+      // Replace the message of INCARNATION_CHANGED, because its advice is for loops that end, and a sink continues
+      // after a restore.
       const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
       this.#source.link.warn(
         'SINK_INTERRUPTED',

@@ -231,8 +231,8 @@ export class TopicLink {
   }
 
   /**
-   * Resolves the start, and then sends a command that creates the consumer if it is new. If the start can't be found,
-   * that is an error only for a new consumer, because an existing one ignores its start.
+   * Resolves the start position, and then sends a command that creates the consumer if it is new. If the start can't be
+   * found, that is an error only for a new consumer, because an existing one ignores the start position.
    */
   withStart<Result>(
     topic: string,

@@ -60,8 +60,8 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
   /**
    * The caller that must own the topic. This matters because an owner can read all messages and change the ACLs.
    *
-   * Without this option, another client's topic is rejected only if you pass `access`, or if this call could have
-   * created the topic but the other client created it first.
+   * Without this option, another client's topic is rejected in only two cases: you pass `access`, or this call could
+   * have created the topic but the other client created it first.
    */
   readonly owner?: string | undefined;
 }

@@ -4,8 +4,9 @@
  * grants a credit, which states how many more messages the worker can accept. The messages themselves arrive through a
  * query.
  *
- * A take is sent without waiting for the response to the previous one. Handlers that block the event loop delay that
- * response, and the leases must still be renewed between them. See docs/internals/typed-services.md#workers.
+ * A take is sent without waiting for the response to the previous take. The reason is that handlers that block the
+ * event loop delay that response, but the leases must still be renewed between two such handlers. See
+ * docs/internals/typed-services.md#workers.
  */
 
 import { withFields } from '@aeron/base/internal';

@@ -23,9 +23,15 @@ import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/** A worker prefetches as many messages as it can handle in one round trip, with the round trip capped at this time. */
+/**
+ * A worker prefetches as many messages as it can handle in one round trip, counting at most this time for the round
+ * trip.
+ */
 const MAX_PREFETCH_MS = 20;
-/** How long a message may stay queued before it is released, unless a quarter of the deadline is shorter. */
+/**
+ * How long a message may stay queued before it is released. The limit is the shorter of this time and a quarter of the
+ * deadline.
+ */
 const MAX_QUEUED_MS = 1000;
 /** The maximum time for which a busy worker batches results before it reports them. */
 const REPORT_MS = 20;
@@ -595,7 +601,10 @@ export class Worker implements WorkerListener, DeliveryHost {
     });
   }
 
-  /** Stops the worker. The next `#step` releases queued messages, because a handler may call this during iteration. */
+  /**
+   * Stops the worker. Queued messages are released only in the next `#step`, because a handler may call this method
+   * while the queue is being iterated.
+   */
   #stop(): void {
     this.#isStopping = true;
     this.#calls.stop();

@@ -374,8 +374,8 @@ async function create(call: ToolCall, name: string): Promise<void> {
 }
 
 /**
- * Shows a topic's settings, and warns if a single publisher would reach its disk quota before `maxBytes`. It skips
- * unowned topics, because a cluster without security keys has no default quota.
+ * Shows a topic's settings, and warns if a single publisher would reach its disk quota before `maxBytes`. Unowned
+ * topics get no warning: they indicate a cluster without security keys, which has no default quota.
  */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);

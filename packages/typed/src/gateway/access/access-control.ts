@@ -184,7 +184,8 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
 
   evict(reason: CallError): void {
     this.end(reason);
-    // Only closing the socket frees its buffered data. The reason is sent first, unless the client reads nothing.
+    // Close the socket, because only that frees its buffered data. The reason is sent first, but a client that reads
+    // nothing never gets it.
     setImmediate(() => this.#socketState.socket.destroy());
   }
 

@@ -40,7 +40,8 @@ export class GatewayQuotas {
   }
 
   /**
-   * Adds `amount`, which may be negative, to a holder. When capacity is low, evicts holders of larger callers.
+   * Adds `amount`, which may be negative, to a holder. When capacity is low, evicts holders that belong to callers with
+   * a higher usage.
    * @throws CallError LIMIT_REACHED, in which case nothing is added.
    */
   add(caller: string, holder: QuotaHolder, amount: number): void {
@@ -90,7 +91,7 @@ export class GatewayQuotas {
   }
 }
 
-/** Returns the largest item, or the last of several, so that a caller's newest connection is evicted first. */
+/** Returns the largest item, or the last one in a tie, so that a caller's newest connection is evicted first. */
 function largestOf<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number): Item | undefined {
   let largest: Item | undefined;
   for (const item of items) {

@@ -126,8 +126,8 @@ export class Tokens {
   }
 
   /**
-   * Verifies a token, which replaces the bearer's previous one, and watches it for expiry and revocation until
-   * `release`. @throws CallError UNAUTHENTICATED or UNAVAILABLE.
+   * Verifies a token and makes it the bearer's current token. Until `release`, the token is watched for expiry and
+   * revocation. @throws CallError UNAUTHENTICATED or UNAVAILABLE.
    */
   async admit(bearer: Bearer, token: string | undefined): Promise<VerifiedToken> {
     if (!this.#config.needsTokens) {
@@ -338,7 +338,10 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   return clusters[0];
 }
 
-/** Rejects a token for a named cluster. A gateway without tokens belongs to none, so the client has the wrong one. */
+/**
+ * Rejects a token that names a cluster. A gateway that requires no tokens belongs to no named cluster, so the client
+ * has connected to the wrong gateway.
+ */
 function rejectNamedCluster(token: string | undefined): void {
   let audience: unknown;
   try {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Bounds the memory and the time for unauthenticated connections and requests. Node does not report its parsers' memory
- * use, so each is charged its worst case. See docs/internals/typed-services.md#the-gateway.
+ * use, so each connection or request is charged its worst-case memory. See
+ * docs/internals/typed-services.md#the-gateway.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
@@ -22,15 +23,16 @@ const STRING_OVERHEAD_BYTES = 32;
 const ARRIVALS_PER_ITERATION = 2;
 /**
  * One read can hold 10,000 chunks or frames, and parsing can't be interrupted. If a new connection sends more than the
- * header limit and an event loop iteration takes this long, its network is throttled for a multiple of that time.
+ * header limit and an event loop iteration takes this long, the connection's network is throttled for a multiple of
+ * that time.
  */
 const LONG_ITERATION_MS = 4;
 const PAUSE_PER_WORK = 3;
 const MAX_PAUSE_MS = 200;
 /**
- * A network with this many pending connections is congested. While connections arrive, it is read only once every
- * `ACCEPT_ITERATION_COUNT` event loop iterations. The other iterations drain the kernel's unfair accept queue, from
- * which Node takes one connection per iteration.
+ * A network with this many pending connections is congested. While new connections keep arriving, the gateway reads
+ * from that network only once every `ACCEPT_ITERATION_COUNT` event loop iterations. The other iterations drain the
+ * kernel's unfair accept queue, from which Node takes one connection per iteration.
  */
 const CONGESTED_COUNT = 32;
 const ACCEPT_ITERATION_COUNT = 16;
@@ -78,7 +80,7 @@ export class Unauthenticated {
     this.#onFull = onFull;
   }
 
-  /** Tracks a new connection. With TLS, `beginHandshake` is called once the connection's network is scheduled. */
+  /** Tracks a new connection. With TLS, `beginHandshake` is called when it is the turn of the connection's network. */
   addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
     const begin = (): void => {

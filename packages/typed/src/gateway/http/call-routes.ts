@@ -22,9 +22,9 @@ import { idempotencyKey, type Parameter, type Route, type RouteCall, route } fro
 import { ANY_VALUE } from './topic-routes.ts';
 
 /**
- * The built-in calls without a route: they carry encoded records or depend on a session, as do calls with a `reader`
- * field. Over HTTP, all requests of a caller share one session, which is local to one gateway. The topic and work
- * routes use these calls internally.
+ * The built-in calls without a route: they carry encoded records or depend on a session. Calls with a `reader` field
+ * have no route either. Over HTTP, all requests of a caller share one session, which is local to one gateway. The topic
+ * and work routes use these calls internally.
  */
 const WITHOUT_ROUTE: readonly string[] = [
   'hello',
@@ -150,8 +150,9 @@ function inputOf({ body }: RouteCall): unknown {
  * cached, because the permission may be revoked at any time.
  *
  * @returns the version whose schema applies.
- * @throws CallError FORBIDDEN. Its outcome is unknown if the idempotency key has been used, because an earlier attempt
- * may have been applied. Only the schema could tell whether this is the same call.
+ * @throws CallError FORBIDDEN. The error's outcome is `unknown` if the idempotency key has been used, because an
+ * earlier attempt may have been applied. Without running the schema, the leader can't tell whether that attempt had the
+ * same input.
  */
 async function precheck({ link, signal, exchange }: RouteCall, name: string, key?: string): Promise<number> {
   const request = { name, idempotencyKey: key ?? null };
