@@ -282,7 +282,7 @@ export class Calls {
         throw transportFailure(name, error, signal, sendCount > 0);
       }
       if (response.code === 'NOT_STARTED') {
-        continue; // Retry with a new id. The service stores this rejection, so a duplicate with the old id can't run as well.
+        continue; // Retry with a new id. The rejection is stored, so a duplicate with the old id can't run.
       }
       if (response.code !== null && response.data === NOT_LOGGED && response.code in CALL_ERRORS) {
         // If the command was sent more than once, this rejection may come from an earlier leader, while the new leader

@@ -159,7 +159,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
 
 /**
  * Runs one member of a typed service. It resolves when the member has started, which may be before there is a leader.
- * A member that joins first waits for its id.
+ * With `join`, it also waits until the cluster has assigned a member id.
  *
  *     await serve(ledger, { self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
  *
@@ -264,8 +264,8 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
 }
 
 /**
- * Warns if a single member's key lacks the role `member`. It would look healthy, but no client would get its responses,
- * and there is no other member to report that.
+ * Warns if a single member's key lacks the role `member`. The member would look healthy, but no client would get its
+ * responses, and there is no other member to report that.
  */
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
@@ -330,7 +330,8 @@ function isCausedByShutdown(error: unknown): boolean {
 
 /**
  * Starts the node's thread and the service. When the consensus module restarts for a repair, the service is replaced
- * with a new one. The consensus module first waits for the old service to close, so that it reads no stale messages.
+ * with a new one. The consensus module first waits for the old service to close, so that the module reads no stale
+ * messages.
  */
 async function startMember(
   sources: NodeSources,

@@ -57,7 +57,7 @@ export function rejection(code: CallErrorCode, message: string): StoredOutcome {
 /** The outcome of a command in the form in which it is sent. It is encoded once, for the response and for the state. */
 export interface PackedOutcome {
   readonly code: string | null;
-  /** The encoded array of `outcomeFields`. If they come from `packed`, they are valid only until its next call. */
+  /** The encoded array of `outcomeFields`. Bytes from `packed` are valid only until the next call of `packed`. */
   readonly bytes: Uint8Array;
   /** An upper bound for the length of `bytes`. It is the same on all members, although error messages may differ. */
   readonly length: number;

@@ -13,7 +13,10 @@ import type { RowLoader, Section } from './sections.ts';
 
 /** The maximum number of keys or responses to drop in one step, which bounds the pause when many expire together. */
 export const MAX_DROPS_PER_STEP = 1000;
-/** The maximum evictions for one new key. This many of the smallest records free enough space for the largest. */
+/**
+ * The maximum evictions for one new key. Evicting this many minimum-size records frees enough space for a maximum-size
+ * record.
+ */
 const MAX_EVICTIONS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
@@ -108,7 +111,7 @@ export class IdempotencyKeys {
         dropsLeft--;
       }
     }
-    // Sweep again at least 1 ms later, so that only the first command of a log entry sweeps.
+    // Schedule the next expiry check at least 1 ms later, so that only the first command of a log entry runs it.
     this.#scalars.nextKeySweepMs = nowMs + (dropsLeft === 0 ? 1 : SWEEP_INTERVAL_MS);
   }
 

@@ -8,7 +8,7 @@
  * table: it grows and shrinks by one bucket at a time. A bucket holds the position of its newest record, and each
  * record holds the position of the previous record in its bucket. A position before the oldest record ends such a
  * chain, so dropping a record changes no chain. The newest records are indexed only when a lookup happens. Most stored
- * responses are dropped before that.
+ * responses are dropped before any lookup.
  */
 import { copyArray, fail } from '@aeron/core/internal';
 

@@ -76,7 +76,8 @@ export class Commands {
     let capacity = 0;
     for (const message of messages) {
       const request = decodeRequest(message);
-      // Never reject a publish for lack of work budget: a retry would reorder it, and its size already bounds its work.
+      // Never reject a publish for lack of work budget: a retry would reorder it, and the size of a publish already
+      // bounds its work.
       const rejected =
         work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
       const stored = request?.type === COMMAND ? this.#apply(session, request, rejected) : packed(INVALID);

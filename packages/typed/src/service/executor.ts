@@ -54,7 +54,8 @@ const inputCopier = new FrozenCopier('handler');
 const resultCopier = new FrozenCopier('result', updateCrc32);
 /**
  * Passed to an `allow` function in place of the input, and throws on any access. `allow` rejects functions with a
- * second parameter, but can't detect one with a default value, which must not decide the permission.
+ * second parameter, but can't detect a parameter that has a default value. Without this placeholder, that default would
+ * decide the permission.
  */
 const NO_INPUT = new Proxy({}, { get: rejectRead, has: rejectRead, ownKeys: rejectRead });
 
@@ -244,7 +245,7 @@ export class Executor implements TopicHost {
     });
   }
 
-  /** Dry-runs a command on the leader. @returns whether it frees memory without storing a message. */
+  /** Dry-runs a command on the leader. @returns whether the command frees memory without storing a message. */
   wouldShrink(name: string, input: unknown, caller: string): boolean {
     const handler = this.rules.commands.get(name);
     const tables = this.#tables;
@@ -402,8 +403,8 @@ export class Executor implements TopicHost {
 
   /**
    * Rejects a handler's changes while disk space is low. Events and messages are always rejected. Growth of rows and
-   * timers is rejected only at the later level `DISK_EXHAUSTED`, because it needs little space: rows have their own
-   * limit, and a timer that reschedules itself adds only to the log.
+   * timers is rejected only at the later level `DISK_EXHAUSTED`, because such growth needs little disk space: rows have
+   * their own limit, and a timer that reschedules itself adds only to the log.
    */
   #requireNoDiskGrowth(growthLength: number): void {
     if (this.#hasMessages() || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
@@ -480,7 +481,8 @@ export class Executor implements TopicHost {
   }
 
   /**
-   * Publishes a message for the running handler, charged to its caller. It enters the result hash when it is appended.
+   * Publishes a message for the running handler, charged to the handler's caller. The message is added to the result
+   * hash when it is appended to the topic.
    */
   #publish(topic: string, value: unknown, options: object | undefined): void {
     const effects = this.#effectsOf('publish');

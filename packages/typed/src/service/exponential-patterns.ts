@@ -6,8 +6,9 @@ import { analyse } from 'scslre';
 type Sequence = readonly NoParent<Element>[];
 
 /**
- * Repetition counts that are safe in an ambiguous group: `always` in any case, and `own` if the nested repetitions are
- * at most `nested`. For example, `(\w+\s?){1,8}` is not safe, and hangs on 200 characters.
+ * Repetition counts that are safe for an ambiguous group. Up to `always` repetitions are safe in any case. Up to `own`
+ * are safe if the nested repetitions are at most `nested`. For example, `(\w+\s?){1,8}` is not safe, and hangs on 200
+ * characters.
  */
 const HARMLESS_REPETITIONS = { always: 2, own: 8, nested: 32 };
 /** A wider range of repetitions counts as unbounded, because its automaton would be too large. */

@@ -26,7 +26,8 @@ export interface RequestListener {
   /** Called when a version or feature level is activated, a migration fails, or the level is held or released. */
   onSwitch(isUpgrade: boolean): void;
   /**
-   * Called when an operator accepts a loss of messages. A snapshot is then due, so that repairs stop requesting them.
+   * Called when an operator accepts a loss of messages. A snapshot is then due, so that repairs stop requesting the
+   * lost messages.
    */
   onLoss?(): void;
   /** Wraps a built-in command, inside of `run`. */

@@ -97,7 +97,7 @@ export class ResultRecord {
         'If no code has changed, a handler is not deterministic',
       ]),
     );
-    // Invalidate both slots: the next record has the same position, so a restart could pick the stale one.
+    // Invalidate both slots: the next record has the same position, so a restart could pick the stale record.
     for (const offset of [FIRST_SLOT, SECOND_SLOT]) {
       this.#file?.view.setInt32(offset + CHECKSUM, ~checksumOf(this.#file.bytes, offset), true);
     }

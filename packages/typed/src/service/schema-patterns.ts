@@ -34,7 +34,7 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
   }
   const skipped = new Set(uncheckedPatterns.map(String));
   const visited = new Set<unknown>();
-  // The newest version comes first, so that an error names it if it still has the pattern.
+  // The newest version comes first, so that an error names that version if it still has the pattern.
   for (const each of versionsOf(rules).reverse()) {
     for (const [kind, name, schema] of schemasOf(each)) {
       for (const pattern of patternsOf(schema, visited)) {
@@ -73,7 +73,10 @@ function* schemasOf(rules: Rules): Generator<[kind: string, name: string, schema
   }
 }
 
-/** Yields the patterns of a schema. Lazy parts are resolved breadth first, so that an infinite one hides no others. */
+/**
+ * Yields the patterns of a schema. Lazy parts are resolved breadth first, so that an infinitely recursive part does not
+ * keep the others from being checked.
+ */
 function* patternsOf(schema: unknown, visited: Set<unknown>): Generator<RegExp> {
   const deferred = [() => schema];
   for (let index = 0; index < deferred.length && index <= MAX_LAZY_COUNT; index++) {

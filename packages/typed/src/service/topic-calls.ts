@@ -47,7 +47,8 @@ export class TopicCalls {
 
   applyCommand(session: ClientSession, client: RegisteredClient, name: BuiltInCommand, command: Command): Execution {
     const { id } = command;
-    // Reject a publish that a later one has overtaken, as when a leader rejects it and a duplicate reaches the next.
+    // Reject a publish that a later publish has overtaken. That can happen if one leader rejects a publish, and a
+    // duplicate of it reaches the next leader.
     if (name === PUBLISH && id < client.lastPublishId) {
       return OUT_OF_ORDER;
     }

@@ -65,7 +65,10 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   let requests: Requests;
   /** The parts to close when the service stops. Empty if the start failed. */
   let closeables: readonly { close(): void }[] = [];
-  /** Set after an accepted message loss, and after an upgrade so that the next release can drop the old code. */
+  /**
+   * Whether a snapshot is due. Set after an operator accepts a message loss. Also set after an upgrade, so that the
+   * next release can drop the old code.
+   */
   let isSnapshotDue = false;
   let cluster: Cluster;
   let rules: Rules;
@@ -73,7 +76,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   function run(): void {
     const announcer = new Announcer(cluster, state, options);
     /**
-     * Installs `doBackgroundWork` only while a snapshot or announcement is due, since it keeps the service from idling.
+     * Installs `doBackgroundWork` only while a snapshot or announcement is due, because having that method keeps the
+     * service from idling.
      */
     const scheduleWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state);

@@ -38,7 +38,7 @@ export function validInputOf(
 
 /** Checks that the schema of a version that is not active yet finishes in time. @throws Rejection INVALID_INPUT. */
 export function requireWithinTimeout(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
-  // That version's permissions can't be checked yet, so never run its schema without a timeout.
+  // The permissions of the inactive version can't be checked yet. So skip its schema for an input that gets no timeout.
   if (!hasValidationTimeout(input)) {
     return;
   }

@@ -83,7 +83,7 @@ export class Validation {
   readonly #rateLimitNs = new WeakMap<ClientSession, number>();
   /**
    * The bytes that each caller added to the log while the disk was full. Consumer calls have a separate quota, so that
-   * they can't use up the one needed to delete data.
+   * they can't use up the quota for calls that delete data.
    */
   #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
@@ -110,8 +110,8 @@ export class Validation {
         return false;
       }
       if (request?.type === HELLO) {
-        // Count the hello as invalid if the permission `*` rejects the caller, so that the leader validates its
-        // messages from the first command on.
+        // Count the hello as invalid if the permission `*` rejects the caller, so that the leader validates that
+        // caller's messages from the first command on.
         return !(
           this.#tryAcquireToken(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null
         );
@@ -228,7 +228,8 @@ export class Validation {
         isRetry: stored !== undefined || hasKey,
       };
     }
-    // Resend only small stored responses, to prevent amplification. Otherwise the caller gets the outcome "unknown".
+    // Resend only small stored responses, to prevent amplification. For a large one, the caller gets the outcome
+    // "unknown".
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'responded', outcome: unpackOutcome(stored) };
     }

@@ -29,9 +29,10 @@ const NODE_SIZE = 128;
 /**
  * A key with its value. An entry is immutable.
  *
- * It is a class because of V8's pretenuring: once most objects of a literal have survived, V8 allocates all of them in
- * the old generation. The entries of rows that change often would then leave holes between the entries that stay, and
- * on Node 24 those holes nearly double the heap. V8 does not pretenure the objects of a constructor.
+ * `Entry` is a class and not an object literal because of V8's pretenuring: once most objects of a literal have
+ * survived, V8 allocates all of them in the old generation. The entries of rows that change often would then leave
+ * holes between the entries that stay, and on Node 24 those holes nearly double the heap. V8 does not pretenure the
+ * objects of a constructor.
  */
 export class Entry<Key = TableKey, Value = unknown> {
   declare readonly key: Key;

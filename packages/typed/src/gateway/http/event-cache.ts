@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encodes messages as server-sent events, once for all streams. A lookup needs the records that the cluster sent to
- * that stream, so the cache cannot bypass permissions.
+ * Encodes messages as server-sent events, once for all streams. A stream can look up only records that the cluster sent
+ * to that stream, so the cache cannot bypass permissions.
  */
 import { type RecordBatch, recordEndOf } from '@aeron/service-protocol/internal';
 import { batchToJson } from './messages.ts';
@@ -14,7 +14,10 @@ const ENTRY_OVERHEAD_LENGTH = 2048;
 const MESSAGE_OVERHEAD_LENGTH = 512;
 
 export interface EventUser {
-  /** Called when the cache evicts an entry that this stream has yet to send. The stream is then charged for it. */
+  /**
+   * Called when the cache evicts an entry that this stream has yet to send. The entry's memory then counts against the
+   * quota of the stream's caller.
+   */
   onDropped(length: number): void;
 }
 

@@ -34,7 +34,9 @@ import type { ReadSelection } from './route.ts';
 
 /** The maximum size of one read. This is small, because small messages grow many times larger as JSON. */
 const READ_LENGTH = 32 * 1024;
-/** The maximum size of one write. The caller's quota is charged only for this, not for the cached events. */
+/**
+ * The maximum size of one write. The caller's quota is charged only for the current write, not for the cached events.
+ */
 const WRITE_LENGTH = 64 * 1024;
 /** A stream immediately sends messages of up to this length. Larger ones wait for a time slice. */
 const INLINE_LENGTH = 1024;
@@ -156,7 +158,8 @@ export class EventStream implements Peer, Task, EventUser {
       parts.push(bytes.length > capacity ? bytes.subarray(0, capacity) : bytes);
       capacity -= bytes.length;
     }
-    // A view retains its whole cache entry. Use one only mid-event, when a stream failure also destroys the socket.
+    // A view retains its whole cache entry, so normally copy the bytes. A view is safe in the middle of an event,
+    // because a stream failure at that point also destroys the socket, which frees the view.
     const view = capacity < 0 && parts.length === 1 ? parts[0] : undefined;
     if (parts.length > 0 && !this.#exchange.hasEnded) {
       this.#exchange.stream(view ?? Buffer.concat(parts), capacity >= 0, this.#onSent);

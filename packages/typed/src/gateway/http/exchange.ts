@@ -131,7 +131,8 @@ export class Exchange extends ClientAccess {
       this.end(asCallError(error, this.accessControl.onError));
       return;
     }
-    // Use keep-alive only for authenticated callers. Other connections have a deadline that could hit the next request.
+    // Use keep-alive only for authenticated callers. Other connections have a deadline that could expire during the
+    // next request.
     this.response.shouldKeepAlive &&= this.caller !== undefined;
     this.response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': length });
     this.#finish(json);
@@ -203,7 +204,8 @@ export class Exchange extends ClientAccess {
       return;
     }
     if (this.#isInEvent) {
-      // An error event would terminate the partial event, and the client would resume after a message that it missed.
+      // Destroy the socket instead of sending an error event. That event would terminate the partly sent event, and the
+      // client would then resume after a message that it never fully received.
       this.#finish('');
       this.request.socket.destroy();
       return;

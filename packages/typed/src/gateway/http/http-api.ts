@@ -87,7 +87,8 @@ export class HttpApi {
       return exchange.respond(200, '{}');
     }
     checkVersion(String(request.headers['aeron-version'] ?? 1));
-    // Parsed input can be many times larger than its text, so parse nothing before an await unless it is charged.
+    // Parsed input can be many times larger than its text, so never hold it across an await unless it is charged to the
+    // caller's quota.
     const { caller } = await exchange.admit(tokenOf(request, search));
     if (path === '/openapi.json' && request.method === 'GET') {
       return exchange.respond(200, this.#openApi);

@@ -11,12 +11,15 @@ import type { InputCheckRequest, InputCheckResponse } from '../config/input-chec
 import type { Exchange } from './exchange.ts';
 
 /**
- * The ratio of pause to check time, which limits input checks to a quarter of the service thread's time. They need
- * their own limit because they bypass the cluster's admission control.
+ * The ratio of pause to check time, which limits input checks to a quarter of the service thread's time. The checks
+ * need their own limit because they bypass the cluster's admission control.
  */
 const PAUSE_PER_WORK = 3;
 const MIN_PAUSE_MS = 4;
-/** After a slow check, all callers wait at most this long. Only the caller that caused it waits for the remainder. */
+/**
+ * After a slow check, all callers wait at most this long. Only the caller that caused the slow check waits for the
+ * remainder.
+ */
 const MAX_SHARED_PAUSE_MS = 250;
 
 export class InputChecker {

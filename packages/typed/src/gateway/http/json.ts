@@ -58,8 +58,8 @@ export function toJson(value: unknown, depth = 0): unknown {
 /**
  * Estimates the heap that the values of a JSON text take, without parsing it. The text may be malformed.
  *
- * @param maxInputValues the limit of the service, if the text is the input of one of its calls. Twice as many values
- * pass here, because a tagged value is two in JSON. The service checks the exact number.
+ * @param maxInputValues the limit of the service, if the text is the input of one of its calls. This function allows
+ * twice as many values, because a tagged value counts as two JSON values. The service checks the exact number.
  * @throws CallError INVALID_INPUT as soon as the text has too many values, or is nested too deeply.
  */
 export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): number {

@@ -18,8 +18,8 @@ export class Request extends IncomingMessage {
    * Ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an upgrade to HTTP/2 with each
    * request, and Node would otherwise not serve such a request as an ordinary one.
    *
-   * A request on a destroyed socket counts as an upgrade, because only that stops the parser. It would otherwise
-   * continue with all received data, which can be thousands of requests.
+   * A request on a destroyed socket counts as an upgrade, because only that stops the parser. The parser would
+   * otherwise continue with all received data, which can be thousands of requests.
    */
   get upgrade(): boolean {
     return (

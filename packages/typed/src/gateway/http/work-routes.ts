@@ -187,9 +187,9 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     released: [{ lease, ids: unread }],
-    // The response to the extension lists in `lost` the messages that went to other workers in the meantime.
-    // `isIsolated` makes a lost worker count as a failure of a suspected poison message, so that it can become a dead
-    // letter.
+    // The response to the extension lists in `lost` the messages that went to other workers in the meantime. With
+    // `isIsolated`, losing this worker counts as a failure of a possible poison message, so that the message can become
+    // a dead letter.
     extended: visibleIds.map(([index, id]) => ({
       lease,
       id,

@@ -74,7 +74,7 @@ export async function listen(
   const { server, renewCertificate } = serverOf(config, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
   const api = new HttpApi(accessControl, acceptor);
-  server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops further headers, and one extra reveals overflow
+  server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops the rest; one extra reveals an excess
   watchConnections(server, accessControl);
   server.on('checkExpectation', (request, response) => api.onRequest(request, response));
   server.on('request', (request, response) => api.onRequest(request, response));
@@ -83,8 +83,8 @@ export async function listen(
     if (socketState !== undefined) {
       accessControl.unauthenticated.onArrival(socketState);
     }
-    // Only errors of the HTTP parser get a response. No earlier request may be open, or the client would mistake it for
-    // the response to that request.
+    // Only errors of the HTTP parser get a response. And no earlier request may be open, or the client would mistake
+    // the error response for the response to that request.
     if (code?.startsWith('HPE_') && socket.writable && socketState?.requests.size === 0) {
       const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
       rejectOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
@@ -164,7 +164,7 @@ function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; r
     return { server: createServer(SERVER_OPTIONS), renewCertificate: () => undefined };
   }
   const files = new WatchedFiles([tls.certFile, tls.keyFile], (cert, key) => {
-    // A renewal writes the two files one after the other, so certificate and key may not match yet.
+    // A certificate renewal writes the two files one after the other, so certificate and key may not match yet.
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
       throw new Error('the key does not match the certificate');
     }

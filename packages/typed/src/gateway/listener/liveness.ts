@@ -10,8 +10,8 @@ export const LIVENESS_INTERVAL_MS = 1000;
 const PING_CHECK_COUNT = 3;
 export const DEAD_CHECK_COUNT = 10;
 /**
- * The number of the last `DEAD_CHECK_COUNT` checks that must see new TCP segments for an idle client to count as alive.
- * A few prove nothing, because a tunnel may send ACKs and occasional keep-alives for a dead client.
+ * An idle client counts as alive if at least this many of the last `DEAD_CHECK_COUNT` checks saw new TCP segments. A
+ * few segments prove nothing, because a tunnel may send ACKs and occasional keep-alives for a dead client.
  */
 const MIN_KEEPALIVE_COUNT = 5;
 
@@ -38,7 +38,8 @@ export class Liveness {
   }
 
   onData(): void {
-    // Data that has waited in the kernel during a pause may come from a client that has died since.
+    // Data that has waited in the kernel while reading was paused does not prove liveness, because it may come from a
+    // client that has died since.
     if (!this.#wasPaused || this.#segmentCount === undefined || this.#segmentCount !== this.#socket.segmentCount()) {
       this.#idleCount = 0;
       this.#wasPaused = false;

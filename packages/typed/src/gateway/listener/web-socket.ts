@@ -211,7 +211,10 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     this.#livenessTimer ??= setInterval(() => this.#check(), LIVENESS_INTERVAL_MS);
   }
 
-  /** Responds to a ping unless data is waiting to be sent. That data also proves liveness, and pongs can't pile up. */
+  /**
+   * Responds to a ping unless data is waiting to be sent. Such data proves liveness just as well, and skipping the pong
+   * keeps pongs from piling up.
+   */
   #onPing(data: Buffer): void {
     if (this.#webSocket.bufferedAmount === 0) {
       this.#cork();

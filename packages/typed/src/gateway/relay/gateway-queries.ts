@@ -17,7 +17,10 @@ const NO_READER = 0;
 
 export class GatewayQueries {
   readonly #sessions: Sessions;
-  /** The tasks waiting for window capacity. Bounded: one per follower, and one stop per started reader. */
+  /**
+   * The tasks waiting for window capacity. Their number is bounded: one per client read loop, and one stop per started
+   * reader.
+   */
   readonly #waiting = new FairQueue<Task>();
   #sentCount = 0;
   #confirmedCount = 0;

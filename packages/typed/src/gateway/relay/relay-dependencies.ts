@@ -14,8 +14,8 @@ export interface Peer {
    */
   send(frame: Uint8Array): void;
   /**
-   * Delivers the response of a shared read without encoding a frame. Only in-thread peers implement it. It may close
-   * connections, but must not send before it returns.
+   * Delivers the response of a shared read without encoding a frame. Only in-thread peers implement it. The
+   * implementation may close connections, but must not send before it returns.
    */
   onOutcome?(requestId: number, outcome: Outcome): void;
   /** Stops the delivery of frames. Frames that were already read may still arrive. */

@@ -32,7 +32,10 @@ import { type Task, TimeSlices } from './time-slices.ts';
 
 const CHECK_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
-/** Seconds without a leader before the client is notified, and before it is disconnected to try another gateway. */
+/**
+ * Seconds without a leader before the client is notified, and before the client is disconnected so that it tries
+ * another gateway.
+ */
 const UNAVAILABLE_CHECK_COUNT = 3;
 const TIMEOUT_CHECK_COUNT = 10;
 /**
@@ -150,7 +153,10 @@ export class Relay implements RelayAcceptor {
   }
 }
 
-/** Chooses connections to close until the rest fit in `maxLength`: always the largest one of the largest caller. */
+/**
+ * Chooses connections to close until the rest fit in `maxLength`: always the largest connection of the caller that uses
+ * the most memory.
+ */
 export function chooseEvicted<Holder extends { readonly caller: string; readonly heldBytes: number }>(
   connections: readonly Holder[],
   maxLength: number,

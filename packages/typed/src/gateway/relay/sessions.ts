@@ -22,7 +22,10 @@ const RETRY_DELAY_MS = 1;
 const QUANTUM_LENGTH = 64 * 1024;
 /** The heap that a queued message takes in addition to its bytes. */
 export const WAITING_OVERHEAD_LENGTH = 256;
-/** The rate limit per caller and period. It bounds what the leader must buffer until its throttle request arrives. */
+/**
+ * The rate limit per caller and period. It bounds what the leader must buffer before the leader's throttle request
+ * reaches the gateway.
+ */
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
 /** The maximum pending `aeron.follow` requests per caller. The leader would admit hundreds, delaying other callers. */

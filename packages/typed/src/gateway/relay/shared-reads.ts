@@ -4,9 +4,9 @@
  * read loop on a topic, not a Raft follower. See docs/internals/typed-services.md#the-gateway.
  *
  * Each follower first sends `aeron.follow` in its own session. The leader checks the follower's permission, and returns
- * its audience, which identifies the callers that may see the same messages. The shared read of an audience fails as
- * soon as a permission may have changed, and all its followers then resend the request. A shared read keeps its newest
- * messages, which are called its tail. A follower that needs older messages reads them in its own session.
+ * the follower's audience: an id for the set of callers that may see the same messages. The shared read of an audience
+ * fails as soon as a permission may have changed, and all its followers then resend the request. A shared read keeps
+ * its newest messages, which are called its tail. A follower that needs older messages reads them in its own session.
  */
 
 import {
@@ -171,7 +171,8 @@ export class SharedReads {
   /** Drops old messages from the tails. Call it about once a second. */
   check(): void {
     for (const shared of this.#reads.values()) {
-      // Skip the size limit while followers are due. One large message can exceed it, and each would then refetch it.
+      // Skip the size limit while followers are due. One large message can exceed the limit, and if it were dropped,
+      // each follower would have to refetch it.
       this.#trim(shared, { keepsLength: shared.due.size > 0 });
     }
   }
@@ -429,7 +430,8 @@ export class SharedReads {
   }
 
   #trim({ tail, due, followers }: SharedRead, { keepsLength = false } = {}): void {
-    // Split half of the memory by follower count, so that many single-follower reads can't starve a popular one.
+    // Split half of the memory equally among the shared reads, and the other half by follower count, so that many
+    // single-follower reads can't starve a popular one.
     const share = (1 / this.#reads.size + followers.size / this.#followerCount) / 2;
     tail.trim(
       keepsLength ? tail.length : share * TAILS_LENGTH,

@@ -78,7 +78,7 @@ export class TimeSlices {
       }
       this.#spentMs.set(caller, spentMs);
       if (spentMs >= ITERATION_MS) {
-        // Extend the period, so that a step that outlasts it does not earn its caller a fresh budget.
+        // Extend the period, so that a step that outlasts the period does not earn its caller a fresh budget.
         this.#periodEndMs += spentMs - earlierMs;
       }
     }

@@ -194,7 +194,8 @@ export function respondToBuiltIn<Name extends BuiltInQuery>(
 
 /**
  * Whether a query on a standby should wait instead of failing, because the standby may not have a topic, offset or
- * grant yet that the client knows from the leader. It fails only once the standby's state is newer than the query.
+ * grant yet that the client knows from the leader. The query fails only once the standby's state is newer than the
+ * query.
  */
 function mayCatchUp(origin: QueryOrigin): boolean {
   return origin.at === 'standby' && origin.query.ageMs > 0 && origin.query.mayWait;

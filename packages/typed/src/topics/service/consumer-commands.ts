@@ -111,7 +111,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     }
     requireWithin(topic, offset);
     return () => {
-      // Store the offset in `lateOffset`, which retention ignores, since the active instance may need earlier messages.
+      // Store the offset in `lateOffset` only. Retention ignores that field, and so keeps earlier messages that the
+      // active instance may still need.
       if (epoch >= consumer.firstEpoch && epoch <= consumer.epoch) {
         consumer.lateOffset = Math.max(consumer.lateOffset, offset);
       }
@@ -172,7 +173,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.finish'(call, { topic, consumer: name, lease, id, outputs }) {
     const { topics, guard, entryContext } = call;
     const consumer = sharedConsumerOf(topics.get(topic), name);
-    // Outputs must have distinct topics: all are checked before any is stored, so one check can't see another output.
+    // Outputs must have distinct topics. All outputs are checked before any is stored, so the check of one output can't
+    // account for another output to the same topic.
     if (new Set(outputs.map((output) => output.topic)).size < outputs.length) {
       reject(
         'INVALID_INPUT',

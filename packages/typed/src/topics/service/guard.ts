@@ -254,8 +254,8 @@ export class Guard {
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
-    // A caller needs no permission for its own event consumer, unless the service has no events, or a lagging consumer
-    // could fail other callers' commands (`whenEventsFull: 'reject'`).
+    // A caller needs no permission for its own event consumer, with two exceptions: the service has no events, or it
+    // has `whenEventsFull: 'reject'`, where a lagging consumer could make other callers' commands fail.
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
     return (
       (!this.#isReplica() && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')

@@ -43,8 +43,9 @@ interface LeaderReads extends Partial<WorkReads> {
 }
 
 /**
- * A leader entry. The third element holds the leader's reads, and is null in the copy that a follower offers, which is
- * logged only if that follower becomes leader. `isLeading` means that another part of the same entry follows.
+ * A leader entry. The third element holds what the leader read from its files. A follower offers a copy with null
+ * there, which is logged only if that follower becomes leader. `isLeading` means that another part of the same entry
+ * follows.
  */
 type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, findings: object | null, isLeading: boolean];
 

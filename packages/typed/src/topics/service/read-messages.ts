@@ -170,8 +170,8 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
     );
     nextOffset = span.nextOffset;
   }
-  // Corruption beyond the limit is normally left to the next step. A corrupt index covers no offsets, so the next step
-  // would miss it: report it now.
+  // Corrupt ranges beyond the count limit are normally left to the next verification step. But a corrupt index covers
+  // no offsets, so the next step would miss it. So report it now.
   const count = corruption[MAX_CORRUPTION_COUNT]?.firstOffset === nextOffset ? corruption.length : MAX_CORRUPTION_COUNT;
   return {
     corruption: corruption.slice(0, count),

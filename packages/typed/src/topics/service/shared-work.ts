@@ -28,7 +28,8 @@ const SPAN_WORK = 4096;
 const WORK_LIMIT = 128 * SPAN_WORK;
 /**
  * The factor by which redriven dead letters that fail again may exceed a full quota. Their old copies are freed only
- * when all are done, so one that does not fit would otherwise block that forever.
+ * when all redriven dead letters are done. Without this allowance, one that does not fit would keep the old copies from
+ * ever being freed.
  */
 const REDRIVE_ALLOWANCE = 1.2;
 /** The leader's read-ahead in bytes, small enough that its cache still has the messages when workers take them. */
@@ -169,7 +170,8 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Call it after a command has moved the consumer. It skips missing messages now, since the result needs the offset.
+   * Updates the consumer after a command has moved it. Missing messages are skipped immediately, because the command's
+   * result contains the final offset.
    */
   onMove(): void {
     this.#skipMissing();
@@ -321,7 +323,8 @@ export class SharedWork implements MessageSource {
 
   onLease({ number, instance, ids, untilMs }: Lease, spanCount: number): void {
     const { scalars } = this.#topics;
-    // Add the lease to the result hash, because only the leader builds the response, so members can't compare that.
+    // Add the lease to the result hash, because only the leader builds the response, so the members can't compare
+    // responses.
     scalars.resultHash = ids.reduce(mixHashWord, mixHashWord(mixHashWord(scalars.resultHash, number), instance.id));
     this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);

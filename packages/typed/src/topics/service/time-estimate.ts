@@ -15,7 +15,10 @@ export class TimeEstimate {
     this.#cluster = cluster;
   }
 
-  /** The last entry's time plus the time since, capped by the wall clock: a late estimate would skip messages. */
+  /**
+   * The last entry's time plus the time elapsed since. It is capped by the wall clock, because a reader would skip
+   * messages if the estimate were too late.
+   */
   get nowMs(): number {
     const { clock } = this.#cluster.aeron.platform;
     const advancedMs = this.#entryTimeMs + (elapsedNs(clock) - this.#appliedAtNs) / NS_PER_MS;

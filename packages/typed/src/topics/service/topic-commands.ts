@@ -169,7 +169,8 @@ export function configureEvents({ executor: { entryContext, rules }, state: { to
 function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, supplied: Buffer) {
   const { guard, state, rules, entryContext } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
-  // Keys expire `keyTtlMs` after their time, so shift the time to make ids expire after `duplicateWindowMs`.
+  // Keys expire `keyTtlMs` after their timestamp. Shift the timestamp, so that message ids expire after
+  // `duplicateWindowMs` instead.
   const timeMs = entryContext.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
   const duplicates: { index: number; offset: number }[] = [];
   const parts: Buffer[] = [];

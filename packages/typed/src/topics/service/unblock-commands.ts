@@ -71,7 +71,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
         const { initialOffset, skipped } = consumer;
         reset();
         // Keep the initial offset and record the skip, because an application's own checkpoint may lie before the
-        // message.
+        // skipped message.
         if (consumer.hasOwnCheckpoint) {
           Object.assign(consumer, { initialOffset, skipped: withOffset(skipped, offset) });
         }

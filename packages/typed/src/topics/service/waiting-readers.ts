@@ -220,19 +220,21 @@ export class WaitingReaders {
       });
     }
     if (changed.size > 0) {
-      changed.clear(); // allocates a new table in the old generation, even for an empty set
+      changed.clear(); // `clear` allocates in the old generation, even if the set is empty
     }
   }
 
   /**
-   * Ends the session's readers, and serves only those that wait on its consumers, because admission control can't
-   * throttle session closes. Freed memory is offered to workers after the next entry.
+   * Ends the session's readers. Of the other readers, it serves only those that wait for the session's consumers. That
+   * keeps a close cheap, which matters because admission control can't throttle session closes. The freed memory is
+   * offered to workers after the next entry.
    */
   onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
-    // A session close resets its workers' credits. A worker that already waits in a new session must be told to renew.
+    // A session close resets its workers' credits. A worker that already waits in a new session must be told to renew
+    // its credit.
     const { cluster, replies } = this.#dependencies;
     const groups = disconnected.flatMap(({ consumer, instance }) => [
       ...(this.#byConsumer.get(consumer)?.get(instance) ?? []),
@@ -382,9 +384,9 @@ export class WaitingReaders {
   }
 
   /**
-   * Reads for a waiting reader. With per-caller permissions, a gateway reads once per caller, and all but the first get
-   * only a reference to large messages: a batch without records, which permits access up to `next`. See
-   * docs/internals/typed-services.md#the-gateway.
+   * Reads for a waiting reader. With per-caller permissions, a gateway reads once per caller. Only the first of those
+   * reads gets large messages in full. The others get a reference: a batch without records, which permits access up to
+   * `next`. See docs/internals/typed-services.md#the-gateway.
    */
   #read(guard: Guard, reader: Reader, wait: ReadWait): Outcome {
     const { topic, session } = reader;

@@ -99,7 +99,10 @@ function needsTake(
   return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.freeLengthOf(consumer) >= ROW_LENGTH);
 }
 
-/** Whether the worker has capacity, but its next message is deleted, or unindexed with no leader entry requested. */
+/**
+ * Whether the worker has capacity but can't get its next message. That message is either deleted, or missing from the
+ * message index while no leader entry is requested for it.
+ */
 function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
   const { topic, messageIndex, endOffset } = sourceOf(consumer);
@@ -188,7 +191,10 @@ function withRecords(
   };
 }
 
-/** Applies the filter to a record. If the filter throws, rethrows for the first record, and else returns undefined. */
+/**
+ * Applies the filter to a record. If the filter throws, the error is rethrown for the first record of a lease; for
+ * later records the result is undefined.
+ */
 function applyFilter(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean | undefined {
   try {
     return filter(record);

@@ -2,7 +2,7 @@
 /**
  * Finds the consumers of a session, so that the cost of closing a session is proportional to what it held.
  *
- * This index is not in the snapshot. A member that has loaded one has the same entries in another order, so no
+ * This index is not in the snapshot. A member that has loaded a snapshot has the same entries in another order, so no
  * replicated state may depend on that order.
  */
 import { Multimap } from '../../machine/multimap.ts';

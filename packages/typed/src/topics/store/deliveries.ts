@@ -18,8 +18,8 @@
  * 4. When a message is to be redelivered, its row records the reason.
  *
  * The `mark` of a row is the message's due time while it waits, and the number of its lease while it is held. If the
- * worker is lost, the mark is the negated lease number: it reads as a past time, so the message is due, and a late
- * report can still be matched to its lease.
+ * worker is lost, the mark is the negated lease number: interpreted as a due time, that value is in the past, so the
+ * message is due, and a late report can still be matched to its lease.
  */
 
 import { fail, mixHashWord } from '@aeron/core/internal';
@@ -103,7 +103,7 @@ export class Deliveries {
     nextId: number;
     /** The offset after the newest message ever loaded. Earlier messages are loaded again only after a reset. */
     seenOffset: number;
-    /** The progress of `sweep`: the messages before this id, and before this offset, were checked against retention. */
+    /** The progress of `sweep`: the messages before `sweptId` were checked against retention. */
     sweptId: number;
     sweptOffset: number;
     redrivenCount: number;
@@ -356,7 +356,7 @@ export class Deliveries {
     return extended.filter((each) => !this.#extend(each, nowMs)).map(({ id }) => id);
   }
 
-  /** Removes from a lease's list the ids that it no longer holds, if they are more than half of the list. */
+  /** Removes from a lease's list the ids that the lease no longer holds, if those are more than half of the list. */
   compactLease(number: number): void {
     const lease = this.workers.leases.get(number);
     if (lease !== undefined) {

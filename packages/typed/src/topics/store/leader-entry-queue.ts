@@ -32,8 +32,8 @@ export class LeaderEntryQueue {
   }
 
   /**
-   * Adds a subject without making its leader entry due, as needed when a snapshot is loaded: the consensus module still
-   * has any entry that was offered. @returns the subject's 1-based position in its owner's queue.
+   * Adds a subject without making its leader entry due. Loading a snapshot needs this, because the consensus module
+   * still has any leader entry that was already offered. @returns the subject's 1-based position in its owner's queue.
    */
   add(subject: LeaderEntrySubject): number {
     const queue = this.#byOwner.get(subject.owner) ?? new Map<string, LeaderEntrySubject>();

@@ -116,7 +116,7 @@ export class MessageIndex {
     this.offset++;
   }
 
-  /** Makes the index start at `offset`, clearing it if that is a change, and releases unused memory. */
+  /** Makes the index start at `offset`, and releases unused memory. If the start changes, the index is cleared. */
   moveTo(offset: number): void {
     if (offset !== this.offset) {
       this.offset = offset;

@@ -51,7 +51,10 @@ export class OwnerUsage {
   readonly workers = new CallerQuotas();
   /** The recently deleted dead letters that still count against a quota, oldest first. */
   readonly deletedDeadLetters = new Map<string, DeletedDeadLetters>();
-  /** Set when memory is freed in a nearly full in-flight quota, so that starved consumers are served again. */
+  /**
+   * Set when memory is freed while an owner's quota for in-flight messages is nearly full, so that starved consumers
+   * are served again.
+   */
   hasFreedMemory = false;
   /** The amounts that are currently charged to the quotas, for each topic and for each shared consumer. */
   readonly #topicLengths = new Map<Topic, number>();
@@ -101,7 +104,7 @@ export class OwnerUsage {
     }
   }
 
-  /** Charges the bytes that the caller published to the topic to the new owner from now on. */
+  /** Moves the quota charge for the bytes that the caller published to the topic from the caller to the new owner. */
   transferPublished(topic: RootTopic, caller: string, newOwner: Publisher): void {
     const length = topic.published.get(caller) ?? 0;
     this.#addPublished(topic, caller, -length);

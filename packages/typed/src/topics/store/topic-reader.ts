@@ -400,7 +400,7 @@ export class TopicReader {
 
   /**
    * Starts the repair of a block from another incarnation. Its checksum is valid, so the whole file must be scanned to
-   * find where it borders on this file's own blocks.
+   * find where the foreign blocks end and the file's own blocks begin.
    */
   #reportForeign(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);

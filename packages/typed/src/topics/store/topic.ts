@@ -76,7 +76,10 @@ export interface SharedConsumer extends ConsumerBase {
   readonly deadLetterIndex: MessageIndex;
   /** The parts received so far of a pending dead letter that is too large for one leader entry. */
   deadLetter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
-  /** When the timer must next check this consumer: the earliest lease expiry, or due time if a worker has capacity. */
+  /**
+   * When the timer must next check this consumer: the earliest lease expiry, or the earliest due time of a message if a
+   * worker has capacity.
+   */
   dueMs: number | null;
   /** The offset of the next redriven dead letter to deliver; the last one is just before `dead.redriveOffset`. */
   deadOffset: number;
@@ -190,7 +193,10 @@ export function neededOffsetOf(consumer: Consumer): number {
     : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
 }
 
-/** The `maxAgeMs` that dead letters inherit from their topic; null for other topics, or if it has `keepUnread`. */
+/**
+ * The `maxAgeMs` that dead letters inherit from their topic; null for other topics, or if the source topic has
+ * `keepUnread`.
+ */
 export function inheritedAgeOf(topic: Topic): number | null {
   return topic.kind === 'deadLetters' && !topic.root.settings.keepUnread ? topic.root.settings.maxAgeMs : null;
 }

@@ -198,7 +198,7 @@ export class Topics {
   /**
    * Applies the leader entry that `expire` requested.
    *
-   * @param verifiedTimeMs the time by which the leader allows deletions: see `verifiedTimeMsOf`.
+   * @param verifiedTimeMs the time against which the age of messages is measured: see `verifiedTimeMsOf`.
    * @param trim the part of the oldest segment that is too old.
    */
   deleteOld(topic: Topic, verifiedTimeMs: number, trim: Trim | null, nowMs: number): void {
@@ -315,7 +315,8 @@ export class Topics {
    * Updates retention, quotas, waiting readers and the timer after a change of the topic.
    *
    * @param firstOffset the topic's first offset before the change.
-   * @param verifiedTimeMs the time by which messages age. It is behind `nowMs` if a clock is or was skewed.
+   * @param verifiedTimeMs the time against which retention measures the age of messages. It is behind `nowMs` if a
+   * clock is or was skewed.
    */
   #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset, verifiedTimeMs = nowMs): void {
     deleteBySize(topic);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the log records about the offset between cluster time and the wall clocks. Cluster time follows a clock that is
- * ahead, and never goes back. See docs/internals/typed-services.md#wrong-clocks.
+ * What the log records about the offset between cluster time and the wall clocks. Cluster time never goes back, so it
+ * stays ahead after a leader whose clock was ahead. See docs/internals/typed-services.md#wrong-clocks.
  */
 import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 
@@ -52,7 +52,8 @@ export function recordTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs
 
 /**
  * Returns the time to use for retention: the minimum of cluster time and the leader's wall clock, or 0 for an hour
- * after a large clock step. A gap in the log is not a step if the leader has seen that time pass.
+ * after a large clock step. A long gap between two log entries does not count as a clock step if the leader's process
+ * was running and saw that time elapse.
  */
 export function verifiedTimeMsOf(scalars: WallTimeScalars, nowMs: number, { wallMs, steadySinceMs }: OwnClock): number {
   const stepMs = Math.max(Math.min(scalars.gapEndMs, steadySinceMs), scalars.wallStepMs);

@@ -32,7 +32,10 @@ export interface Instance extends InstanceOrigin {
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
   inFlightCount: number;
-  /** The in-flight messages that failed before or are possible poison messages, and the count of only the latter. */
+  /**
+   * `retryCount` counts the in-flight messages that failed before or are possible poison messages. The next field
+   * counts only the possible poison messages.
+   */
   retryCount: number;
   possiblePoisonCount: number;
 }
@@ -209,7 +212,10 @@ export class Workers {
     lease.extensions.set(id, Math.max(untilMs, lease.extensions.get(id) ?? 0));
   }
 
-  /** Updates an instance's membership in `open`, and removes it if it is gone and idle. Call it after each change. */
+  /**
+   * Updates an instance's membership in `open`, and removes it if it is disconnected and holds no lease. Call it after
+   * each change.
+   */
   refresh(instance: Instance): void {
     const { isStopping, sessionId, takenMs, unreceived, inFlightCount } = instance;
     if (!isStopping && takenMs !== null && unreceived === undefined && capacityOf(instance) > 0) {
