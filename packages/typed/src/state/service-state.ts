@@ -362,9 +362,9 @@ class RegisteredClients {
   }
 
   /**
-   * If this identity's quota is full, evicts clients in LRU order until the quota has capacity. While memory is low
-   * overall, it first evicts any client that has been idle for more than `keyTtlMs`. Then it evicts this identity's own
-   * clients.
+   * If this identity's quota is full, evicts clients in LRU order. First, while memory is low overall, it evicts any
+   * client that has been idle for more than `keyTtlMs`. Then it evicts this identity's clients until the quota has
+   * capacity.
    */
   trim(identity: string, nowMs: number, { responseMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;

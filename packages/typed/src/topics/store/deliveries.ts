@@ -103,7 +103,9 @@ export class Deliveries {
     nextId: number;
     /** The offset after the newest message ever loaded. Earlier messages are loaded again only after a reset. */
     seenOffset: number;
-    /** The progress of `sweep`: the messages before `sweptId` were checked against retention. */
+    /**
+     * The progress of `sweep`: the messages before `sweptId`, and before `sweptOffset`, were checked against retention.
+     */
     sweptId: number;
     sweptOffset: number;
     redrivenCount: number;

@@ -33,8 +33,8 @@ export interface Instance extends InstanceOrigin {
   readonly leases: Set<Lease>;
   inFlightCount: number;
   /**
-   * `retryCount` counts the in-flight messages that failed before or are possible poison messages. The next field
-   * counts only the possible poison messages.
+   * The number of in-flight messages that failed before or are possible poison messages. `possiblePoisonCount` counts
+   * only the possible poison messages.
    */
   retryCount: number;
   possiblePoisonCount: number;
@@ -213,8 +213,8 @@ export class Workers {
   }
 
   /**
-   * Updates an instance's membership in `open`, and removes it if it is disconnected and holds no lease. Call it after
-   * each change.
+   * Updates an instance's membership in `open`. Removes the instance if it is stopping or disconnected, and holds no
+   * message. Call it after each change.
    */
   refresh(instance: Instance): void {
     const { isStopping, sessionId, takenMs, unreceived, inFlightCount } = instance;
