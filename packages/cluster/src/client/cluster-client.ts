@@ -2,7 +2,7 @@
 /**
  * A client of a cluster for applications that run in the event loop. It follows the leader and keeps its session alive
  * automatically. If the session is lost, for example because the whole cluster was restarted or the network was
- * partitioned, it opens another one. Events report which of these happened.
+ * partitioned, the client opens another one. Events report which of these happened.
  *
  * This file has the public API. `client-poller.ts` does the work, and `client-hooks.ts` has what higher layers need.
  */
@@ -155,8 +155,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Sends a message. Waits while the cluster can't accept it: while it is busy, elects a leader, or there is no
-   * session. Messages are sent in the order of the calls. Do not change the bytes until the promise settles.
+   * Sends a message. Waits while the cluster can't accept it: while the cluster is busy or elects a leader, or while
+   * there is no session. Messages are sent in the order of the calls. Do not change the bytes until the promise
+   * settles.
    *
    * The promise resolves when the message is sent. Only a response from the service confirms that the cluster has
    * handled it: see `request`.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a session with a cluster open: sends keep-alives, and opens a new session when it is lost. It does work only
- * when `poll` is called.
+ * Keeps a session with a cluster open: sends keep-alives, and opens a new session when the session is lost. The link
+ * does work only when `poll` is called.
  */
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
@@ -16,7 +16,10 @@ import { ClusterMetadata } from './cluster-metadata.ts';
 import type { ConnectPermit } from './connect-limiter.ts';
 import type { ClusterMessage, EgressListener } from './egress-stream.ts';
 
-/** The first reconnect delay after a service closes the session. It doubles until a session lasts `MAX_BACKOFF_NS`. */
+/**
+ * The first reconnect delay after a service closes the session. The delay doubles with each such close, until a session
+ * lasts `MAX_BACKOFF_NS`.
+ */
 const INITIAL_BACKOFF_NS = 200_000_000;
 const MAX_BACKOFF_NS = 10e9;
 const POLLS_PER_ITERATION = 16;

@@ -9,8 +9,9 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
 /**
- * The client switches to another incarnation when only members of other incarnations have responded for this long. It
- * covers a restart of the client's incarnation after a power failure, when members wait 10 s for their mark files.
+ * The client switches to another incarnation when only members of other incarnations have responded for this long. That
+ * is long enough for a restart of the client's incarnation after a power failure, when members wait 10 s for their mark
+ * files.
  */
 const INCARNATION_SWITCH_DELAY_NS = 20e9;
 /** A member's ingress port is its reply port plus this offset. */
@@ -136,12 +137,16 @@ export class ClusterMetadata {
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
     this.updateMembers(clusterInfo);
     if (this.#discovered.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {
-      // In a single-member cluster, keep only the configured address. The announced one may be unreachable from here.
+      // In a single-member cluster, keep only the configured address. The address that the member announces may be
+      // unreachable from here.
       this.#discovered = [];
     }
   }
 
-  /** Stores the members in `clusterInfo`. Keeps the previous list if it has none, as from a Java leader. */
+  /**
+   * Stores the members in `clusterInfo`. Keeps the previous list if `clusterInfo` has no members, as is the case with a
+   * Java leader.
+   */
   updateMembers(clusterInfo: string): void {
     const endpoints = [...parseEndpoints(clusterInfo).values()];
     this.#discovered = endpoints.length > 0 ? endpoints : this.#discovered;

@@ -5,7 +5,10 @@
  * earlier client found. See docs/internals/consensus.md#client-sessions.
  */
 
-/** Starts small, because the first clients contact all members, which is expensive. Each success adds one. */
+/**
+ * The initial limit on concurrent connects. It is low, because the first clients contact all members, which is
+ * expensive. Each successful connect raises the limit by one.
+ */
 const INITIAL_CONCURRENT_CONNECTS = 2;
 const MAX_CONCURRENT_CONNECTS = 16;
 
@@ -32,9 +35,9 @@ export interface ConnectPermit {
    */
   end(leaderEndpoint?: string): void;
   /**
-   * Call it at each timeout of an attempt that continues. If another client has connected since the last timeout, the
-   * permit is kept: the machines may be overloaded, and more attempts would slow them further. Otherwise it is
-   * released, so that clients that can't connect do not block the others.
+   * Decides whether to release the permit when an attempt times out but continues. If another client has connected
+   * since the last timeout, the permit is kept: the machines may be overloaded, and more attempts would slow them
+   * further. Otherwise the permit is released, so that clients that can't connect do not block the others.
    */
   onTimeout(): void;
 }

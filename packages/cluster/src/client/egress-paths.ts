@@ -44,7 +44,10 @@ export class EgressPaths {
     }
   }
 
-  /** Reports a path error, unless a Java or C driver rejected the path. Members then send to the egress endpoint. */
+  /**
+   * Reports a path error, unless a Java or C driver rejected the path. With such a driver, members send to the egress
+   * endpoint.
+   */
   readonly #onError = (error: unknown): void => {
     const isUnsupported = error instanceof RegistrationError && error.errorCodeValue === ErrorCode.INVALID_CHANNEL;
     if (!isUnsupported && !this.#subscription.isClosed) {

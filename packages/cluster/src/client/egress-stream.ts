@@ -272,8 +272,8 @@ export interface ClusterAdminResponse {
 
 /**
  * Receives what the cluster sends to a session. Buffers are valid only during the call. So `onMessage` and
- * `onForeignMessage` must not be async. `pollEgress` ignores what they return. `controlledPollEgress` treats it as a
- * `ControlledAction`: with ABORT the same message is redelivered.
+ * `onForeignMessage` must not be async. `pollEgress` ignores what they return. `controlledPollEgress` treats the return
+ * value as a `ControlledAction`: with ABORT the same message is redelivered.
  *
  * @source aeron-cluster/EgressListener, aeron-cluster/ControlledEgressListener, aeron-cluster/EgressListenerExtension
  */

@@ -42,8 +42,9 @@ export class IngressMembers {
   #leader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
   /**
-   * The leader's address from a redirect, if it is not configured. Behind port forwarding it may be unreachable or
-   * belong to another cluster, so the client first tries the configured members, one of which may be the leader.
+   * The leader's address from a redirect, if that address is not configured. Behind port forwarding, the address may be
+   * unreachable or belong to another cluster. So the client first tries the configured members, one of which may be the
+   * leader.
    */
   #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
   /** The members that were tried since the client last followed a redirect. */

@@ -59,7 +59,10 @@ export interface DerivedModuleSettings {
   readonly replicationChannel: string;
   /** Defaults to 10 s. */
   readonly leaderHeartbeatTimeoutNs: number;
-  /** The minimum leader failure timeout among non-Java members. Equals the heartbeat timeout if the user set that. */
+  /**
+   * The minimum leader failure timeout among non-Java members. Equals the heartbeat timeout if the user set that
+   * timeout explicitly.
+   */
   readonly minLeaderTimeoutNs: number;
   /** Defaults to 60 s. */
   readonly startupCanvassTimeoutNs: number;

@@ -134,7 +134,8 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
 }
 
 /**
- * Throws CLUSTER_APP_VERSION if older code wrote the snapshot after the rise, before it reached the marker.
+ * Throws CLUSTER_APP_VERSION if the snapshot was taken at or after the log entry that raised `minReaderVersion`
+ * (`rise`), but by a version older than that minimum. The state in such a snapshot may be wrong.
  */
 export function requireSnapshotOfReader(
   snapshot: { readonly appVersion: number; readonly logPosition: number },

@@ -4,9 +4,12 @@ import type { ConsensusSettings } from './member-setup.ts';
 
 export const MAX_BALLOT_DOUBLINGS = 3;
 const MAX_PAUSE_DOUBLINGS = 16;
-/** After a leader fails, it has the lowest priority for leadership for this many heartbeat timeouts. */
+/** After a leader fails, that member has the lowest priority for leadership for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
-/** If a recently failed leader gets leadership back, it keeps it for this many heartbeat timeouts, even if slow. */
+/**
+ * If a recently failed leader gets leadership back, it stays leader for this many heartbeat timeouts, even if it is
+ * slow.
+ */
 const LAST_RESORT_TIMEOUTS = 60;
 /** The maximum number of consecutive syncs in one election step, such as closing the log. */
 const SYNCS_PER_STEP = 4;

@@ -51,8 +51,9 @@ export function chooseConfiguration(local: LocalConfiguration, received: Receive
   if (entry !== undefined && local.isAt(entry.endpoints)) {
     return { action, configuration };
   }
-  // The configuration removes or moves this member. Ignore it if it is an uncommitted membership change, which the next
-  // leader may roll back. A plain address update can't be rolled back, so it takes effect immediately.
+  // The configuration removes or moves this member. Ignore the configuration if it comes from an uncommitted membership
+  // change, which the next leader may roll back. A plain address update can't be rolled back, so it takes effect
+  // immediately.
   if (action === 'adopt' && !received.isCommitted) {
     return { action: 'keep', configuration: local.configuration };
   }
@@ -76,7 +77,8 @@ function compareChanges(
     return 'fork';
   }
   // This member committed an entry in a term after the sender's change, so it normally keeps its configuration. But if
-  // that change is newer and committed, this member must have lost it: its disk reverted to an older state.
+  // that change is newer and committed, this member must have lost the change, because its disk reverted to an older
+  // state.
   if (isFinal && received.changeTermId < committedTermId) {
     return isLater && isCommitted ? 'fork' : 'keep';
   }

@@ -113,9 +113,9 @@ export interface JoinLogAsLeader {
  * Log operation. Subscribes to the leader's log by its session id, extends the recording, and lets module and services
  * read from `position`. The image must begin exactly at that position.
  *
- * Without `isCatchup`, the subscription's destination is the live log. With `isCatchup`, it is the catch-up endpoint,
- * which the adapter first reports with `catchupEndpointReady`; `addLiveLog` adds the live log later. Completes with
- * `logJoined` or `liveLogMissed`.
+ * Without `isCatchup`, the subscription's destination is the live log. With `isCatchup`, the destination is the
+ * catch-up endpoint, which the adapter first reports with `catchupEndpointReady`; `addLiveLog` adds the live log later.
+ * Completes with `logJoined` or `liveLogMissed`.
  */
 export interface JoinLogAsFollower {
   readonly type: 'joinLogAsFollower';
@@ -185,7 +185,7 @@ export interface ElectionStateChanged {
   readonly reason: MessageText;
 }
 
-/** The member abandons its leader or steps down. It is reported in the error log and the event log. */
+/** The member abandons its leader or steps down. This is reported in the error log and the event log. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
   /** Whether the election is part of a leadership transfer, and so needs no warning. */

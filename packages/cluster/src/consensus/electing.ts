@@ -103,9 +103,9 @@ export const FOLLOWER_BALLOT: StateRules = {
 
 /**
  * Returns how long a member waits before it campaigns. Candidates are staggered to avoid split votes: the newest log
- * goes first, and the lowest id breaks a tie. The first waits only for the other members' positions. Each further
- * member waits two more syncs, because a candidate syncs its vote before it sends. With Java members, or after an
- * expired ballot, the first also waits a random time.
+ * goes first, and the lowest id breaks a tie. The first candidate waits only for the other members' positions. Each
+ * further candidate waits for the duration of two more disk syncs, because a candidate syncs its own vote before it
+ * requests votes. With Java members, or after an expired ballot, the first candidate also waits a random time.
  */
 function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings }: Member): number {
   const competitors = peers.voters.filter(
@@ -181,7 +181,10 @@ function hasPreVotes(member: Member): boolean {
   return member.peers.voters.filter((peer) => wouldVote(member, peer)).length + 1 >= member.voters.quorum;
 }
 
-/** Whether a peer would vote for this member. Only a recent canvass counts: a peer stops once it finds a leader. */
+/**
+ * Whether a peer would vote for this member. Only a recent canvass counts: a peer stops canvassing once it finds a
+ * leader.
+ */
 function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
   const isRecent = nowMs - peer.lastContactMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
   return isRecent && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
@@ -308,7 +311,10 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   }
 }
 
-/** The earliest term in which the member may follow a leader. Its vote for itself binds only during the ballot. */
+/**
+ * The earliest term in which the member may follow a leader. A member's vote for itself restricts this only while the
+ * ballot lasts.
+ */
 function earliestTerm({ electionState, log, votes }: Member): number {
   return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.bindingTermId);
 }
@@ -329,7 +335,8 @@ function rejectLeader(member: Member, leaderMemberId: number): void {
 
 /**
  * Truncates the entries that the leader does not have, unless they are committed. A leader is missing committed entries
- * only if disks silently lost data. This member may then have the last copy, so it keeps them and raises an alarm.
+ * only if disks silently lost data. This member may then have the last copy, so it keeps the entries and raises an
+ * alarm.
  */
 function truncate(member: Member, message: NewLeadershipTerm, suffix: ConflictingSuffix): void {
   const { leaderMemberId, leadershipTermId } = message;

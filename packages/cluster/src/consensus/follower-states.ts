@@ -96,8 +96,8 @@ export const FOLLOWER_CATCHUP: StateRules = {
     onRecorded(member, recordedPosition, APPEND_POSITION_CATCHUP);
     addLiveLog(member);
   },
-  // The follower can end the catch-up itself. The leader sends StopCatchup only once the follower reports the leader's
-  // position, which may never happen under load.
+  // The follower must be able to end the catch-up itself. The leader sends StopCatchup only once the follower reports
+  // the leader's position, which may never happen under load.
   localStatus: (member, { receivesLiveLog }) => {
     if (receivesLiveLog && isNearLeader(member)) {
       finishCatchup(member);

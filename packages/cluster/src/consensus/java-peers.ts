@@ -76,8 +76,8 @@ export function termsToAnnounce(
 }
 
 /**
- * Returns the term that a follower reports its position in. Until it has joined the log, a Java leader's follower
- * reports the previous term. Otherwise the leader would append its first entry too early for this member to get it.
+ * Returns the term that a follower reports its position in. With a Java leader, a follower that has not joined the log
+ * yet reports the previous term. Otherwise the leader would append its first entry too early for this member to get it.
  */
 export function termToReport({ asFollower, log, peers }: Member, hasJoined: boolean): number {
   const isTooEarly = !hasJoined && peers.get(asFollower.leader.leaderMemberId).isJava;

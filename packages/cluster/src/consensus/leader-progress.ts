@@ -83,8 +83,8 @@ export function stepDownIfStalled(member: Member): void {
 }
 
 /**
- * Records a follower's position. While a lagging follower that the quorum needs is advancing or busy, the leader does
- * not count as stalled.
+ * Records a follower's position. If the quorum depends on this lagging follower, and the follower is advancing or busy,
+ * the leader does not count as stalled.
  */
 export function onFollowerPosition(
   member: Member,

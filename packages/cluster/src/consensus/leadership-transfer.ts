@@ -23,7 +23,10 @@ import type { Handlers } from './state-rules.ts';
 
 /** The resend interval during a transfer. It is short, because members drop messages while they close their logs. */
 const STATUS_INTERVAL_MS = 5;
-/** A follower counts as active only if it missed at most this many heartbeats. Its position is no proof of life. */
+/**
+ * A follower counts as active only if it missed at most this many heartbeats. An up-to-date position alone does not
+ * prove that the follower is alive.
+ */
 export const MISSED_HEARTBEATS_MAX = 3;
 
 /** These rules apply in every election state. */
@@ -97,7 +100,10 @@ export function transferToHealthyFollower(
   }
 }
 
-/** How long a transfer waits for the log's end to be committed. It allows for a running disk sync and one more. */
+/**
+ * How long a transfer waits for the log's end to be committed. The timeout allows for the disk sync in progress and one
+ * more.
+ */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
   return settings.electionTimeoutMs + 2 * asLeader.diskLatency.ownMs;
 }

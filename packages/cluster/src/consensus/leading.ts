@@ -58,8 +58,8 @@ export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
     const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
-    // The quorum timeout is longer than the followers' leader timeout. It matters only in a one-way partition, where
-    // followers still receive heartbeats and so don't elect another leader.
+    // The quorum timeout is longer than the followers' leader timeout. The quorum timeout matters only in a one-way
+    // partition, where followers still receive heartbeats and so don't elect another leader.
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
@@ -111,7 +111,10 @@ export function ackedByQuorum({ asLeader, log }: Member): number {
   return Math.min(log.appendPosition, quorumPosition(positions));
 }
 
-/** Reports, once per commit position, that the quorum position of the voters still in contact fell below it. */
+/**
+ * Reports that the quorum position of the voters still in contact fell below the commit position. It reports this once
+ * per commit position.
+ */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
   const positions = asLeader.voters.map(({ ackedPosition, memberId }) =>
@@ -156,8 +159,8 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
   const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
   const [logLeadershipTermId, next] = termsToAnnounce(log.terms, peer, peerTermId);
   const afterNext = next && log.terms.next(next.leadershipTermId);
-  // A rejoining member catches up to this position. It may have acknowledged entries that the leader has not recorded
-  // yet.
+  // A rejoining member catches up to this position. That member may have acknowledged entries that the leader has not
+  // recorded yet.
   const logPosition = Math.max(log.appendPosition, publishedPosition);
   const follower = member.asLeader.follower(peer.memberId);
   if (follower !== undefined) {
@@ -215,7 +218,9 @@ export function recordFollowerLog(member: Member, follower: FollowerProgress): v
   follower.ackedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
 }
 
-/** Records a follower's position, but only for the current term: in another term it may refer to another log. */
+/**
+ * Records a follower's position, but only for the current term: a position from another term may refer to another log.
+ */
 function onAppendPosition(member: Member, message: AppendPosition): void {
   const { flags, followerMemberId, leadershipTermId, logPosition } = message;
   const follower = member.asLeader.follower(followerMemberId);

@@ -172,7 +172,7 @@ export class Member {
     this.makeSendDue();
     this.#isFirstCanvass &&= from !== 'CANVASS';
     // Clear `isStartup` on catch-up, which shows that the cluster was already running. If this member leads next, it
-    // must keep the sessions: they are closed only after a restart of the whole cluster.
+    // must keep the client sessions, which are closed only after a restart of the whole cluster.
     this.#isStartup &&= to !== 'FOLLOWER_CATCHUP';
     this.effects.push({ type: 'electionStateChanged', from, to, reason });
   }
@@ -363,7 +363,10 @@ export class Votes {
     this.#effects.push({ type: 'storeCandidateTerm', candidateTermId, logPosition });
   }
 
-  /** Makes the last vote binding, as it may have elected a leader. Only a self-vote in a lost ballot is not binding. */
+  /**
+   * Makes the last vote binding: the member then follows no leader of an earlier term, because the vote may have
+   * elected a leader. The only non-binding vote is a member's vote for itself in a ballot that it lost.
+   */
   makeBinding(): void {
     this.#bindingTermId = this.#termId;
   }

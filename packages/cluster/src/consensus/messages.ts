@@ -31,7 +31,10 @@ export interface CanvassPosition {
   readonly type: 'CanvassPosition';
   readonly logLeadershipTermId: number;
   readonly logPosition: number;
-  /** The sender's term. Non-Java members send their last stored term, so that its leader can count the position. */
+  /**
+   * The sender's term. Non-Java members send their last stored term, so that the leader of that term can count the
+   * position.
+   */
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
   readonly protocolVersion: number;
@@ -146,7 +149,10 @@ export interface LeadershipTransfer {
 /** Queries the log state on the receiver's disk. Java Aeron does not respond. */
 export interface LogStateQuery {
   readonly type: 'LogStateQuery';
-  /** Whether the sender is low on disk space. A member too full to follow has no other way to tell the leader. */
+  /**
+   * Whether the sender is low on disk space. A member whose disk is too full to follow has no other way to tell the
+   * leader.
+   */
   readonly isStorageLow: boolean;
   readonly correlationId: number;
   readonly memberId: number;

@@ -46,7 +46,10 @@ export class ModuleStatus {
     }
   }
 
-  /** Like `change`, but caused by an entry that the leader appended, so it can be rolled back until that commits. */
+  /**
+   * Like `change`, but for a change caused by an entry that the leader appended. The change can be rolled back until
+   * that entry is committed.
+   */
   changeByEntry(to: ModuleState, logPosition: number, reason: string): void {
     this.#uncommitted.push({ logPosition, previousState: this.state });
     this.change(to, reason);

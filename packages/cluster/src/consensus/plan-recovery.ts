@@ -110,7 +110,7 @@ export interface DiskAssessment {
 
 /**
  * How far a term id in the log may exceed the stored one. Java Aeron's frames have no checksum, so this limit keeps a
- * term id with a flipped bit from spreading to the whole cluster.
+ * term id with a bit flip from spreading to the whole cluster.
  */
 const MAX_UNSTORED_TERMS = 1024;
 

@@ -97,8 +97,8 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, local =
   if (logPosition === undefined) {
     return undefined;
   }
-  // Snapshots hold only committed state. If they cover the member's whole log, it loses no entry by installing them, so
-  // a reply from one other member is enough.
+  // Snapshots hold only committed state. If they cover the member's whole log, the member loses no entry by installing
+  // them, so a reply from one other member is enough.
   if (
     local.logEnd !== undefined &&
     logPosition >= local.commitPosition &&
@@ -166,7 +166,10 @@ function hasPurgedNeededLog({ logStartPosition, snapshots: [oldest] }: PeerLogSt
   return logStartPosition > end.logPosition || isMissingTerms;
 }
 
-/** Finds a peer that purged log that this member needs. If the leader replied, only the leader's log counts. */
+/**
+ * Finds a peer that has purged a part of the log that this member needs. If the leader replied, only the leader's log
+ * counts.
+ */
 export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, 'memberId'>>(
   probeReplies: readonly Disk[],
   end: LogEnd,
@@ -208,8 +211,9 @@ function hasIntactCopy(
 }
 
 /**
- * Whether the replies must include the latest term in which this member may have voted. That requires that every such
- * ballot has ended, and that the intact members that replied intersect every quorum that includes this member.
+ * Whether the replies are certain to include the latest term in which this member may have voted. There are two
+ * conditions. Every such ballot must have ended. And the intact members that replied must intersect every quorum that
+ * includes this member.
  */
 function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { memberIds } = settings;
@@ -222,7 +226,7 @@ function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, wait
 
 /**
  * Chooses the newest snapshot position from which all responding members have the log. With Java members it chooses the
- * oldest, because they can't install snapshots and need this member's log if it leads later.
+ * oldest, because Java members can't install snapshots, and so need this member's log if this member leads later.
  */
 function chooseStart({ probeReplies, hasJavaMember }: ProbeResult): number | undefined {
   const earliest = Math.max(0, ...probeReplies.map(({ logStartPosition }) => logStartPosition));

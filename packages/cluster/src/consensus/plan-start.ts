@@ -267,8 +267,8 @@ const NEW_INCARNATION_RULES = {
       hasRunningQuorum && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
     );
   },
-  // Other members started an incarnation from the same backup. If a quorum of restored disks took no part in that, it
-  // stems from an earlier restore, and the member refuses to start. Otherwise the member waits.
+  // Other members started an incarnation from the same backup. If a quorum of restored disks took no part in that
+  // start, the incarnation stems from an earlier restore, and the member refuses to start. Otherwise the member waits.
   EARLIER_RESTORE: (info) => {
     const [startedPeer] = startedFromSameSource(info);
     const excludedDiskIds = readyDiskIds(info).filter(
@@ -361,7 +361,8 @@ function hasLostMajority(info: StartInfo): boolean {
     return false;
   }
   // An empty disk without an incarnation id is not always a lost disk. At a bootstrap, the initial members store the id
-  // at different times, and this member may just be late. It checks that by recomputing the id from the disk ids.
+  // at different times, and this member may just be late. The member checks for that case by recomputing the id from
+  // the disk ids.
   const beforeBootstrap = {
     probeReplies: probeReplies.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
     hasJavaMember,

@@ -67,7 +67,8 @@ export class ReadRules<Query extends Read> {
 
   /**
    * Counts an acknowledgement on the leader, or acknowledges a heartbeat on a follower. An acknowledgement proves that
-   * the follower has not voted for a later leader, because it would then no longer follow the sender.
+   * the follower has not voted for a later leader, because after such a vote the follower would no longer follow the
+   * heartbeat's sender.
    */
   onMessage({ type, leadershipTermId, round, memberId }: ReadMessage): void {
     const view = this.#view;

@@ -155,7 +155,10 @@ export class DiskLatencyTracker {
     return this.#entry !== undefined;
   }
 
-  /** Samples the first of the new entries. Flow control may hold the last one back until the leader commits. */
+  /**
+   * Samples the latency of the first new entry. The last entry is unsuitable, because flow control may hold it back
+   * until the leader commits.
+   */
   onAppended(nowMs: number, endPosition: number): void {
     this.#entry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
     this.#endPosition = endPosition;

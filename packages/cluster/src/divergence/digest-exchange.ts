@@ -7,7 +7,10 @@
 import type { Voters } from '../consensus/configuration.ts';
 import { findMismatch, matches, type ServiceDigest } from './service-digest.ts';
 
-/** The number of recent digests kept: about two minutes under load. A slower member is compared once caught up. */
+/**
+ * The number of recent digests to retain, which covers about two minutes under load. A member that lags by more is
+ * compared once it has caught up.
+ */
 const KEPT_DIGESTS = 256;
 const KEPT_SNAPSHOTS = 8;
 const RETRY_DELAY_NS = 1_000_000_000;
@@ -224,7 +227,8 @@ export class Comparison {
   }
 
   /**
-   * Records a member's response, replacing its earlier digest, which predates a replay of its log.
+   * Records a member's response. It replaces any earlier digest of that member, which dates from before the member
+   * replayed its log.
    *
    * @param other the member's digest; undefined if it has none.
    * @returns whether the member is a voter.

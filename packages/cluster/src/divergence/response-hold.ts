@@ -9,7 +9,10 @@
 const MAX_HOLD_NS = 2e9;
 
 export class ResponseHold {
-  /** The end position of the last entry whose callback failed. Responses sent after it wait until it is released. */
+  /**
+   * The end position of the last entry whose callback failed. Later responses are held until `releasedPosition` reaches
+   * this position.
+   */
   failedPosition = 0;
   releasedPosition = 0;
   /** Set by `RollbackGuard` to hold all responses. */

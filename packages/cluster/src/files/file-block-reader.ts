@@ -215,7 +215,8 @@ function* addCorruptionOf(reader: FileBlockReader, blockRange: BlockRange, corru
   let checksum = blockRange.previousChecksum;
   let rangeStart = blockRange.from;
   /**
-   * Marks the blocks before `to` as another incarnation's if their checksum is not the one that the next block expects.
+   * Marks the blocks before `to` as belonging to another incarnation, if their checksum is not the one that the next
+   * block expects.
    */
   const checkChecksum = (to: number, expected: number | undefined): void => {
     if (rangeStart < to && checksumsDiffer(checksum, expected)) {

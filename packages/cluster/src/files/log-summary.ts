@@ -3,8 +3,8 @@
  * The summary that a member keeps of its log after a purge, so that a backup can tell progress from a rollback. See
  * docs/internals/recovery.md#backups.
  *
- * It needs no separate sync. Each change of the member's record stores it, and a snapshot changes that record. After a
- * crash, the replay finds the later terms again.
+ * The summary needs no separate sync. It is stored with each change of the member's record, and a snapshot changes that
+ * record. After a crash, the replay finds the later terms again.
  */
 import type { StoredNames } from '@aeron/core/internal';
 

@@ -366,8 +366,8 @@ export class MemberFiles {
   }
 
   /**
-   * Interrupts a running `storeInBackground` for a newer change. If its first copy is on disk, it is committed.
-   * Otherwise it is abandoned, and the newer change overwrites that copy.
+   * Interrupts a running `storeInBackground` for a newer change. If the background change has its first copy on disk,
+   * that change is committed. Otherwise the background change is abandoned, and the newer change overwrites that copy.
    *
    * @returns the abandoned changes, which the newer change must include.
    */
@@ -398,11 +398,15 @@ export class MemberFiles {
     }
   }
 
-  /** Completes the background change synchronously. It rewrites the file being synced, as that sync goes unchecked. */
+  /**
+   * Completes the background change synchronously. The file that is being synced is rewritten, because the result of
+   * that sync is never checked.
+   */
   #completeBackground(): void {
     const change = this.#background;
     if (change !== undefined) {
-      // Keep a committed change until it is written, so that after a failure the next change knows the outdated copy.
+      // Keep a committed change until it is written, so that after a failure the next change knows which copy of the
+      // record is outdated.
       this.#background = change.isCommitted ? change : undefined;
       const record = { ...change.record, commitPosition: this.#commitPosition };
       this.#write(record, change.names);
@@ -493,8 +497,8 @@ export class MemberFiles {
       yield 'SYNC_RECORD';
       // keeps the corrupt file for manual inspection
       replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.corrupt`, lostLog);
-      // Write the record first, so that the data loss is recorded before the corrupt files, its only other evidence,
-      // are replaced.
+      // Write the record first, so that the data loss is recorded before the corrupt files are replaced. Those files
+      // are the only other evidence of the loss.
       names.unshift(olderCopy);
     }
     for (const name of names) {
@@ -549,7 +553,7 @@ export class MemberFiles {
   }
 
   /**
-   * Writes one file in place, which needs one sync and no free space, and calls `sync` on it.
+   * Writes one file in place, and calls `sync` on it. Writing in place needs only one sync and no free space.
    *
    * @returns the result of `sync`, or undefined if the file had to be replaced, which also syncs it.
    */

@@ -54,7 +54,7 @@ export interface MemberRecord extends StartRecord {
   readonly lostSnapshotPosition?: number | undefined;
   /** The reason why the next start installs the snapshots of another member. */
   readonly repairCause?: RepairCause | undefined;
-  /** Whether the log may lack entries that the member acknowledged. Cleared when it completes an election. */
+  /** Whether the log may lack entries that the member acknowledged. Cleared when the member completes an election. */
   readonly isRejoining: boolean;
   /**
    * Snapshots that the member started to copy, and that recording.log may not list yet. See
@@ -167,7 +167,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     );
   }
   const change = classifyChange(recordingLog, stored);
-  // A real new vote changes both the term and the timestamp, whereas a flipped bit changes only one of them.
+  // A real new vote changes both the term and the timestamp, whereas a bit flip changes only one of them.
   const hasVoted =
     vote !== undefined &&
     vote.candidateTermId > stored.vote.candidateTermId &&

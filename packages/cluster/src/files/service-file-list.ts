@@ -181,7 +181,8 @@ export function foundText({ corrupt, problem }: FoundCorruption): string {
 
 /**
  * Finds the listed files that are incomplete in a directory. Only files that are unverified or too short are read, and
- * the others are assumed to match. So the list must come from a snapshot that was already accepted for this directory.
+ * the others are assumed to match. The list therefore must come from a snapshot that was already accepted for this
+ * directory.
  */
 export function* findIncompleteFiles(
   files: Files,

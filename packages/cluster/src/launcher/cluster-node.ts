@@ -70,7 +70,7 @@ export const SINGLE_THREAD_DEFAULTS = {
 
 /**
  * After a leadership transfer, the former leader keeps running as a follower for this long before it closes. The quorum
- * may need it until the other followers have joined the new log.
+ * may need that member until the other followers have joined the new log.
  */
 export const FOLLOW_AFTER_TRANSFER_MS = 300;
 
@@ -215,9 +215,9 @@ class NodeLauncher implements Reloadable {
   }
 
   /**
-   * Whether the services can be reloaded in this process. Not if this thread imported application code, such as an
-   * authenticator, which would stay stale; nor if a start deletes the cluster directory while the archive keeps
-   * running.
+   * Whether the services can be reloaded in this process. They can't if this thread imported application code, such as
+   * an authenticator, because that code would not be reloaded. They also can't if a start deletes the cluster directory
+   * while the archive keeps running.
    */
   get canReload(): boolean {
     return this.#module?.config.deleteClusterOnStart === false && !hasImportedConfigured();

@@ -56,7 +56,8 @@ const DEFAULTS = {
 } as const;
 
 /**
- * Disables snapshots by replay time. Time at a breakpoint would trigger one, and edited code could not replay past it.
+ * Disables the snapshots that replay time triggers. Time spent at a breakpoint would trigger such a snapshot, and
+ * edited code could then not replay the log before it.
  */
 const INSPECT_DEFAULTS = { 'aeron.cluster.snapshot.replay.time': '0' } as const;
 

@@ -13,8 +13,8 @@ interface SharedLog {
   readonly file: MappedFile;
   readonly users: Set<MappedFile>;
   /**
-   * Keeps a large log's file open until the last unmap, so that its pages are freed by a background close. The driver
-   * has already unlinked the file, so that unmap would otherwise free them in this thread.
+   * Keeps a large log's file open until the last unmap, and then closes the file in the background. The driver has
+   * already unlinked the file, so without the open file the last unmap would free the pages in this thread.
    */
   retainedFile?: OpenFile | undefined;
 }

@@ -101,7 +101,7 @@ export function ignoreCleanExit(part: Part): Part {
 /** The duty cycles that a driver needs to process the closed parts' commands and send its last packets. */
 const LAST_CYCLE_COUNT = 32;
 
-/** Wraps an invoked driver, so that the last message of its member is sent before it closes. */
+/** Wraps an invoked driver, so that the last message of its member is sent before the driver closes. */
 export function flushBeforeClose(driver: Part, invoker: { invoke(): number }): Part {
   const close = async (): Promise<void> => {
     for (let i = 0; i < LAST_CYCLE_COUNT; i++) {

@@ -100,8 +100,8 @@ export class WatchedCluster {
 
   #watch(path: string): void {
     if (!this.#files.has(path)) {
-      // Imports are reported late, so a file modified since the load counts as changed, even if the node has the new
-      // content.
+      // Imports are reported with a delay, so it is unknown which content the node loaded. A file that was modified
+      // since the load therefore counts as changed, even if the node has the new content.
       const timeMs = changeTimeMsOf(path);
       this.#files.set(path, this.#timesAtLoad.get(path) ?? (timeMs > this.#loadedMs ? MISSING : timeMs));
     }

@@ -295,8 +295,8 @@ export class ActiveMember {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
     const pollInbox = (): number => {
-      // During an election, each message may block on storing a vote or term, so check after each. Otherwise read a
-      // batch.
+      // During an election, each message may block the thread to store a vote or a term. So check `#hasBlocked` after
+      // each message. Outside elections, read a whole batch.
       const mustPause = this.view.electionState === 'CLOSED' ? undefined : this.#hasBlocked;
       const count = this.#hasBlocked() ? 0 : inbox.poll(this.#inboxHandlers, mustPause);
       if (this.#hasBlocked()) {
@@ -482,7 +482,8 @@ export class ActiveMember {
 }
 
 /**
- * The members that may not know this member's address. Empty on a follower with a leader, which nobody needs to find.
+ * The members that may not know this member's address. Empty on a follower that has a leader, because no other member
+ * needs to find such a follower.
  */
 function lostIds(
   { membership }: ModuleDependencies,

@@ -183,8 +183,8 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
     resources.storedMembership ?? (await joinCluster(basePlan, { aeron, consensusSubscription, markFile, onError }));
   if (resources.storedMembership === undefined) {
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
-    // The stored member id must match the assigned one, unless the record is marked as lost, which a repair replaces,
-    // or was never used (no incarnation and no term).
+    // The stored member id must match the assigned id. There are two exceptions: a record that is marked as lost, which
+    // a repair replaces, and a record that was never used (no incarnation and no term).
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
     const rejection = ownerRejection(isOwned ? memberId : undefined, storedMembership.memberId);
     if (rejection !== undefined) {

@@ -123,7 +123,8 @@ export class Housekeeping {
     if (action !== undefined && toggle.takeOperatorRequest() !== undefined) {
       logCommand(this.#dependencies, action);
     }
-    // Postpone a snapshot request while the previous snapshot is being stored, because it would pause the log.
+    // Postpone a snapshot request while the previous snapshot is being stored, because a new snapshot would pause the
+    // log.
     if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {
       this.#dependencies.submit({ type: 'control', action });
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when the parts of an active member run. Each source of inputs is a job. When one of these jobs did work, the
- * member advances in the same pass. A member that is in the middle of something, such as an election, polls all jobs
- * instead of waiting for them to be woken.
+ * member acts on the inputs in the same pass over the jobs. A member that is in the middle of something, such as an
+ * election, polls all jobs instead of waiting for them to be woken.
  */
 import type { CycleTime, Job } from '@aeron/core/internal';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A set of restore points. One process at a time changes it, and any number read it. See
- * docs/internals/recovery.md#backups.
+ * A backup directory, which holds a set of restore points ("points" for short). One process at a time changes it, and
+ * any number read it. See docs/internals/recovery.md#backups.
  *
  *     points/ID.point        the manifests
  *     points/ID.contradicted marks a point with log entries that the cluster is missing
@@ -98,15 +98,15 @@ export class BackupDirectory {
         this.#lock = this.#files.open(`${this.path}/locks/reader-${slot}`, 'open-or-create');
       }
     } catch {
-      // This process can't write to the backup, so it reads without a lock. If another command prunes the point in the
-      // meantime, the read fails with an error.
+      // This process can't write to the backup, so it reads without a lock. If another command prunes the restore point
+      // in the meantime, the read fails with an error.
     }
     return this.load();
   }
 
   load(): this {
     const pointsById = new Map<number, RestorePoint | undefined>();
-    // Lists again after reading, because a backup in follow mode may replace its point in the meantime.
+    // Lists again after reading, because a backup in follow mode may replace its restore point in the meantime.
     let ids = this.#listIds();
     for (; ids.some((id) => !pointsById.has(id)); ids = this.#listIds()) {
       for (const id of ids.filter((each) => !pointsById.has(each))) {
@@ -119,7 +119,7 @@ export class BackupDirectory {
     return this;
   }
 
-  /** Stores the manifest of a new point. The point's parts must have been flushed. */
+  /** Stores the manifest of a new restore point. The point's parts must have been flushed. */
   add(point: RestorePoint): void {
     this.parts.writing(() => {
       this.parts.syncDirectories();
@@ -129,7 +129,7 @@ export class BackupDirectory {
     this.storeUnfinished(undefined);
   }
 
-  /** Saves the files copied so far for the unfinished point. The next run verifies their parts before reuse. */
+  /** Saves the files copied so far for the unfinished restore point. The next run verifies their parts before reuse. */
   storeUnfinished(copied: PointFiles | undefined): void {
     this.unfinished = copied;
     // No power failure needs this sync, because a lost list only makes the next run copy those files again.
@@ -160,7 +160,7 @@ export class BackupDirectory {
   }
 
   /**
-   * Deletes the parts that no point references.
+   * Deletes the parts that no restore point references.
    *
    * @param isInUse returns true for parts that the next point needs, which are kept too.
    * @returns the number of bytes deleted, or the reason why the parts must stay.
@@ -187,7 +187,9 @@ export class BackupDirectory {
     return yield* this.parts.deleteAllExcept((name) => neededNames.has(name) || isInUse(name));
   }
 
-  /** Returns the point with its log extended up to the snapshot of the next point, if the backup has that log. */
+  /**
+   * Returns the restore point with its log extended up to the snapshot of the next point, if the backup has that log.
+   */
   withExtendedLog(point: RestorePoint): RestorePoint {
     const next = this.points.find(({ bridge }) => bridge?.afterId === point.id);
     if (next?.bridge === undefined || next.log.startPosition <= point.log.stopPosition) {
@@ -268,9 +270,9 @@ export function fileReader(store: PartStore, files: readonly PointFile[]): ReadF
 }
 
 /**
- * Returns one source of service files for each point of a backup, newest point first. A point is omitted if newer
- * points have all of its parts. Another incarnation may have different bytes under the same file name, so the caller
- * must verify what it reads.
+ * Returns one source of service files for each restore point of a backup, newest point first. A point is omitted if
+ * newer points have all of its parts. Another incarnation may have different bytes under the same file name, so the
+ * caller must verify what it reads.
  */
 export function backupFileSources(files: Files, backupDirectory: string): FileSource[] {
   if (isMirror(files, backupDirectory)) {

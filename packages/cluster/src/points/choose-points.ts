@@ -11,11 +11,11 @@ export interface RestoreTarget {
   readonly timeMs?: number | undefined;
 }
 
-/** A point is kept if any rule matches it. If no rule is set, all points are kept. */
+/** A restore point is retained if any rule matches it. If no rule is set, all points are retained. */
 export interface RetentionRules {
   readonly keepLast: number | undefined;
   readonly keepWithinMs: number | undefined;
-  /** An earlier incarnation, all of whose points will be deleted. */
+  /** An earlier incarnation, all of whose restore points will be deleted. */
   readonly droppedIncarnation: string | undefined;
 }
 
@@ -35,7 +35,7 @@ export function parseTarget(text: string | undefined): RestoreTarget {
   return { timeMs };
 }
 
-/** @returns a point whose log ends at the position, or covers the time. @throws AeronError. */
+/** @returns a restore point whose log ends at the position, or covers the time. @throws AeronError. */
 export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs }: RestoreTarget): RestorePoint {
   const target = position ?? timeMs;
   if (target === undefined || backup.points.length === 0) {
@@ -45,8 +45,8 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   const points = backup.points.filter(({ id }) => id === (chosenId ?? id));
   const rangeOf = ({ log, ...point }: RestorePoint): readonly [number, number] =>
     position === undefined ? [point.startTimeMs, point.timeMs] : [log.startPosition, log.stopPosition];
-  // The oldest point whose own log covers the target is preferred, so that later backup runs do not change the choice.
-  // Points whose log was extended up to the next point come second, and the older log of a point comes last.
+  // The oldest restore point whose own log covers the target is preferred, so that later backup runs do not change the
+  // choice. Points whose log was extended up to the next point come second, and the older log of a point comes last.
   const candidates = [
     ...points,
     ...points.map((point) => backup.withExtendedLog(point)),
@@ -149,8 +149,8 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
 }
 
 /**
- * Returns the ids of the points that no rule keeps. The rules apply only to the incarnation of the newest point, and
- * that point always stays. Ages are relative to that point, not to the current time.
+ * Returns the ids of the restore points that no rule retains. The rules apply only to the incarnation of the newest
+ * point, and that point always stays. Ages are relative to that point, not to the current time.
  *
  * @throws AeronError INVALID_ARGUMENT if the dropped incarnation is not an earlier one.
  */
@@ -173,12 +173,14 @@ export function expiredIds(
   }
   const currentPoints = points.filter(({ incarnation }) => incarnation === newest.incarnation);
   const agesMs = agesMsOf(currentPoints);
-  // Also keeps the last point before the retention period, because it has the state at the start of that period.
+  // Also retains the last restore point before the retention period, because it has the state at the start of that
+  // period.
   const expired = currentPoints
     .slice(0, -(keepLast ?? 1))
     .filter((_, index) => (agesMs[index + 1] as number) >= (keepWithinMs ?? 0))
     .map(({ id }) => id);
-  // A corrupt manifest's incarnation is unknown. It is deleted only if a point of the newest incarnation continues it.
+  // A corrupt manifest's incarnation is unknown. Its restore point is deleted only if a point of the newest incarnation
+  // continues that point.
   const isContinued = (id: number): boolean => currentPoints.some(({ continuedId }) => continuedId === id);
   return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isContinued(id)), ...droppedIds, ...expired];
 }

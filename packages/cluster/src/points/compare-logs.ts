@@ -30,7 +30,8 @@ function isLeader({ response }: BackupSource): boolean {
 }
 
 /**
- * Compares by term. A term has one leader, so a log that has the point's term up to the point's end has its entries.
+ * Compares the logs by leadership term. A term has only one leader. So if a log has the restore point's term up to the
+ * end of that point, the log has the point's entries.
  */
 function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
   const memberTerm = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
@@ -63,7 +64,9 @@ export class LogComparison {
     this.#endPosition = endPosition;
   }
 
-  /** Any evidence of a difference overrides all matches. @throws AeronError if a follower is behind the point. */
+  /**
+   * Any evidence of a difference overrides all matches. @throws AeronError if a follower is behind the restore point.
+   */
   *compare(point: RestorePoint): Task<Continuity> {
     const byTerms = this.#compareTerms(point);
     if (byTerms === 'differs') {
@@ -81,7 +84,8 @@ export class LogComparison {
     const { log, term, termBaseLogPosition } = point;
     const source = this.#source;
     const termBase = source.response.lastTermBaseLogPosition;
-    // A later term starts after all committed entries, so a term that starts inside the point's log is a mismatch.
+    // A later term starts after all committed entries, so a term that starts inside the restore point's log is a
+    // mismatch.
     const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
     if (hasTermInside || this.#endPosition < log.stopPosition) {
       if (isLeader(source)) {

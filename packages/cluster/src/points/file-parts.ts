@@ -156,7 +156,7 @@ class FileWriter {
    * Starts a file.
    *
    * @param oldParts the parts of an earlier copy of this file. The new copy is split into parts at the same positions,
-   * so that it yields the same parts. That repairs the older points that reference those parts.
+   * so that it yields the same parts. That repairs the older restore points that reference those parts.
    */
   begin(
     { serviceId, length }: Omit<PointFile, 'parts'>,

@@ -26,7 +26,7 @@ interface Mirror {
 }
 
 /**
- * Imports a point that begins with the newest snapshots before the target.
+ * Imports a restore point that begins with the newest snapshots before the target.
  *
  * @throws AeronError if no member could start from the mirror's data.
  */

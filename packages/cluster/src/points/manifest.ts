@@ -106,9 +106,12 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly takenAtMs?: number | undefined;
   /** Set if the member detected that cluster time was ahead of the wall clocks, up to `endPosition`. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition: number } | undefined;
-  /** The id of the earlier point whose log this point is proven to continue. */
+  /** The id of the earlier restore point whose log this point is proven to continue. */
   readonly continuedId?: number | undefined;
-  /** Earlier points that this point is not proven to continue. Cleared when the operator accepts the incarnation. */
+  /**
+   * Earlier restore points that this point is not proven to continue. Cleared when the operator accepts the
+   * incarnation.
+   */
   readonly unverifiedIds?: readonly number[] | undefined;
   /** The member's last leadership term, if the member can identify it. */
   readonly term?: TermIdentity | undefined;
@@ -118,9 +121,9 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly configuration: MemberConfiguration | undefined;
   /** The member's oldest snapshots, and its log from there up to `snapshots`. Only a restore with `--to` needs them. */
   readonly older?: SnapshotsAndLog | undefined;
-  /** The log between an earlier point and this one. Only a restore of the earlier point uses it. */
+  /** The log between an earlier restore point and this one. Only a restore of the earlier point uses it. */
   readonly bridge?: { readonly afterId: number; readonly parts: readonly BackupPart[] } | undefined;
-  /** The points that this one replaced in follow mode, as the log grew. Their ids remain valid. */
+  /** The restore points that this one replaced in follow mode, as the log grew. Their ids remain valid. */
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
 

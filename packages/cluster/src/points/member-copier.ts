@@ -80,8 +80,8 @@ export class MemberCopier {
   }
 
   /**
-   * Copies everything that the member could replay before the snapshots of `source`. A point can be restored without
-   * that, so data that is corrupt or was purged in the meantime is reported and omitted.
+   * Copies everything that the member could replay before the snapshots of `source`. A restore point does not need this
+   * data, so data that is corrupt or was purged in the meantime is reported and omitted.
    *
    * @param mayFail whether to throw if the member does not respond, so that another attempt can try another member.
    */
@@ -118,7 +118,7 @@ export class MemberCopier {
     return this.#dependencies.backup.points.filter(({ incarnation }) => incarnation === this.#incarnation);
   }
 
-  /** The last point and its older range, whose parts the next point can reuse. */
+  /** The last restore point and its older range, whose parts the next point can reuse. */
   get #lastCopies(): RestorePoint[] {
     return this.#currentPoints.slice(-1).flatMap(withOlder);
   }
@@ -179,7 +179,8 @@ export class MemberCopier {
       part = byEnd.get(part.position);
     }
     const writer = new RecordingWriter(store, startPosition);
-    // Splits at the same positions as before, so that a re-copied part has the same hash and repairs earlier points.
+    // Splits at the same positions as before, so that a re-copied part has the same hash and repairs earlier restore
+    // points.
     for (const { endPosition } of this.#lastCopies.flatMap(({ log }) => log.parts)) {
       writer.splitPositions.add(endPosition);
     }

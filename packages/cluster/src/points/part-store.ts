@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The parts of a backup. The name of a part is the hash of its bytes. So parts of different incarnations can't be
- * mistaken for each other, and a part that is copied again repairs every point that references it.
+ * mistaken for each other, and a part that is copied again repairs every restore point that references it.
  *
  *     NAME.part           finished and synced
  *     NAME.part.new       still being written

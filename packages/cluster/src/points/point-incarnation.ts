@@ -11,15 +11,16 @@ export class OtherIncarnationError extends AeronError {}
 /** How a point relates to the earlier ones. */
 export type Lineage = Pick<RestorePoint, 'continuedId' | 'incarnation' | 'unverifiedIds'>;
 
-/** Returns the newest point with this incarnation id, ignoring its suffix. */
+/** Returns the newest restore point with this incarnation id, ignoring its suffix. */
 export function lastPointOf(points: readonly RestorePoint[], id: string): RestorePoint | undefined {
   return points.findLast(({ incarnation }) => incarnation.split('.')[0] === id);
 }
 
 /**
- * Determines the next point's incarnation, which is unchanged only if the point provably continues the earlier ones. A
- * cluster whose disks were reverted to an older state keeps its id, but not its history. So without proof, the id gets
- * a new suffix, and restoring and pruning keep the points before and after it apart.
+ * Determines the incarnation of the next restore point. It is unchanged only if the point provably continues the
+ * earlier ones. A cluster whose disks were reverted to an older state keeps its id, but not its history. So without
+ * proof, the id gets a new suffix, and both restoring and pruning treat the points with the new suffix as a separate
+ * incarnation.
  *
  * @param continuity how the member's log compares with the last point that has its id, if there is such a point.
  * @throws OtherIncarnationError if the cluster is known not to continue the last point, and is not the accepted one.
@@ -31,7 +32,7 @@ export function nextLineage(
   accepted: string | undefined,
 ): Lineage {
   const [lastWithId, last] = [lastPointOf(points, id), points.at(-1)];
-  // Counts later points with corrupt manifests, because each may have more log and may have used a suffix.
+  // Counts later restore points with corrupt manifests, because each may have more log and may have used a suffix.
   const unreadIds = corruptIds.filter((each) => each > (lastWithId?.id ?? 0));
   const increment = unreadIds.length + Number(lastWithId !== undefined && continuity !== 'continues');
   const suffix = Number(lastWithId?.incarnation.split('.')[1] ?? 0) + increment;
@@ -56,7 +57,7 @@ export function nextLineage(
   throw new OtherIncarnationError('CLUSTER', joinMessages(sentences, '. '));
 }
 
-/** Returns a warning about the points that the cluster is not proven to continue, if there are any. */
+/** Returns a warning about the restore points that the cluster is not proven to continue, if there are any. */
 export function describeUnverified({ points, corruptIds }: BackupDirectory): string | undefined {
   const { incarnation, unverifiedIds = [] } = points.at(-1) ?? {};
   const ids = unverifiedIds.filter((id) => corruptIds.includes(id) || points.some((point) => point.id === id));

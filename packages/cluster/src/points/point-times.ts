@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Protects against clock skew, which could otherwise prune a recent point or end a restore too early. */
+/** Protects against clock skew, which could otherwise prune a recent restore point or end a restore too early. */
 import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { MAX_SKEW_MS } from '../state/cluster-clock.ts';
 import { type RestorePoint, timeText } from './manifest.ts';
@@ -9,7 +9,10 @@ const TRUSTED_INTERVAL_MS = 60_000;
 
 type PointTimes = Pick<RestorePoint, 'takenAtMs' | 'timeMs'>;
 
-/** Returns each point's age relative to the last point: the smaller of its ages by cluster time and by backup time. */
+/**
+ * Returns each restore point's age relative to the last point: the smaller of its ages by cluster time and by backup
+ * time.
+ */
 export function agesMsOf(points: readonly PointTimes[]): number[] {
   const byCluster = agesByOneClock(points.map(({ timeMs }) => timeMs));
   const byBackup = agesByOneClock(points.map(({ takenAtMs, timeMs }) => takenAtMs ?? timeMs));
@@ -17,8 +20,8 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
 }
 
 /**
- * Adds up the intervals between the points. The largest interval is capped at `TRUSTED_INTERVAL_MS`, because it may be
- * a clock jump. If the backup runs on the machine of a single member, both clocks make the same jump.
+ * Adds up the intervals between the restore points. The largest interval is capped at `TRUSTED_INTERVAL_MS`, because it
+ * may be a clock jump. If the backup runs on the machine of a single member, both clocks make the same jump.
  */
 function agesByOneClock(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
@@ -74,7 +77,8 @@ export function checkClusterTime(
     ],
     '. ',
   );
-  // A jump leaves a gap between entry timestamps. Half the skew counts as a jump, because there may be several.
+  // A jump leaves a gap between entry timestamps. A gap of half the skew already counts as a jump, because the skew may
+  // come from several jumps.
   const hasJumpedLater = nextTimeMs - restored.timeMs < aheadMs / 2 && skewedPoint.timeMs - first.timeMs >= aheadMs / 2;
   if (confirmedSkew !== undefined && !hasJumpedLater) {
     throw new AeronError(

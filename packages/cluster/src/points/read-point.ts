@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the snapshots and the log of a point. A backup checks each point with the code that a restore uses. */
+/** Reads the snapshots and the log of a restore point. A backup checks each point with the code that a restore uses. */
 import { assembleMessages, type StoredMessage, type StoredRecording } from '@aeron/archive/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';

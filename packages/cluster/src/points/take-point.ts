@@ -30,11 +30,17 @@ import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
 
-/** The response timeout in follow mode, which queries the member about once a second. It exceeds an election. */
+/**
+ * The response timeout in follow mode, which queries the member about once a second. The timeout is longer than an
+ * election.
+ */
 const STALL_TIMEOUT_NS = 3e9;
 /** Maximum number of replaced point ids in a manifest. It covers more than an hour in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
-/** Maximum failed attempts to copy the log between two points, which may be corrupt. Neither point requires it. */
+/**
+ * Maximum failed attempts to copy the log between two restore points. That part of the log may be corrupt, and neither
+ * point requires it.
+ */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
 export interface TakerDependencies extends CopyDependencies {
@@ -45,7 +51,7 @@ export interface TakerDependencies extends CopyDependencies {
 
 /** The state that one attempt of a run passes to the next. */
 export interface RetryState {
-  /** The id of the newest point of this run. It is the only point that the run may replace. */
+  /** The id of the newest restore point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
   /** The number of attempts since `pointId` that failed while copying the log between that point and the snapshot. */
   failedBridgeCount: number;
@@ -72,9 +78,9 @@ export class RestorePointTaker {
   #log!: ReplayCopy;
   #base: BaseSnapshots | undefined;
   #fileSources: MemberSources | undefined;
-  /** The newest point, if the log that is being copied continues it. */
+  /** The newest restore point, if the log that is being copied continues it. */
   #previous: RestorePoint | undefined;
-  /** The log position that the next point must reach. */
+  /** The log position that the next restore point must reach. */
   #targetPosition = 0;
 
   constructor(dependencies: TakerDependencies, retryState: RetryState) {
@@ -122,7 +128,10 @@ export class RestorePointTaker {
     return point;
   }
 
-  /** Takes the next point, and returns the newest. @param refresh whether to check for new snapshots and lost parts. */
+  /**
+   * Takes the next restore point, and returns the newest. @param refresh whether to check for new snapshots and lost
+   * parts.
+   */
   *takeNext(refresh: boolean): Task<RestorePoint> {
     if (refresh) {
       const { endpoint, response: before } = this.#source;
@@ -184,7 +193,9 @@ export class RestorePointTaker {
     this.#targetPosition = Math.max(position, this.#snapshotPosition);
   }
 
-  /** Returns the newest point if the member's log continues it, which is verified by comparing the last entry. */
+  /**
+   * Returns the newest restore point if the member's log continues it, which is verified by comparing the last entry.
+   */
   *#continuedPoint(comparison: LogComparison): Task<RestorePoint | undefined> {
     const { backup } = this.#dependencies;
     const { endpoint } = this.#source;
@@ -219,7 +230,8 @@ export class RestorePointTaker {
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
     this.#writer.splitPositions.add(this.#snapshotPosition);
-    // Splits at the same positions as the newest point, so that re-copied parts repair corrupt ones in older points.
+    // Splits at the same positions as the newest restore point, so that re-copied parts repair corrupt ones in older
+    // points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
       this.#writer.splitPositions.add(endPosition);
@@ -263,8 +275,8 @@ export class RestorePointTaker {
 
   *#withOlder(base: BaseSnapshots): Task<BaseSnapshots> {
     const previous = this.#previous;
-    // Only the first point in follow mode copies the older log, because later points are contiguous with it. Otherwise,
-    // without purging, each manifest would list every part that the run has written.
+    // Only the first restore point in follow mode copies the older log, because later points are contiguous with it.
+    // Otherwise, without purging, each manifest would list every part that the run has written.
     if (previous !== undefined && previous.id === this.#retryState.pointId) {
       return { ...base, older: previous.log.startPosition === this.#snapshotPosition ? previous.older : undefined };
     }
@@ -289,8 +301,8 @@ export class RestorePointTaker {
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
-    // No point is stored if an election happened in the meantime, because the members may have changed between the
-    // terms. A point must never list fewer voters than the cluster had when it committed the point's log.
+    // No restore point is stored if an election happened in the meantime, because the members may have changed between
+    // the terms. A point must never list fewer voters than the cluster had when it committed the point's log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
       throw new AeronError('CLUSTER', 'an election took place during the backup');
     }
@@ -327,7 +339,9 @@ export class RestorePointTaker {
     return this.#previous;
   }
 
-  /** Stores the point, or replaces this run's previous one. @param force store it even if the log has not grown. */
+  /**
+   * Stores the restore point, or replaces this run's previous one. @param force store it even if the log has not grown.
+   */
   #store(point: RestorePoint, force: boolean): RestorePoint {
     const { backup } = this.#dependencies;
     const previous = this.#previous;

@@ -81,7 +81,7 @@ export class QueriedRecording {
     this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#cancelIfIdle() });
   }
 
-  /** Waits until the archive acknowledges a position. `options.signal` must not be aborted yet. */
+  /** Waits until the archive acknowledges a position. `options.signal` must not already be aborted. */
   wait(position: number, options: ArchiveWaitOptions): Promise<PositionAck> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;

@@ -81,7 +81,8 @@ export class CurrentMembership {
       JSON.stringify([changeTermId, members]);
     const hasChanged = configurationKey(configuration) !== configurationKey(old);
     if (hasChanged || configuration.termId !== old.termId || addTerm !== undefined) {
-      // Block for only one sync if adding a term, or if a background change must be completed first.
+      // Use `changeWithOneSync`, which blocks for only one sync, when adding a term or when a background change must be
+      // completed first.
       if (addTerm === undefined && !this.#memberFiles.isStoring) {
         this.#memberFiles.change({ configuration });
       } else {

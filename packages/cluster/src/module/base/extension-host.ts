@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hosts an extension, and acknowledges to the consensus rules in place of the services.
+ * Hosts an extension, and sends the consensus rules the acknowledgements that services would otherwise send.
  *
  * The extension sees the committed log. A follower reads the log anyway, and passes each entry to the extension. A
  * leader does not read its own log, so on a leader this host subscribes to the log.

@@ -30,7 +30,7 @@ export interface WrittenSnapshot {
   readonly recordingId: number;
 }
 
-/** The number of written snapshots kept per service. A service is at most two snapshots ahead of another. */
+/** The number of written snapshots retained per service. A service is at most two snapshots ahead of another. */
 const KEPT_SNAPSHOTS = 4;
 
 export class ServiceAcks {

@@ -17,8 +17,8 @@ const RETRY_DELAY_NS = 20_000_000;
 const RETRY_LIMIT_NS = 1_000_000_000;
 
 /**
- * A follower's default `rcv-backlog`: how much unread log it accepts. Services read only committed entries, so without
- * a backlog each commit could cover only one receiver window.
+ * A follower's default `rcv-backlog`: how much unread log the follower accepts. Services read only committed entries,
+ * so without a backlog each commit could cover only one receiver window.
  */
 const LOG_BACKLOG = '4m';
 

@@ -162,7 +162,10 @@ export class LogMonitor {
     return isPersistent;
   }
 
-  /** Whether the archive and the services have read all available data. A catch-up would fail while one is blocked. */
+  /**
+   * Whether the archive and the services have read all available data. A catch-up would fail while one of them is
+   * blocked.
+   */
   #areReadersWaiting(image: Image, { commitPosition }: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
     const counters = aeron.countersReader;
@@ -193,8 +196,8 @@ export function publishCommitPosition(dependencies: LogDependencies, view: Conse
   const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
-      // Store the position before the services see it, so that any entry they responded to is known committed after a
-      // restart.
+      // Store the position before the services see it, so that after a restart the member knows that every entry that
+      // the services responded to is committed.
       memberFiles.recordCommit(view.commitPosition);
     }
     counters.commitPosition.set(view.commitPosition);

@@ -72,7 +72,7 @@ export class LogRecording {
 
   /**
    * Makes the next `refresh` reread the format if the log is at position 0. Call it before a replication, which gives
-   * an empty recording the source's format, even if it then fails.
+   * an empty recording the source's format, even if the replication fails.
    */
   expectReplication(): void {
     this.#mayHaveNewFormat ||= this.#position === 0;

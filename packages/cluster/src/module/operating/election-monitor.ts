@@ -7,8 +7,8 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
 /**
- * The delay before a wait or an unreachable member is reported. It exceeds a normal election, and the 2 s interval of
- * the recovery probes, which are the only messages that followers exchange with a leaderless member.
+ * The delay before a wait or an unreachable member is reported. The delay exceeds both a normal election and the 2 s
+ * interval of the recovery probes. Those probes are the only messages that followers exchange with a leaderless member.
  */
 const REPORT_DELAY_MS = 5000;
 /** A new cause replaces the reported one only after this time, so that brief retry steps are not reported. */

@@ -19,7 +19,10 @@ export class FileRetention {
   readonly #dependencies: LogDependencies;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
-  /** The wait for a snapshot after `snapshotPosition`. `sinceNs` is when it began, or when one was last requested. */
+  /**
+   * The wait for a snapshot after `snapshotPosition`. `sinceNs` is when the wait began, or when a snapshot was last
+   * requested.
+   */
   #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean } | undefined;
 
   /** @param trySnapshot returns false if the member is not the leader, or is busy. */
@@ -34,7 +37,7 @@ export class FileRetention {
   poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
     // Release no file while recording.log is being synced: a power failure could restore a purged snapshot that needs
-    // it.
+    // the file.
     if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
       return;
     }

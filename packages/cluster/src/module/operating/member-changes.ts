@@ -44,7 +44,9 @@ import type { Maintenance } from './maintenance.ts';
 import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
-/** How long a member retries a tool's request. It ends before the tool times out, so the tool gets the reason. */
+/**
+ * How long a member retries a tool's request. The retries end before the tool times out, so the tool gets the reason.
+ */
 const TOOL_TIMEOUT_NS = 25e9;
 /** If the leader has not responded to a `list` request after this time, the member responds from its own view. */
 const LIST_TIMEOUT_NS = 1e9;
@@ -447,7 +449,8 @@ export class MemberChanges {
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return 'a cluster with Java members cannot change its membership. Replace the Java members, and then restart the others';
     }
-    // A change distributes the leader's member list, and a member listed there at another address would stop.
+    // A membership change distributes the leader's member list. A member would stop if that list had it at another
+    // address.
     if (config.membersCheck === 'ids') {
       return 'a cluster cannot change its membership while member lists are allowed to differ: give all members the same list, and unset aeron.cluster.members.check';
     }
@@ -477,7 +480,7 @@ export class MemberChanges {
    * mistaken `join` setting must not be enough.
    *
    * Without security keys, any authenticator denies the request, because the new member can't present credentials. With
-   * keys, it needs a member's key, because the ingress may also be open to anonymous senders.
+   * keys, the new member needs a member's key, because the ingress may also be open to anonymous senders.
    */
   #denialReason(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Logs when another member stops, becomes unreachable, or returns. Only a leader can detect an unreachable member,
- * because followers talk only to it.
+ * because followers talk only to the leader.
  */
 import { NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';

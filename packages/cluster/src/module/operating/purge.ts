@@ -79,8 +79,8 @@ export function* purge(
     ({ logPosition }) => logPosition < oldestKeptPosition && !keptPositions.includes(logPosition),
   );
   if (!isDryRun) {
-    // The log must be durable up to the kept sets. A standby or Java Aeron may have written them without syncing this
-    // log.
+    // The log must be durable up to the retained snapshot sets. A standby or Java Aeron may have written those sets
+    // without syncing this log.
     yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
     yield* memberFiles.storeInBackground(); // the entries of the newest set may not be on disk yet
     yield* deleteSnapshots(dependencies, expired);

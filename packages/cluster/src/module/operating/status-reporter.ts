@@ -44,7 +44,10 @@ export class StatusReporter {
   #reportedAtNs: number | undefined;
   #catchupPosition: number | undefined;
   #endSessionWarning: ((message: string) => void) | undefined;
-  /** The client timeout count at the start of the current period, which begins with the next timeout. */
+  /**
+   * The count of client timeouts at the start of the current counting period. A new period begins with the first
+   * timeout after the previous period.
+   */
   #timeoutCount: number;
   #timeoutsSinceNs: number | undefined;
   #failures: { readonly message: string; readonly firstNs: number; readonly lastNs: number } | undefined;
@@ -238,7 +241,7 @@ export class StatusReporter {
 
   #logModuleState({ to }: ModuleStateChanged): void {
     const { logger } = this.#dependencies;
-    // Don't log suspensions during an election, which replays old ones.
+    // Don't log suspensions during an election, which replays old suspensions from the log.
     if (to === 'SUSPENDED' && this.#suspensionMs === undefined && this.#view.electionState === 'CLOSED') {
       this.#suspensionMs = logger.startTimer();
       logger.log('SUSPENDED', 'the cluster is suspended and accepts no messages');

@@ -26,15 +26,18 @@ const CHECK_INTERVAL_NS = 100e6;
 const NEAR_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this multiple of the disk reserve. */
 const WARNING_FACTOR = 2;
-/** If the others have space, a leader appends until this fraction of its reserve is left, to allow for a transfer. */
+/**
+ * If the other members have space, a leader keeps appending until only this fraction of its disk reserve is left. That
+ * leaves time for a leadership transfer.
+ */
 const LEADER_FRACTION = 3 / 4;
-/** How long a member's low-disk report stays valid. The member resends it before it expires. */
+/** How long a member's low-disk report stays valid. The member resends the report before that time. */
 const REPORT_TTL_NS = 5e9;
 /** While disks are low, the leader takes a snapshot each time the log grows by this fraction of the disk reserve. */
 const SNAPSHOT_FRACTION = 1 / 64;
 /**
- * While disks are low, the leader also takes a snapshot after this time, which then doubles. A follower that missed a
- * snapshot needs a later one to free space.
+ * While disks are low, the leader also takes a snapshot after this delay, which doubles with each such snapshot. A
+ * follower that missed a snapshot needs a later one to free space.
  */
 const FIRST_SNAPSHOT_WAIT_NS = 10e9;
 const SUBJECT = 'disks';

@@ -155,7 +155,10 @@ export class SnapshotSchedule {
   #storingSinceNs: number | undefined;
   /** The replay time triggers no snapshot until then. The cool-down is as long as the last snapshot took to store. */
   #cooldownUntilNs = Number.NEGATIVE_INFINITY;
-  /** The position and time of the last attempt, so that a failed snapshot is retried only after a full period. */
+  /**
+   * The position and time of the last attempt, so that a failed snapshot is retried only after another full snapshot
+   * interval.
+   */
   #lastAttempt = { logPosition: 0, timestamp: 0 };
 
   /** @param trySnapshot returns false if the member is busy. */

@@ -51,7 +51,7 @@ export class ClockSynchroniser {
       this.#clocks.onReading(memberId, wallMs, elapsedNs(platform.clock) / NS_PER_MS);
     }
     if (message.type === 'NewLeadershipTerm') {
-      // Adopt the leader's time now, because a follower timestamps the new term before it reads any of its entries.
+      // Adopt the leader's time now, because a follower timestamps the new term before it reads any entry of that term.
       clusterClock.advanceTo(message.timestamp);
     }
   }

@@ -146,8 +146,8 @@ export class ConfigurationExchange {
     ) {
       return;
     }
-    // A replica may receive the configuration, but not change it. It can claim any address, so a response to an unknown
-    // address is encrypted for the replica's key.
+    // A replica may receive the configuration, but not change it. A replica can claim any address, so a response to an
+    // unknown address is encrypted for the replica's key.
     if (identity.startsWith('replica:')) {
       if (
         !message.isResponse &&
@@ -199,7 +199,8 @@ export class ConfigurationExchange {
   }
 
   /**
-   * Responds with this member's configuration, at the sender's own address, so removed and moved members get it too.
+   * Responds with this member's configuration. The response goes to the address that the sender gave, so that removed
+   * and moved members get it too.
    */
   #respond(sender: ClusterMember, owner?: Origin['identity']): void {
     const { configuration } = this.#dependencies.membership;

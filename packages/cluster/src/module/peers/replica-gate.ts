@@ -17,7 +17,10 @@ interface Message {
   readonly leadershipTermId?: number;
 }
 
-/** The messages that any replica may send. They change nothing, and only its key can read the response. */
+/**
+ * The messages that any replica may send. They change nothing, and only the holder of that replica's key can read the
+ * response.
+ */
 const OPEN_MESSAGES: ReadonlySet<string> = new Set([
   'BackupQuery',
   'HeartbeatRequest',

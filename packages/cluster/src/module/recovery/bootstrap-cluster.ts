@@ -13,7 +13,10 @@ import { awaitsIncarnation, mayBootstrap, type StartInfo } from '../../consensus
 import { randomId } from '../../files/member-record.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-/** The maximum time between two polls that counts as listening, because in a longer pause the driver may pause too. */
+/**
+ * At most this much of the time between two polls counts as time spent listening for an existing cluster. During a
+ * longer pause, the driver may have been paused too.
+ */
 const MAX_POLL_GAP_NS = 200_000_000;
 /** A voter counts as running for this many election timeouts after its last `LogStateQuery`. */
 const PEER_LIVENESS_TIMEOUTS = 10;
@@ -52,8 +55,8 @@ export class ClusterBootstrap {
   /**
    * Decides how this member responds to a `LogStateQuery`. A member that is still listening for an existing cluster
    * does not respond, because the other members would use its disk id to bootstrap a cluster that includes it. It
-   * responds afterwards. A restored member does respond while it listens, but without its disk id. Members with a
-   * higher member id then leave the bootstrap to the restored member.
+   * responds once it has finished listening. A restored member does respond while it listens, but without its disk id.
+   * Members with a higher member id then leave the bootstrap to the restored member.
    *
    * @returns the disk id for the response: 0 to withhold the id, and undefined to send no response.
    */

@@ -89,7 +89,7 @@ export class RecoveryMonitor {
   #scrubAtNs = 0;
   /** The end of the log when the member last completed an election. */
   #joinedPosition = 0;
-  /** End of the log at the last check, if the member was in an election. */
+  /** The end of the log at the last check, if the member was in an election. */
   #electionPosition: number | undefined;
   #lastReason = '';
   /** The last rewrite request of a service that `poll` has seen. A new request triggers a check immediately. */
@@ -144,7 +144,8 @@ export class RecoveryMonitor {
       yield* this.#transferLeadership();
       throw restartRequest(reason);
     }
-    // Delay the scrub until a background change has finished, because it would complete it with blocking syncs.
+    // Delay the scrub until a background change has finished, because the scrub would complete that change with
+    // blocking syncs.
     const isScrubDue = nowNs >= this.#scrubAtNs && !memberFiles.isStoring;
     if (isScrubDue) {
       this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
@@ -209,7 +210,8 @@ export class RecoveryMonitor {
   }
 
   /**
-   * Requests newer snapshots if the disk is exhausted, because the member can't record the entries that would free it.
+   * Requests newer snapshots if the disk is exhausted, because the member can't record the entries that would free
+   * space.
    */
   #checkFreeSpace(probeReplies: readonly LogStateReport[], endPosition: number): void {
     const dependencies = this.#dependencies;
@@ -264,7 +266,9 @@ export class RecoveryMonitor {
     }
   }
 
-  /** Handles corrupt recordings. @param isNeeded whether the next start needs the data; if not, only peers may. */
+  /**
+   * Handles corrupt recordings. @param isNeeded whether the next start needs the data; if not, only peers may need it.
+   */
   *#repair(reason: MessageText, isNeeded: boolean): Task<void> {
     const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
     const isNew = plainText(reason) !== this.#lastReason;
@@ -293,7 +297,9 @@ export class RecoveryMonitor {
     }
   }
 
-  /** Transfers leadership, if this member leads, so that the others need not wait for a timeout when it leaves. */
+  /**
+   * Transfers leadership, if this member leads, so that the others need not wait for a timeout when this member leaves.
+   */
   *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#dependencies;
     const { leadershipTermId, role } = this.#view;

@@ -74,7 +74,8 @@ export class RecoveryProbe {
   *queryMembers(memberIds?: readonly number[]): Task<readonly LogStateReport[]> {
     const { membership } = this.#dependencies;
     for (;;) {
-      // Repeat the probe after a membership change, because a majority of the old voters may no longer be one.
+      // Repeat the probe after a membership change, because a majority of the old voters may not be a majority of the
+      // new voters.
       const { changeTermId } = membership.configuration;
       const reports = yield* this.#probeOnce(memberIds ?? membership.voters.otherIds);
       if (membership.configuration.changeTermId === changeTermId) {

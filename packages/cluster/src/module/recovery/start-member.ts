@@ -219,7 +219,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
         );
       }
       if (assessment.row === 'LOG_CORRUPT' && repairCause.kind === 'LOST') {
-        // Store the cause, because the next start may not detect it: the log may look intact by then.
+        // Store the cause, because the next start may not detect the cause again: the log may look intact by then.
         yield* memberFiles.storeInBackground({ repairCause });
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;

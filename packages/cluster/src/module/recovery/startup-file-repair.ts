@@ -72,8 +72,8 @@ export class StartupFileRepair {
 
   /**
    * Copies the wanted files, and decides whether the result is good enough. Missing blocks are accepted only if the
-   * services can run without them, and if the member `firstId` has twice shown that it is missing them too. Once is not
-   * enough, because that member's retention may just have deleted the snapshots with their files.
+   * services can run without them, and if the member `firstId` turned out in two attempts to be missing them too. One
+   * attempt is not enough, because that member's retention may just have deleted the snapshots with their files.
    *
    * @returns whether the member may use the snapshots.
    * @throws as `copy`.

@@ -53,7 +53,7 @@ export class AdmissionCaller extends CallerAccount {
  */
 export class AdmissionSession extends SessionAccount {
   declare readonly caller: AdmissionCaller;
-  /** The message's validation state. `unverified` means that an `early` validation did not accept it. */
+  /** The message's validation state. `unverified` means that an `early` validation did not accept the message. */
   validation: 'none' | 'early' | 'unverified' | 'pending' | 'accepted' | 'rejected' = 'none';
   /** The query that asks the service about the message, while a validation is pending. */
   validationQueryId = 0;

@@ -96,7 +96,8 @@ export class Admission implements CostListener, DiversionListener {
 
   /**
    * Like `offerMessage`, but if the message is appended, the small messages of the same session that directly follow it
-   * share its checks and its time slice. Messages that need a separate cost estimate or validation are not batched.
+   * are appended with it, under the same checks and in the same time slice. Messages that need a separate cost estimate
+   * or validation are not batched.
    */
   offerBatch(incoming: IngressMessage, header: Header): boolean {
     const { publisher } = this.#dependencies;
@@ -108,7 +109,8 @@ export class Admission implements CostListener, DiversionListener {
       return true;
     }
     const session = this.#fairness.findSession(incoming.clusterSessionId);
-    // Don't batch for a penalised caller, or without an account (Java services), where no window limits the batch.
+    // Don't batch for a penalised caller. Don't batch without an admission account either (Java services), because no
+    // in-flight window would limit the batch.
     if (session === undefined || session.caller.penaltyBytes > 0) {
       return true;
     }
@@ -154,7 +156,10 @@ export class Admission implements CostListener, DiversionListener {
     this.#fairness.scheduler.onDone(-1, queryId);
   }
 
-  /** Call it whenever the commit position may have moved, and after queries were released to the services. */
+  /**
+   * Records the delay of the sampled message if it has reached the services. Call it whenever the commit position may
+   * have moved, and after queries were released to the services.
+   */
   checkDelay(nowNs: number): void {
     this.#fairness.checkDelay(nowNs, this.#queries.releasedId);
   }

@@ -119,8 +119,8 @@ export class ClientFrontend {
     this.#relayed.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
-      // Close the ingress after dropping the clients. Its images are reported as lost, which would close their
-      // sessions.
+      // Close the ingress after dropping the clients. Closing reports the ingress images as lost, which would otherwise
+      // close the clients' sessions.
       this.ingress.close();
     }
   }

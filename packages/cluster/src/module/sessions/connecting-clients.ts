@@ -93,8 +93,8 @@ export class ConnectingClients {
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const duplicate = this.#clients.find((client) => client.isDuplicate(request));
     if (duplicate !== undefined) {
-      // A duplicate request extends the deadline, unless the client was challenged. It may have missed the challenge,
-      // and gets a new one only after the deadline.
+      // A duplicate request extends the deadline, unless the client was challenged. A challenged client may have missed
+      // the challenge, and gets a new one only after the deadline.
       duplicate.deadlineMs = duplicate.isChallenged ? duplicate.deadlineMs : deadlineMs;
       return;
     }

@@ -77,7 +77,7 @@ export class FairAdmission {
   }
 
   /**
-   * Charges a session for a message that is in flight to the services.
+   * Adds an admitted message to the session's in-flight work.
    *
    * @param positionOrQueryId the log position after the message, or the id of the query.
    * @param canProbe whether `checkDelay` can see when this message reaches the services.

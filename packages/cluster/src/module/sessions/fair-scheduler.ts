@@ -18,31 +18,41 @@ import { NS_PER_MS } from '@aeron/core/internal';
  */
 const FAIR_SHARE_SLACK_NS = 2 * NS_PER_MS;
 /**
- * While the service is underutilised, the slack grows by this much per waiting session. A caller gets about one slack
- * per ingress pass, and many sessions make a pass slow, which would leave the service idle.
+ * While the service is underutilised, the slack grows by this much per waiting session. A caller may use about one
+ * slack of service time per pass over the ingress. Many sessions make a pass slow, so a fixed slack would leave the
+ * service idle.
  */
 const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
 const MAX_SLACK_NS = 50 * NS_PER_MS;
-/** An account is overdue when it has waited this long without any in-flight work. */
+/** An account (a caller or a session) is overdue when it has waited this long without any in-flight work. */
 const OVERDUE_NS = 1000 * NS_PER_MS;
-/** The fraction of the service's time that aging may grant to the overdue accounts of one queue. */
+/** The fraction of the service's time that the overdue accounts of one queue may get by skipping the queue (aging). */
 const AGING_FRACTION = 0.25;
-/** The aging budget accumulates for up to this long, so that several cheap messages can use it in one pass. */
+/**
+ * Unused aging budget (see `AGING_FRACTION`) accumulates for up to this long, so that several cheap messages can skip
+ * the queue in one pass over the ingress.
+ */
 const AGING_BURST_NS = 200 * NS_PER_MS;
 /** The estimate for a session whose calls have not been measured yet. */
 const INITIAL_CALL_NS = 5 * NS_PER_MS;
 const INITIAL_WINDOW = 2;
 /**
- * The minimum in-flight window of a measured session, and of a caller. A service reports progress only after several
- * messages, so a smaller window would stall.
+ * The minimum limit on in-flight calls (window) of a caller, and of a session whose calls have been measured. A service
+ * reports progress only after several messages, so a smaller window would stall.
  */
 const SESSION_WINDOW = 16;
 const CALLER_WINDOW = 32;
 /** A window shrinks when it was not used for this long. */
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
-/** The service time that a window must hold to keep a service busy, excluding work still in transit through the log. */
+/**
+ * To keep a service busy, a session's in-flight calls must add up to this much service time. Work that is still in
+ * transit through the log comes on top.
+ */
 const BUSY_NS = 10 * NS_PER_MS;
-/** A window covers this many times the measured one-way delay, to allow for the return path and both wake-ups. */
+/**
+ * The in-flight window covers this many times the measured delay from admission to the services, to allow for the
+ * return path and both wake-ups.
+ */
 const DELAYS_PER_WINDOW = 4;
 const PEAK_DECAY = 0.9;
 const MAX_DELAY_NS = 500 * NS_PER_MS;
@@ -63,9 +73,9 @@ class Account {
   pendingNs = 0;
   /** The service time by which the account may exceed its fair share before its time slice ends. */
   slackNs = FAIR_SHARE_SLACK_NS;
-  /** From this time on, aging may promote the account. Each admission resets it. */
+  /** From this time on, the account is overdue and may skip the queue (aging). Each admission resets this time. */
   overdueAtNs = Number.POSITIVE_INFINITY;
-  /** Whether aging promoted the account for its next message. */
+  /** Whether the account may skip the queue with its next message, because it was overdue. */
   isPromoted = false;
   /** The peak `inFlightCount` of the current period. `#previousPeakCount` is that of the previous period. */
   #peakCount = 0;
@@ -132,8 +142,9 @@ class FairQueue {
   }
 
   /**
-   * Promotes an overdue account by forgiving the time that it used beyond its share. Other accounts keep their time
-   * slices, so that a costly pass can still admit many messages.
+   * Lets an account that has waited too long skip the queue: the service time that it used beyond its fair share no
+   * longer counts. Other accounts keep their time slices, so that a slow pass over the ingress can still admit many
+   * messages.
    */
   promoteIfOverdue(account: Account, nowNs: number): void {
     if (account.inFlightCount === 0) {
@@ -162,7 +173,7 @@ export class SessionAccount extends Account {
   callNs: number;
   /** The total estimated run time of the session's in-flight calls. */
   estimatedNs = 0;
-  /** The last pass in which the session was throttled. */
+  /** The last pass over the ingress in which the session was throttled. */
   throttledPass = 0;
   /** The service time and the number of calls that were reported since the last estimate. */
   newNs = 0;
@@ -239,14 +250,17 @@ export class FairScheduler {
   /** The delay until a message reaches the services. It is added to the in-flight limit, to cover work in transit. */
   #delayNs = 0;
   #lastDelayNs = 0;
-  /** The recent peak of `#delayNs`. A window must cover it, or a service on a busy machine would run out of work. */
+  /**
+   * The recent peak of `#delayNs`. The in-flight window must cover this delay, or a service on a busy machine would run
+   * out of work.
+   */
   #peakDelayNs = 0;
 
   constructor(maxInFlightNs: number) {
     this.#maxInFlightNs = maxInFlightNs;
   }
 
-  /** Call it before the ingress is read. It decides which session goes next. */
+  /** Starts a pass over the ingress, and decides which session goes next. Call it before the ingress is read. */
   beginPass(nowNs: number): void {
     this.#nowNs = nowNs;
     this.#pass++;
@@ -276,7 +290,10 @@ export class FairScheduler {
     return Math.max(SESSION_WINDOW, Math.min(adaptive, Math.ceil(targetNs / Math.max(session.callNs, 1))));
   }
 
-  /** Returns how many more calls of a just-admitted session fit into its windows, its time slice and the capacity. */
+  /**
+   * Returns how many more calls a session may add to the message that was just admitted. The limits are the in-flight
+   * windows, the session's time slice, and the capacity of the services.
+   */
   maxBatchSize(session: SessionAccount): number {
     const { caller } = session;
     const callerWindow = Math.max(CALLER_WINDOW, caller.adaptiveWindow(this.#nowNs, this.#periodNs()));
@@ -290,7 +307,10 @@ export class FairScheduler {
     return Math.min(this.windowOf(session) - session.inFlightCount, callerWindow - caller.inFlightCount, fittingCount);
   }
 
-  /** Whether a waiting session must keep waiting regardless of its message's cost, which then needs no estimate. */
+  /**
+   * Whether a waiting session must keep waiting regardless of its message's cost. If so, that cost need not be
+   * estimated.
+   */
   staysThrottled(session: SessionAccount): boolean {
     const staysThrottled =
       this.throttled.size > 0 &&
@@ -307,7 +327,7 @@ export class FairScheduler {
     const { caller } = session;
     session.pendingNs = Math.max(callCount * session.callNs, estimatedNs) + length * BYTE_NS;
     // Exclude a promoted session's cost from the caller check, because the caller's time slice is sized for its first
-    // waiting session and might never fit it. The caller is still charged.
+    // waiting session and might never fit this cost. The cost still counts as service time of the caller.
     const isCallerEligible = this.#fairQueue.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
     const isSessionEligible = caller.fairQueue.isEligible(session, session.pendingNs) && isCallerEligible;
     return (isSessionEligible && this.#hasCapacity() && this.#isWithinWindows(session)) || this.throttle(session);
@@ -412,8 +432,9 @@ export class FairScheduler {
   }
 
   /**
-   * Promotes overdue accounts, the longest waiting first, until they have used `AGING_FRACTION`. A session is promoted
-   * only among the sessions of its caller, so a caller gains no time by opening many sessions.
+   * Lets overdue accounts skip the queue, the longest waiting first, until they have used `AGING_FRACTION` of the
+   * service's time. A session skips only the other sessions of its caller, so a caller gains no time by opening many
+   * sessions.
    */
   #promoteOverdue(): void {
     for (const session of this.throttled) {

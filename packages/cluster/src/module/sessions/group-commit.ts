@@ -10,7 +10,10 @@ import { NS_PER_MS } from '@aeron/core/internal';
 const MIN_ENTRY_COUNT = 128;
 /** The ingress does not wait for a batch of this length or more, because a larger one would gain little. */
 const FULL_BATCH_LENGTH = 1024 ** 2;
-/** The maximum wait. It exceeds a busy machine's commit latency; with higher latency, several batches are in flight. */
+/**
+ * The maximum wait. It is longer than the commit latency of a busy machine. If commits take even longer, several
+ * batches are in flight at once.
+ */
 const MAX_WAIT_NS = 25 * NS_PER_MS;
 
 interface AppendedLog {
@@ -24,7 +27,8 @@ export class GroupCommit {
   /** The end of the batch for whose commit the ingress waits; 0 if it does not wait. */
   #awaitedPosition = 0;
   /**
-   * The start of the current batch, as a position and an entry count. It is reset when the commit position passes it.
+   * The start of the current batch, as a position and an entry count. Both are reset when the commit position passes
+   * this position.
    */
   #startPosition = 0;
   #startCount = 0;
@@ -46,7 +50,10 @@ export class GroupCommit {
     return this.#awaitedPosition > 0 && commitPosition >= this.#awaitedPosition;
   }
 
-  /** Call it when the leader has appended everything from its ingress. */
+  /**
+   * Decides whether the ingress waits for the current batch to be committed. Call it when the leader has appended
+   * everything from its ingress.
+   */
   onIngressDrained(nowNs: number, commitPosition: number, { endPosition, entryCount }: AppendedLog): void {
     if (entryCount - this.#startCount >= MIN_ENTRY_COUNT) {
       this.#startPosition = endPosition;

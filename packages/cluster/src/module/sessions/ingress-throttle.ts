@@ -6,8 +6,8 @@
  */
 
 /**
- * The minimum lag for which the leader waits. With small term buffers a voter leaves the live log before it lags this
- * far, which disables the throttle, because it could not wait long enough to help.
+ * The minimum lag for which the leader waits. With small term buffers, a voter drops off the live log before it lags
+ * this far. The throttle is then disabled, because the leader could not wait long enough to help.
  */
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** The leader does not wait for a voter that has recorded nothing for this long. */

@@ -40,8 +40,8 @@ const ALREADY_RESPONDED = {
 } as const;
 
 /**
- * Roughly how long a stream takes to detect a dead sender. A blocked client gets extra time only if the session timeout
- * is at least this long, because otherwise it can't be distinguished from a dead one.
+ * Roughly how long a stream takes to detect a dead sender. A client whose event loop is blocked gets extra time only if
+ * the session timeout is at least this long, because otherwise that client can't be distinguished from a dead one.
  */
 const STREAM_TIMEOUT_NS = 10e9;
 
@@ -143,9 +143,10 @@ export class OpenClients {
   }
 
   /**
-   * Handles a retried connect request whose session is already open. If the OK event was sent, it was delayed or lost,
-   * so this sends a CLOSED event without a session id. A client that has its session ignores it; any other starts over.
-   * Resending OK would hide that the client may also have missed service messages.
+   * Handles a retried connect request whose session is already open. If the OK event was already sent, the retry shows
+   * that the event was delayed or lost. This method then sends a CLOSED event without a session id. A client that has
+   * received its session ignores that event. Any other client starts over. Resending OK would hide that the client may
+   * also have missed service messages.
    *
    * @returns false if the request is not a retry.
    */
@@ -184,7 +185,7 @@ export class OpenClients {
     this.#link(nowMs * NS_PER_MS);
   }
 
-  /** Binds the session to the image on which the client sent its message. The session closes when that image does. */
+  /** Binds the session to the image on which the client sent its message. The session closes when that image closes. */
   bind(clusterSessionId: number, imageId: number): void {
     const client = this.#clients.get(clusterSessionId);
     if (client !== undefined && client.imageId === undefined) {
@@ -228,7 +229,7 @@ export class OpenClients {
     const session = this.#dependencies.state.sessions.former(clusterSessionId);
     const hasNotice = (): boolean =>
       this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
-    // The notice counts towards the limits of the session's owner, so only the owner may trigger it.
+    // The notice counts towards the limits of the session's owner, so only the owner may trigger the notice.
     if (session !== undefined && mayBeOwner(session, sender) && !hasNotice()) {
       const stream = new ResponseStream(this.#dependencies, session.responseChannel, session.responseStreamId);
       this.#closeNotices.push({

@@ -142,9 +142,9 @@ export class Queries {
   };
 
   /**
-   * Removes a query from the read barrier once a Java member appears, because it acknowledges no read heartbeats.
-   * Queries go through the log instead. Validations proceed without a quorum, which is safe because a client does not
-   * treat such a rejection as final if it also sent the request to another leader.
+   * Removes a query from the read barrier once a Java member appears, because a Java member acknowledges no read
+   * heartbeats. Queries go through the log instead. Validations proceed without a quorum, which is safe because a
+   * client does not treat such a rejection as final if it also sent the request to another leader.
    */
   #divert(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;

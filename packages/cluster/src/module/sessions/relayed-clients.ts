@@ -154,7 +154,7 @@ export class RelayedClients implements SessionWatcher {
 
   /**
    * Whether this is a relayed session that its gateway requested in this term. Such a session does not time out. Any
-   * other relayed session does, because the gateway may have closed it with a request that was lost.
+   * other relayed session does time out, because the gateway may have closed it with a request that was lost.
    */
   isKeptAlive(clusterSessionId: number): boolean {
     return this.relayQueues.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);
