@@ -38,7 +38,7 @@ export function installEventLog(options: AgentOptions = {}): EventLog {
 
 /**
  * Installs event logging for the script that node was started with. If that script reads properties files, the
- * installation waits until it has done so.
+ * installation waits until the script has read them.
  *
  * @throws ConfigurationError listing every invalid setting.
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * File for sending requests to a process that logs events. There is one in the Aeron directory of each of its drivers,
- * and both sides map it. It holds one request at a time. Other processes can write to it, so the reader of a field
- * checks it first.
+ * and both sides map it. It holds one request at a time. Other processes can write to the file, so the reader of a
+ * field validates the field first.
  *
  *     request generation   even: a request is complete (0: none yet)   odd: a request is being written
  *     response generation  generation of the last request that got a response

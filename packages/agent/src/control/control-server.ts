@@ -66,7 +66,7 @@ export class ControlServer {
     try {
       return ControlFile.create(this.#options.platform, path);
     } catch (error) {
-      this.#options.onError(toError(error)); // events are still logged, but can't be controlled from outside
+      this.#options.onError(toError(error)); // events are still logged, but other processes can't control the logging
       return undefined;
     }
   }

@@ -125,7 +125,8 @@ class CborInput {
   /**
    * Reads the value of a field.
    *
-   * @param kind the field's kind in the event table. It is needed for null values, which have no type in the record.
+   * @param kind the field's kind in the event table. The kind is needed for null values, which have no type in the
+   * record.
    */
   value(kind: string | undefined): LogValue {
     this.#head();

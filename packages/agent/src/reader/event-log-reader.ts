@@ -2,7 +2,7 @@
 /**
  * Reads records from the ring buffer and passes the events to writers. The reader is the only consumer of the ring
  * buffer, and its owner calls `doWork`. Malformed records are counted, reported and skipped. If a producer dies while
- * writing a record, that record is treated in the same way after a timeout.
+ * writing a record, that record counts as malformed after a timeout.
  *
  * @source aeron-client/CborLoggerReaderAgent
  */
@@ -86,7 +86,7 @@ export class EventLogReader implements Agent {
       return this.#options.memory.ring.read(this.#onRecord, MAX_EVENTS_PER_PASS);
     } catch (error) {
       this.#malformedCount++;
-      this.#options.onError(toError(error)); // the ring buffer was corrupt and has skipped the invalid part
+      this.#options.onError(toError(error)); // the ring buffer was corrupt, and has already moved past the invalid part
       return 1;
     }
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Main loop of the reader thread: reads events and serves control requests, and sleeps when there is no work. It
- * returns to the event loop after each pass, so that messages from other threads arrive.
+ * Main loop of the reader thread: reads events and serves control requests, and sleeps when there is no work. The loop
+ * yields to the event loop after each duty cycle, so that messages from other threads arrive.
  */
 import { EVENT_TABLES, EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type Platform, toError } from '@aeron/core/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats the messages between an archive and its clients. Names and order are those of Java Aeron, which leaves out
- * some fields. Credentials are redacted in the records; only their length is shown.
+ * Formats the messages between an archive and its clients. The names and the order of the fields follow Java Aeron,
+ * which leaves out some fields. Credentials are redacted in the records; only their length is shown.
  *
  * @source aeron-archive/ArchiveControlBinaryRenderer
  */

@@ -2,7 +2,7 @@
 /** Interface of the consumers of events. */
 import type { LogEvent } from '../decode/log-event.ts';
 
-/** Consumes events in the reader thread. An error that it throws is reported, and reading continues. */
+/** Consumes events in the reader thread. If a writer throws, the error is reported, and reading continues. */
 export interface EventWriter {
   /** Called for each event, in the order of logging. The writer may keep the event. */
   onEvent(event: LogEvent): void;

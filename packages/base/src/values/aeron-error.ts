@@ -169,7 +169,10 @@ export class AeronError extends Error {
   override readonly name: string = 'AeronError';
   readonly code: AeronErrorCode;
   readonly category: ErrorCategory;
-  /** The values that the message names, such as `path` or `sessionId`, and those of an AeronError in `cause`. */
+  /**
+   * The values that the message names, such as `path` or `sessionId`. If `cause` is an AeronError, its fields are
+   * included.
+   */
   readonly fields: LogFields;
 
   /** @param options if it has no `category`, the default category of `code` is used. */
@@ -259,14 +262,17 @@ export function assert(condition: boolean, message: string): asserts condition {
 }
 
 /**
- * Throws an assertion error. Use it for an impossible case inside an expression. Unlike `assert`, it is called only on
- * failure, so the normal path costs no call.
+ * Throws an assertion error. Use it for an impossible case inside an expression. `assert` is called every time, but
+ * `fail` only on failure, so the normal path has no call overhead.
  */
 export function fail(message: string): never {
   throw new AssertionError(message);
 }
 
-/** Returns a thrown value as an Error: itself if it is one, else an AeronError that has it as its cause. */
+/**
+ * Converts a thrown value to an Error. An Error is returned unchanged. Any other value becomes the cause of a new
+ * AeronError.
+ */
 export function toError(thrown: unknown): Error {
   return thrown instanceof Error
     ? thrown

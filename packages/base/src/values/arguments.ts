@@ -159,7 +159,8 @@ export function checkOptions<Options extends object>(
 }
 
 /**
- * Checks the callbacks of a listener. A listener may have any further member, because it may be an object with state.
+ * Checks the callbacks of a listener. A listener may have other properties too, because a listener may be an object
+ * with state.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */

@@ -145,7 +145,7 @@ export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: nu
   return !isBuiltIn;
 }
 
-/** Returns the offset of a call's name. @param typeOffset the offset of the type field of a command or a query. */
+/** Returns the offset of a call's name. @param typeOffset the offset of the type field of the command or query. */
 function nameOffsetOf(bytes: Uint8Array, typeOffset: number, end: number): number {
   const fieldCount = bytes[typeOffset] === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT;
   const position = skipPackedValues(bytes, typeOffset + 1, end, fieldCount);

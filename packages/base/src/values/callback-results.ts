@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Validates the results of application callbacks (docs/internals/transport.md#callbacks). A promise that is not awaited
- * would count as true, its work would use buffers that are no longer valid, and its rejection would crash the process.
+ * Validates the results of application callbacks (docs/internals/transport.md#callbacks). If a synchronous callback
+ * returned a promise, the promise would count as true, the async work would use buffers that are no longer valid, and a
+ * rejection would crash the process.
  */
 import { AeronError } from './aeron-error.ts';
 

@@ -98,7 +98,8 @@ function boundedFields(fields: LogFields): LogFields {
 
 export function errorLogMessage(error: Error, component: string, timeMs: number): LogMessage {
   const { code, category } = isAeronError(error) ? error : ({ code: 'AERON', category: 'ERROR' } as const);
-  // The end of an outage is logged as info. It is an error object only to reach the handler that saw the outage start.
+  // The end of an outage is logged as info. The notice is an error object only so that it reaches the error handler
+  // that was told of the outage.
   const level = code.endsWith('_REACHABLE') ? 'info' : category === 'WARN' ? 'warn' : 'error';
   const message = String(error.message);
   const fields = isAeronError(error) ? { ...error.fields } : {};
@@ -118,7 +119,7 @@ function rootCauseStack(error: Error): string | undefined {
 
 /**
  * Formats a log message for display. Each line has the time and the level, and control characters are escaped. So a
- * filter keeps a whole message, and a peer's input can't forge another message.
+ * line filter such as grep keeps all lines of a message, and a peer's input can't forge another message.
  */
 export function formatLogMessage({ timeMs, level, code, component, memberId, message, stack }: LogMessage): string {
   const source = memberId === undefined ? component : `${component}[${memberId}]`;
@@ -129,7 +130,10 @@ export function formatLogMessage({ timeMs, level, code, component, memberId, mes
     .join('\n');
 }
 
-/** Prefixes each line with its priority if the descriptor goes to journald, which otherwise stores it as `info`. */
+/**
+ * Prefixes each line with its priority if the file descriptor is connected to journald. Without the prefix, journald
+ * stores every line as `info`.
+ */
 export function withJournalPriority(text: string, level: LogLevel, descriptor: 1 | 2): string {
   const prefix = JOURNAL_PREFIXES[level];
   return isJournal(descriptor) ? prefix + text.replaceAll('\n', `\n${prefix}`) : text;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Defines loopback addresses. Three security rules are stricter, and each has its own name: `allowsPlaintext` for
+ * Defines loopback addresses. Three security checks use stricter definitions of their own: `allowsPlaintext` for
  * gateways and their clients, `OWN_HOST_HEADER` for aeron-view, and `QUOTA_EXEMPT_ADDRESS` for the quotas of peers.
  */
 

@@ -38,8 +38,9 @@ class FieldMessage implements TextWithFields {
 }
 
 /**
- * The tag for the template of a message. Each `name=${value}` becomes a field, and a message inside it adds its own
- * fields. A name's first value wins. Only the template's own words are searched for names, never a value.
+ * A template tag for messages. Each `name=${value}` becomes a field, and a nested message adds its own fields. If a
+ * name occurs twice, its first value wins. Only the literal parts of the template are searched for names, never the
+ * values.
  *
  * ```ts
  * logger.log('FILE_CORRUPT', withFields`the catalog is corrupt: path=${path} offset=${offset}`);

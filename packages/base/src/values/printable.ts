@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes text safe to print. Any peer can choose a channel, a label or part of an error, which are stored and printed.
+ * Makes text safe to print. Any peer can choose a channel, a label or part of an error, and such text is stored and
+ * printed.
  */
 
 /**
@@ -10,7 +11,8 @@
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Returns the text as one line, with an escape such as `\u001b` for each unprintable character. JSON keeps its value.
+ * Returns the text as one line, with an escape such as `\u001b` for each unprintable character. If the text is JSON, it
+ * still parses to the same value.
  */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => character.split('').map(escaped).join(''));
@@ -39,9 +41,7 @@ const ERROR_TEXT_LIMITS: TextLimits = { maxLength: 4096, maxLineCount: 32 };
 /** The space for the note that replaces the middle of a string. */
 const ELISION_NOTE_LENGTH = 64;
 
-/**
- * Removes the middle of a long string. The end stays, because it has the advice of an error, or the frames of a stack.
- */
+/** Removes the middle of a long string. The end is kept, because it contains an error's advice or the stack frames. */
 export function truncateMiddle(text: string, { maxLength, maxLineCount }: TextLimits = ERROR_TEXT_LIMITS): string {
   if (text.length <= maxLength && text.split('\n', maxLineCount + 1).length <= maxLineCount) {
     return text;

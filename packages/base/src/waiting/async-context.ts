@@ -18,6 +18,6 @@ export function captureAsyncContext(): <Result>(run: () => Result) => Result {
     return (run) => run();
   }
   const captured = new Resource('AERON_HANDLER');
-  // Before Node 24, `enterWith` changes the resource in whose scope it is called. So each call gets a copy.
+  // Before Node 24, `enterWith` modifies the current async resource. So each call runs in its own copy of the resource.
   return (run) => captured.runInAsyncScope(() => new Resource('AERON_HANDLER').runInAsyncScope(run));
 }

@@ -28,7 +28,7 @@ export function nextStride(stride: number, elapsedNs: number): number {
 export class EventLoopYielder {
   readonly #clock: NanoClock;
   readonly #scheduler: Pick<Scheduler, 'soon'>;
-  /** Resolves in the next event loop iteration. While it is defined, no iteration has started since `#sinceNs`. */
+  /** Resolves in the next event loop iteration. While this field is set, no iteration has started since `#sinceNs`. */
   #nextIteration: Promise<void> | undefined;
   #sinceNs: number;
   #lastReadNs: number;

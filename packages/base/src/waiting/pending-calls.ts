@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The table of calls that wait for a response, for requesters and for the clients of archive and cluster. Each call
- * completes exactly once: its owner takes it, its deadline passes, its signal fires, or its owner fails it.
+ * completes exactly once: the table's owner takes or fails the call, its deadline passes, or its abort signal fires.
  */
 
 import { DeadlineTimer } from './deadline-timer.ts';
@@ -17,7 +17,7 @@ const SCAN_DELAY_PER_CALL_NS = 1000;
 export interface PendingCall {
   /** Identifies the call. Keys are compared as in a `Map`. */
   readonly key: unknown;
-  /** The time at which the call expires. The owner of the table may postpone it. */
+  /** The time at which the call expires. The owner of the table may postpone this deadline. */
   deadlineNs: number;
   readonly signal?: AbortSignal | undefined;
   reject(reason: unknown): void;
@@ -28,7 +28,10 @@ interface PendingCallsOwner<Call> {
   /** With a scheduler, a timer fails overdue calls. Without one, the owner calls `expire`. */
   readonly scheduler?: Scheduler;
   timeoutError(call: Call): Error;
-  /** Called when the deadline of a call has passed. The call continues if this moves the deadline into the future. */
+  /**
+   * Called when the deadline of a call has passed. The call continues if this callback moves the deadline into the
+   * future.
+   */
   extend?(call: Call): void;
   /** Called when a call leaves the table, for whatever reason. */
   onRemoved?(call: Call): void;
@@ -45,7 +48,8 @@ export class PendingCalls<Call extends PendingCall> {
   readonly #slots: (Call | undefined)[] = [];
   readonly #freeSlots: number[] = [];
   /**
-   * The calls of each abort signal. They share one listener, because Node searches all listeners whenever one is added.
+   * The calls of each abort signal. The calls of a signal share one listener, because Node searches all listeners
+   * whenever a listener is added.
    */
   readonly #signals = new Map<AbortSignal, { readonly calls: Set<Call>; readonly removeListener: () => void }>();
   readonly #timer: DeadlineTimer | undefined;
@@ -135,7 +139,7 @@ export class PendingCalls<Call extends PendingCall> {
 
   #scan(nowNs: number): void {
     let earliestNs = Number.POSITIVE_INFINITY;
-    // Reset the deadline first, because a rejection below may add new calls that lower it.
+    // Reset the deadline first, because a rejection below may add new calls with earlier deadlines.
     this.#nextDeadlineNs = earliestNs;
     for (const call of this.all()) {
       if (nowNs >= call.deadlineNs) {

@@ -17,9 +17,10 @@ import { type NanoClock, NS_PER_MS } from './time.ts';
 /** A request fails once the service has closed this many sessions instead of responding. */
 const MAX_SESSION_CLOSES = 3;
 /**
- * A query that was pending this long while the previous leader was still connected may have blocked the service, so it
- * is not retried on the next leader. The value lies between 5 s, for which the stream to a dead leader stays connected,
- * and 10 s, the minimum for which a leader with a blocked service keeps running.
+ * If a query was pending this long while the previous leader was still connected, the query may have blocked the
+ * service, and is not retried on the next leader.
+ * The value is above 5 s, because the stream to a dead leader stays connected that long. It is below 10 s, because a
+ * leader with a blocked service keeps running at least that long.
  */
 const POISON_QUERY_AFTER_NS = 7e9;
 
@@ -38,7 +39,8 @@ export interface RequestLimits {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
   /**
-   * The user's timeout option as `name=value`, for the error message. Set if `timeoutMs` is only the remainder of it.
+   * The user's timeout option as `name=value`, for the error message. Set if `timeoutMs` is only what remains of that
+   * timeout.
    */
   readonly timeoutOptionText?: MessageText | undefined;
   /** Whether the timeout restarts whenever an earlier request of this client gets a response. */
@@ -48,8 +50,8 @@ export interface RequestLimits {
   /** Called each time that the request is sent. */
   readonly onSent: (() => void) | undefined;
   /**
-   * For a request that the envelope packs as an item, the upper bound of its packed length in bytes. 0 if the request
-   * is sent as a separate message.
+   * The upper bound of the request's packed length in bytes, if the envelope packs the request into a shared message. 0
+   * if the request is sent as a separate message.
    */
   readonly itemLength: number;
   /**
@@ -58,8 +60,8 @@ export interface RequestLimits {
    */
   readonly survivesIncarnation?: boolean;
   /**
-   * Whether this is a long poll, which the service holds until it has something to report. If so, a long wait does not
-   * mean that the service hangs.
+   * Whether this is a long poll, which the service holds until the service has something to report. For a long poll, a
+   * long wait does not mean that the service hangs.
    */
   readonly isLongPoll?: boolean;
 }
@@ -85,12 +87,12 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   describeStall(): MessageText;
   /** The largest message that the cluster accepts, if that is known. */
   maxLength(): number | undefined;
-  /** Called when a request completes and no request that is matched by key remains. */
+  /** Called when a request completes, unless a request with a correlation key is still pending. */
   onIdle?(): void;
 }
 
 export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
-  /** If set, a request that is matched by key resolves with the response that the envelope unpacked. */
+  /** If set, a request with a correlation key resolves with the response that the envelope unpacked. */
   envelope: Envelope | undefined;
   readonly #dependencies: RequestQueueDependencies<Outgoing, Incoming>;
   readonly #calls: PendingCalls<QueuedRequest>;
@@ -109,7 +111,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   #completedSequence = Number.POSITIVE_INFINITY;
   #keyedCount = 0;
   /**
-   * Whether a microtask is scheduled to send the unsent requests. Items that are added before it runs share a message.
+   * Whether a microtask is scheduled to send the unsent requests. Items that are added before the microtask runs share
+   * a message.
    */
   #isCollecting = false;
 
@@ -216,8 +219,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
 
   /**
    * Queues the idempotent requests for a retry, ahead of later requests. A query that may have blocked the last
-   * leader's service fails instead, so that it can't block the next leader too. Failing a command would not help: a
-   * command that has blocked the service is already in the log, so the next leader runs it anyway.
+   * leader's service fails instead, so that the query can't block the next leader too. Failing a command would not
+   * help: a command that has blocked the service is already in the log, so the next leader runs the command anyway.
    */
   requeueIdempotent(): void {
     for (const request of this.#calls.all()) {
@@ -323,8 +326,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   };
 
   /**
-   * Throws if a message is too large for the cluster. If it were sent, the leader would close the session, and the
-   * outcome would be unknown.
+   * Throws if a message is too large for the cluster. If the message were sent, the leader would close the session, and
+   * the outcome would be unknown.
    */
   #checkLength(length: number): void {
     const maxLength = this.#dependencies.maxLength();
@@ -412,8 +415,8 @@ export type RequestKey = number | bigint | string;
 
 /**
  * A request that waits for its response. This is a class and not an object literal, because V8 allocates a literal's
- * objects in the old generation once many of them have survived. There, a completed request would keep its message, its
- * promise and its response alive until the next full collection.
+ * objects in the old generation once many of them have survived. In the old generation, a completed request would keep
+ * its message, its promise and its response alive until the next full collection.
  */
 class QueuedRequest implements PendingCall {
   readonly key: unknown;

@@ -5,7 +5,7 @@
  * See docs/internals/consensus.md#admission.
  */
 
-/** The length of a period. All responses within one period share a record. */
+/** The resolution of the records: all responses within a period of this length share one record. */
 const PERIOD_NS = 100_000_000;
 const MAX_PERIOD_COUNT = 1024;
 
@@ -24,7 +24,8 @@ export class ResponseProgress {
   readonly #periods: Period[] = [];
 
   /**
-   * Records that responses have arrived. Call it soon after they arrive, if other requests are still waiting.
+   * Records that responses have arrived. Call this method soon after their arrival, if other requests are still
+   * waiting.
    * @param completedSequence the sequence number of the earliest request that got a response.
    */
   recordResponse(nowNs: number, completedSequence: number): void {

@@ -5,7 +5,10 @@
  */
 import { type ArgumentKind, checkArgument, Expect } from '@aeron/core/internal';
 
-/** The highest stream position, for the maximum term length. It exceeds 2^53, but positions are multiples of 32. */
+/**
+ * The highest stream position, for the maximum term length. It exceeds 2^53, but a number still holds each position
+ * exactly, because positions are multiples of 32.
+ */
 export const MAX_POSITION = 2 ** 61;
 
 const FIELD_KINDS = {
@@ -41,8 +44,8 @@ export function checkFields(types: FieldTypes, fields: object, skippedNames: rea
 }
 
 /**
- * Replaces each character that is not ASCII with `?`, as Java Aeron does. Use it only for a string that is meant for
- * humans, or that a peer sent.
+ * Replaces each character that is not ASCII with `?`, as Java Aeron does. Use this function only for a string that is
+ * meant for humans, or that a peer sent.
  */
 export function toAscii(text: string): string {
   return text.replace(/[\u0080-\uffff]/g, '?');
