@@ -112,7 +112,7 @@ export function* purgeRecording(archive: ArchiveSession, recordingId: number): T
 
 /**
  * Connects to the archive, runs a task, and closes the session, even if the task fails or is cancelled. After a success
- * it waits for outstanding responses, or the archive would log an error for them.
+ * it waits for outstanding responses, because the archive would otherwise log an error for them.
  */
 export function* withArchive<Result>(
   aeron: Aeron,

@@ -82,7 +82,7 @@ export class FileCopier {
     }
   }
 
-  /** Like `copy`, but lists the blocks that no source has in the result instead of throwing. */
+  /** Like `copy`, but does not throw if no source has some blocks. The result lists those blocks instead. */
   *copyAvailable(lists: FileLists, pool: SourcePool): Task<CopiedFiles> {
     const { files } = this.#platform;
     const targets = this.#targetsOf(lists);
@@ -127,7 +127,8 @@ export class FileCopier {
     }
     const { corrupt } = yield* inspectFile(files, directory, file, neededBlockRanges(file, prefix));
     if (corrupt.length > 0 && pool.sources.length > 0) {
-      // Marks the file as unverified first, because a crash during the repair could leave holes at the correct length.
+      // Marks the file as unverified first, because a crash during the repair could leave a file that has the correct
+      // length but contains holes.
       markFile(files, directory, file.name, 'unverified');
       yield* synced(files.startDirectorySync(directory));
     }

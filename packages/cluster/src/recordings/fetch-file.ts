@@ -111,7 +111,7 @@ export interface Fetched {
   readonly missing: readonly ByteRange[];
   /** Why each source did not deliver the missing ranges. See `problemsText`. */
   readonly problems: ReadonlyMap<FileSource, string>;
-  /** True if the fetched blocks do not match the local prefix. Discard them, and fetch the whole file. */
+  /** True if the fetched blocks do not match the local prefix. Discard the fetched blocks, and fetch the whole file. */
   readonly isPrefixForeign?: boolean;
   /** A source that delivered blocks of another incarnation. Discard them, and fetch again without this source. */
   readonly foreignSource?: FileSource | undefined;

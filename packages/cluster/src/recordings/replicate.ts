@@ -141,7 +141,8 @@ export function* replicate(
 }
 
 /**
- * Stops a replication, even if its request is still pending. It must not run while the next leader's log is recorded.
+ * Stops a replication, even if its request is still pending. The replication must not still be running while the next
+ * leader's log is recorded.
  */
 function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void {
   if (!request.isDone) {

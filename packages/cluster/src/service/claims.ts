@@ -5,8 +5,8 @@ import { BoundedBuffers, CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 
 /**
  * Writes a message into `buffer`, from `offset` on. The buffer holds exactly the claimed bytes, which are zero at
- * first, and a write beyond them throws a RangeError. It is valid only during the call. If the function throws, nothing
- * is sent.
+ * first, and a write beyond them throws a RangeError. The buffer is valid only during the call. If the function throws,
+ * nothing is sent.
  */
 export type ClaimWriter = (buffer: AtomicBuffer, offset: number) => void;
 

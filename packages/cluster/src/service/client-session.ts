@@ -327,7 +327,8 @@ export class SessionEgress {
     this.#waiting.push(message);
     busy.add(this);
     const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + message.bytes.length);
-    // With an open window, the first message waits for the driver to reserve memory, so it is not counted as unread.
+    // If the flow control window is open, the first queued message waits only for the driver to reserve memory. So that
+    // message does not count as unread by the client.
     const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
     const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#waiting[0]?.bytes.length ?? 0) : 0);
     if (unreadLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {

@@ -9,7 +9,10 @@ import { gatewayIdOf } from '../state/session-owner.ts';
 import { ClientSession, type ClientSessionInfo, type EgressDependencies, SessionEgress } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
-/** Batching starts only after this many consecutive entries of a session, so responses wait only under load. */
+/**
+ * Responses are batched only after this many consecutive entries of one session, so that batching delays them only
+ * under load.
+ */
 const UNBATCHED_COUNT = 4;
 
 interface Entry {

@@ -193,8 +193,8 @@ export class Cluster {
 
   /**
    * Like `offer`, for a message that differs between the members, such as a secret or the version of their code. All
-   * members must call it for the same entry, but only the leader's message enters the log. A client can't forge such a
-   * message.
+   * members must call this method for the same entry, but only the leader's message enters the log. A client can't
+   * forge such a message.
    */
   offerFromLeader(message: MessageBytes | MessageParts): void {
     this.#callbacks.requireEntry('offerFromLeader');
@@ -221,8 +221,8 @@ export class Cluster {
 
   /**
    * Schedules a timer, or moves the timer that already has this id. When the timer expires, its event goes through the
-   * log to `onTimerEvent`. If the leader has already appended the event, it arrives even after the timer was moved or
-   * cancelled.
+   * log to `onTimerEvent`. If the leader has already appended the event, the event arrives even after the timer was
+   * moved or cancelled.
    *
    * @param correlationId any 64-bit integer.
    * @param deadline cluster time, as an integer in the unit `timeUnit`. A timer at `Infinity` never expires.

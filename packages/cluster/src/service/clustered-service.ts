@@ -95,10 +95,10 @@ export interface ClusteredService {
    * you can roll back by redeploying that version unchanged. The default is this release's own
    * `aeron.cluster.app.version`, and older code then refuses to start from the snapshot.
    *
-   * Use a function if a feature flag in the state turns a new format or rule on. It is called after each log entry and
-   * for each snapshot, so it must be cheap, and must not change the state. When an entry raises the result, older code
-   * also stops when it replays the log. A version that is invalid, or newer than this release, fails the start or the
-   * snapshot.
+   * Use a function if a feature flag in the state turns a new format or rule on. The function is called after each log
+   * entry and for each snapshot, so it must be cheap, and must not change the state. When an entry raises the result,
+   * older code also stops when it replays the log. A version that is invalid, or newer than this release, fails the
+   * start or the snapshot.
    */
   readonly minReaderVersion?: string | (() => string) | undefined;
   /**
@@ -147,8 +147,8 @@ export interface ClusteredService {
    * member. So `onSessionMessage` must still check each message.
    *
    * With `hasTypedCalls` it is also called for every message while the disks are full, which means that no majority of
-   * the members has its storage reserve free. If it admits a list of calls in that state, it is called again for each
-   * call of the list.
+   * the members has its storage reserve free. If the callback admits a list of calls in that state, the callback is
+   * called again for each call of the list.
    *
    * @param isDiskFull whether the disks are full in that sense. If so, admit only messages that free space, or that
    * need almost none.

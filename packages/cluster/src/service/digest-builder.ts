@@ -17,8 +17,8 @@ import type { OutputKind } from './service-observer.ts';
 
 const PERIOD_MS = 500;
 /**
- * A period also ends after this many bytes of log, because cluster time can stall after the leader's clock was set
- * back.
+ * A digest period (see the top of this file) also ends after this many bytes of log, because cluster time can stall
+ * after the leader's clock was set back.
  */
 const PERIOD_LENGTH = 16 * 1024 ** 2;
 const PAUSE_NS = 200_000_000;
@@ -91,7 +91,8 @@ export class DigestBuilder {
       offset,
       length,
     );
-    // Most output hashes are summed, so that order is irrelevant: a Map's order can change when a snapshot is loaded.
+    // The hashes of most outputs are summed, so that the order of the outputs does not matter. The iteration order of a
+    // Map can change when a snapshot is loaded.
     if (kind === 'send' || kind === 'closeSession') {
       this.#responseHash = (this.#responseHash + hash) | 0;
     } else {
@@ -99,7 +100,10 @@ export class DigestBuilder {
     }
   }
 
-  /** Posts a digest up to a failure, so that the members can compare it. @returns false if none can be posted now. */
+  /**
+   * Posts a digest of the entries up to a failed callback, so that the members can compare the failure. @returns false
+   * if no digest can be posted now.
+   */
   onFailure(): boolean {
     this.post();
     return this.#postedPosition === this.#logPosition;

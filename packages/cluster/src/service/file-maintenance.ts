@@ -157,8 +157,8 @@ export class FileMaintenance {
   }
 
   /**
-   * Syncs everything that `list` listed, and completes when it is durable. The service may apply more log entries in
-   * the meantime.
+   * Syncs everything that `list` listed, and completes when that data is durable. The service may apply more log
+   * entries in the meantime.
    * @throws Error if the disk fails.
    */
   *makeDurable(): Task<void> {
@@ -317,7 +317,7 @@ export class FileMaintenance {
       const { file, length, sync } = running;
       if (sync.state === 'failed' && !file.isDiscarded) {
         // Restarts the service, because a retried sync could succeed without storing these bytes. The next start
-        // truncates them, and the replay rewrites them.
+        // truncates these bytes, and the replay of the log rewrites them.
         this.fileRepair.onLostWrites(file.name, `disk sync failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {

@@ -33,8 +33,8 @@ export async function importService(specifier: string): Promise<Readonly<Record<
 }
 
 /**
- * Registers the loader with a fixed tsconfig. Its own search could find another user's, whose `paths` can replace any
- * import.
+ * Registers the loader with a fixed tsconfig. If the loader searched for a tsconfig itself, it could find that of
+ * another user, whose `paths` can replace any import.
  */
 async function registerLoader(tsconfig: string): Promise<void> {
   const { setTsconfigPath } = await importByName<{ setTsconfigPath(path: string): void }>(LOADER);

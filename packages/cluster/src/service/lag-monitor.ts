@@ -6,7 +6,7 @@ const SUBJECT = 'lag';
 const LAG_CHECK_INTERVAL_NS = 100_000_000;
 const MAX_LAG_SECONDS = 3;
 /**
- * The member becomes ready again below this lag. It is lower than `MAX_LAG_SECONDS`, so that readiness does not
+ * The member becomes ready again below this lag. The value is lower than `MAX_LAG_SECONDS`, so that readiness does not
  * flap.
  */
 const CAUGHT_UP_NS = 1e9;
@@ -14,7 +14,9 @@ const CAUGHT_UP_NS = 1e9;
 export class LagMonitor {
   checkAtNs = 0;
   readonly #readiness: Readiness;
-  /** The commit position sampled at `#markNs`. The lag is measured from then until the service reaches it. */
+  /**
+   * The commit position sampled at `#markNs`. The lag is measured from then until the service reaches this position.
+   */
   #markPosition = 0;
   #markNs = 0;
   /** The end of the startup period, in which lag is expected because of the replay. */

@@ -45,10 +45,16 @@ import type { ModuleLink } from './module-link.ts';
 import type { CorruptionListener, FileCorruption } from './service-files.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
-/** Maximum time for which corruption is reported as `isRepairing`. Readers wait that long before they are notified. */
+/**
+ * Maximum time for which corruption is reported as `isRepairing`. Readers wait that long before they are notified of
+ * the corruption.
+ */
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
 const MIN_BACKOFF_NS = 1.5e9;
-/** Well above 5 s, because each attempt reads from the other members and so postpones their retention by 5 s. */
+/**
+ * The maximum delay between repair attempts. It is well above 5 s, because each attempt reads from the other members,
+ * and a read postpones their retention by 5 s.
+ */
 const MAX_BACKOFF_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
 

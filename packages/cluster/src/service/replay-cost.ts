@@ -21,7 +21,10 @@ export class ReplayCost {
     this.#counters.replayTime.set(this.#replayNs);
   }
 
-  /** Resets the times even if the snapshot then fails, which delays the next attempt by a full interval. */
+  /**
+   * Resets the times when a snapshot begins. If that snapshot fails, the next attempt is therefore delayed by a full
+   * interval.
+   */
   onSnapshotBegin(): void {
     this.#replayNs = 0;
     this.#snapshotNs = 0;

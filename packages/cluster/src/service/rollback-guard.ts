@@ -39,7 +39,10 @@ export class RollbackGuard {
   #declared: unknown;
   #hasFailed = false;
   #isInEntry = false;
-  /** A rise whose marker has not been applied. Followers track it too, because they may become leader. */
+  /**
+   * A rise of `minReaderVersion` whose marker has not been applied yet. Followers track it too, because they may become
+   * leader.
+   */
   #pending: VersionRise | undefined;
   /** The term in which this service requested the marker. The module drops the request when that term ends. */
   #requestedTermId: number | undefined;
@@ -85,7 +88,8 @@ export class RollbackGuard {
   onEntryEnd(): void {
     const { config, link, state } = this.#dependencies;
     const minReaderVersion = this.#currentVersion();
-    // A pending marker also covers this entry, because it follows it in the log. A Java module can't append a marker.
+    // A pending marker also covers this entry, because the marker comes after this entry in the log. A Java module
+    // can't append a marker.
     if (minReaderVersion > Math.max(this.#version, this.#pending?.minReaderVersion ?? 0) && link.hasExtendedProtocol) {
       const { logPosition } = this.#pending ?? state;
       this.#pending = { appVersion: config.appVersion, minReaderVersion, logPosition };
@@ -134,7 +138,10 @@ export class RollbackGuard {
     this.#dependencies.link.hold.isBlocked = this.#isLeader && (this.#isInEntry || this.#pending !== undefined);
   }
 
-  /** Reads `minReaderVersion`. Falls back to `appVersion` on an error, which would otherwise stop all members. */
+  /**
+   * Reads `minReaderVersion`. If that throws, it falls back to `appVersion`, because the error would otherwise stop all
+   * members.
+   */
   #currentVersion(): number {
     const { config, failures, service } = this.#dependencies;
     try {

@@ -102,7 +102,10 @@ export interface EntryPositions {
   readonly skippedPosition: number;
 }
 
-/** Reads the positions from the mark file of the last run. Call it before this run claims the file, which clears it. */
+/**
+ * Reads the positions from the mark file of the last run. Call it before this run claims the mark file, because
+ * claiming clears the positions.
+ */
 export function readEntryPositions(markFile: AtomicBuffer): EntryPositions {
   const read = (offset: number): number => (offset + 8 <= markFile.capacity ? markFile.getFloat64(offset) || 0 : 0);
   return { appliedPosition: read(APPLIED_POSITION), skippedPosition: read(SKIPPED_POSITION) };
@@ -138,7 +141,7 @@ export class EntryProgress {
    */
   begin(logPosition: number): boolean {
     const { entry, skipPositions } = this.#dependencies;
-    // A plain store is enough, because the module acts only on a value that it has seen for seconds.
+    // A plain store is enough, because the module acts only on a value that it has seen for several seconds.
     entry.setPlain(logPosition);
     if (skipPositions.length === 0 || !skipPositions.includes(logPosition)) {
       return true;

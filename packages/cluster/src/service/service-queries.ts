@@ -76,8 +76,8 @@ export class ServiceQueries {
       const buffer = AtomicBuffer.allocate(length);
       buffer.bytes.set(Buffer.concat(chunks));
       meter.onQuery(session, queryId, length);
-      // If `onValidate` throws, the message is admitted. An early validation must return true to admit; otherwise a
-      // regular validation follows.
+      // If `onValidate` throws, the message is admitted. An early validation admits the message only if
+      // `onValidateEarly` returns true. Otherwise a regular validation follows.
       const isAdmitted =
         logPosition === NULL_VALUE
           ? session !== undefined &&

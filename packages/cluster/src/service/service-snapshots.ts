@@ -94,7 +94,8 @@ export class ServiceSnapshots {
 
   /** Takes a snapshot. The task completes when the service may handle the next entry. */
   *take(): Task<void> {
-    // Waits for an earlier background snapshot. With the flag cleared, that snapshot no longer pauses between steps.
+    // Waits for an earlier background snapshot. With `#isAcknowledged` cleared, that snapshot no longer pauses between
+    // steps.
     this.#isAcknowledged = false;
     yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
     this.#dependencies.replayCost.onSnapshotBegin();

@@ -17,7 +17,10 @@ const MAX_MARK_COUNT = 256;
 /** The limit for the waiting queries of one reader, in bytes. It allows 64 small queries. */
 const MAX_WAITING_LENGTH = 256 * 1024;
 const MIN_QUERY_LENGTH = 4096;
-/** Above this total of waiting queries, each reader that sends a query is limited to four small ones. */
+/**
+ * If all waiting queries together exceed this many bytes, each reader that sends a query may have only four small
+ * queries waiting.
+ */
 const CONGESTED_BYTES = 16 * 1024 * 1024;
 const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
 
@@ -156,7 +159,7 @@ export class StandbyReaders {
     }
   }
 
-  /** Redelivers each waiting query. Iterates over copies, so that it ends however fast new queries arrive. */
+  /** Redelivers each waiting query. Iterates over copies, so that the loop ends however fast new queries arrive. */
   *#dispatchAll(): Generator<void> {
     for (const reader of [...this.#readers.values()]) {
       for (const query of [...reader.waiting]) {

@@ -17,7 +17,10 @@ const SLEW_RATE = 0.0005;
 const READING_TTL_MS = 5000;
 /** A member that can't consult a quorum accepts a forward step of its own clock once the step has lasted this long. */
 const STEP_ACCEPT_MS = 60_000;
-/** Without a quorum of clocks, the drift rate that is followed immediately. Larger gains wait for `STEP_ACCEPT_MS`. */
+/**
+ * Without a quorum of clocks, cluster time follows the local wall clock immediately if that clock gains at most at this
+ * rate. A larger gain is accepted only after `STEP_ACCEPT_MS`.
+ */
 const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as skewed if it is off by this much, for `SKEW_REPORT_DELAY_MS`. */
 export const MAX_SKEW_MS = 2000;
@@ -44,7 +47,8 @@ export class SlewedClock {
   readonly #clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>;
   readonly #unitsPerMs: number;
   /**
-   * The time at `#readAtNs` is `#baseTime + #elapsedUnits`. Separate, so that rounding doesn't lose small additions.
+   * The time at `#readAtNs` is `#baseTime + #elapsedUnits`. The two fields are separate, so that rounding doesn't lose
+   * small additions.
    */
   #baseTime = 0;
   #elapsedUnits = 0;
@@ -94,8 +98,8 @@ export class SlewedClock {
    * Steers cluster time towards the wall time. Call it every few milliseconds.
    *
    * @param wallMs the wall time to follow. It is undefined on a follower, which takes its time only from the leader. A
-   * follower's cluster time runs slightly slow. Otherwise a fast monotonic clock would put it further and further ahead
-   * of the leader's, and cluster time would jump when the follower becomes leader.
+   * follower's cluster time runs slightly slow. Otherwise a fast monotonic clock would put the follower's time further
+   * and further ahead of the leader's, and cluster time would jump when the follower becomes leader.
    */
   follow(wallMs: number | undefined): void {
     this.#minTime = Math.max(this.#minTime, Math.floor(wallMs ?? 0) * this.#unitsPerMs);

@@ -15,7 +15,10 @@ export class ClusterTimers {
   readonly #heap = new TimerHeap();
   /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
-  /** By timer id, the TimerEvents read before the local service scheduled the timer. Only for Java services. */
+  /**
+   * The TimerEvents that were read before the local service scheduled their timers, by timer id. Used only for Java
+   * services.
+   */
   readonly #expiredEarly = new Map<bigint, number>();
 
   constructor(serviceCount = 1) {

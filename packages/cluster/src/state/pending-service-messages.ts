@@ -51,7 +51,10 @@ export class PendingServiceMessages {
     this.#nextId = this.#loggedId + 1n;
   }
 
-  /** The number of logged messages that the local service has not sent. Above 0 after catching up means divergence. */
+  /**
+   * The number of logged messages that the local service has not sent. If it is above 0 after the service has caught
+   * up, the service has diverged.
+   */
   get missingCount(): number {
     return Math.max(0, Number(this.#loggedId + 1n - this.#nextId));
   }

@@ -50,8 +50,8 @@ export function newSessionSecret(host: { randomInt32(): number }, mayBlock = fal
 }
 
 /**
- * Whether the client runs in an event loop, which may block. Such a client has its own ingress stream, which shows that
- * the client is still alive (docs/internals/typed-services.md#consumers).
+ * Whether the client runs in an event loop, which may block. Such a client has its own ingress stream, whose heartbeats
+ * show that the client is still alive (docs/internals/typed-services.md#consumers).
  */
 export function mayBlock(correlationId: number | bigint): boolean {
   return isSessionSecret(correlationId) && correlationId % 2 === 1;
@@ -68,7 +68,10 @@ export function withOwner(responseChannel: string, owner: Identity): string {
   return uri.toString();
 }
 
-/** Marks the channel of a client without a security key. It is logged, so that replays don't depend on local keys. */
+/**
+ * Marks the channel of a client without a security key. The channel is written to the log, so that replays don't depend
+ * on local keys.
+ */
 export function markKeyless(responseChannel: string): string {
   const uri = ChannelUri.parse(responseChannel);
   uri.put(KEYLESS_PARAMETER, 'true');

@@ -137,7 +137,10 @@ export class SessionTable {
     }
   }
 
-  /** Marks a session for `closing`, keeping an earlier reason. @returns false for an unknown session. */
+  /**
+   * Marks a session to be closed, so that `closing` returns it. An earlier close reason is not overwritten. @returns
+   * false for an unknown session.
+   */
   close(clusterSessionId: number, reason: SessionCloseReason): boolean {
     const session = this.#sessions.get(clusterSessionId);
     if (session === undefined) {
@@ -245,7 +248,8 @@ export class SessionTable {
     this.onCommit(logPosition);
     const sessions = [...this.#sessions.values()]
       .sort((left, right) => left.clusterSessionId - right.clusterSessionId)
-      // Keeps only closes by a service. Only the leader knows of timeouts, and snapshots must be equal on all members.
+      // Keeps the close reason only if a service closed the session. Only the leader knows of timeouts, and snapshots
+      // must be equal on all members.
       .map((session) => ({
         ...session,
         lastActivityMs: NULL_VALUE,

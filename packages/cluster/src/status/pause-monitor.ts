@@ -16,11 +16,11 @@ import {
 
 /** Interval between samples of the thread's CPU times. A pause's breakdown can include this much earlier time. */
 const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
-/** Delay before a pause is reported, because Node reports a GC only in a later event loop iteration. */
+/** Delay before a pause is reported, because Node reports a garbage collection only in a later event loop iteration. */
 const REPORT_DELAY_NS = 100 * NS_PER_MS;
-/** A pause of this length is logged individually. Shorter ones are summarised once per period. */
+/** A pause of this length is logged individually. Shorter ones are summarised once per reporting period. */
 const LONG_PAUSE_NS = 1e9;
-/** The threshold for individual logging during the period after a long pause. */
+/** The threshold for individual logging during the reporting period after a long pause. */
 const REPEATED_LONG_PAUSE_NS = 5e9;
 const PERIOD_NS = 60e9;
 /** A cause is named only if it took at least this fraction of the pause. */
@@ -97,7 +97,10 @@ export class PauseMonitor {
   /** Undefined until the first `poll`, and in a simulation. */
   #watch: ThreadWatch | undefined;
   #sample: ThreadTimes | undefined;
-  /** The previous sample, kept if `#sample` was taken late and so may already include a stall not yet detected. */
+  /**
+   * The previous sample. It is retained if `#sample` was taken late, because `#sample` may then already include a stall
+   * that has not been detected yet.
+   */
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
   #periodEndNs = Number.NEGATIVE_INFINITY;

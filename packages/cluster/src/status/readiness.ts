@@ -65,8 +65,8 @@ export class Readiness {
    * logged, so a reason should not contain values that change.
    *
    * @param text completes "not ready, because …".
-   * @param isExpected whether a healthy startup or shutdown explains it. If so, it is not a warning until a later call
-   * finds that it persists.
+   * @param isExpected whether a healthy startup or shutdown explains the problem. If so, the problem becomes a warning
+   * only when a later call finds that it persists.
    */
   report(subject: string, code: ProblemCode, text: MessageText, isExpected = false): void {
     const logger = this.#logger;
@@ -77,8 +77,8 @@ export class Readiness {
       elapsedMs: logger.startTimer(),
       ends: new Map(),
     };
-    // Only a code's first report uses `isExpected`, because the signs of a startup or shutdown vanish before the wait
-    // ends.
+    // `isExpected` counts only the first time that a problem code is reported, because the signs of a startup or
+    // shutdown vanish before the wait ends.
     const isWarned =
       code !== 'WAITING' &&
       (problem.isWarned || (!isExpected && !problem.ends.has(code)) || problem.elapsedMs() >= EXPECTED_WAIT_MS);

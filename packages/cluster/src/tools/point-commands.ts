@@ -84,13 +84,13 @@ export async function prunePoints(context: ClusterToolContext): Promise<number> 
   }
 }
 
-/** Reports the points that the cluster is not proven to continue. @returns the exit code. */
+/** Reports the restore points that the cluster is not proven to continue. @returns the exit code. */
 export function reportUnverified(context: ClusterToolContext, backup: BackupDirectory): number {
   const problem = describeUnverified(backup);
   return problem === undefined ? EXIT_SUCCESS : fail(context, problem);
 }
 
-/** Deletes the points that the settings don't keep, and the parts that nothing needs. */
+/** Deletes the restore points that the settings don't retain, and the parts that nothing needs. */
 export function* prune(
   { print, settings }: ClusterToolContext,
   backup: BackupDirectory,

@@ -111,7 +111,7 @@ function* repairFile(
   return { repaired, left };
 }
 
-/** Returns the sources in order: the points of the member's own incarnation, then all points. */
+/** Returns the sources in order: the restore points of the member's own incarnation, then all points. */
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolContext, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
@@ -119,7 +119,8 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
   }
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
-  // Uses only the newest incarnation suffix, because points from before a loss of entries may have different bytes.
+  // Uses only the newest incarnation suffix, because restore points from before a loss of entries may have different
+  // bytes.
   const currentId = sources.find(
     ({ incarnation }) => incarnation?.split('.')[0] === incarnationText(incarnationId),
   )?.incarnation;

@@ -41,7 +41,8 @@ export async function restore(context: ClusterToolContext, args: readonly string
   const goal = { pointId: settings.pointId, ...parseTarget(settings.to) };
   const [existing] = listContents(target);
   if (existing !== undefined) {
-    // Leftovers of an interrupted restore are not deleted, because it may have used another archive directory.
+    // Leftovers of an interrupted restore are not deleted, because that restore may have used another archive
+    // directory.
     const record = readNewestCopy(files, clusterDirectory);
     throw new AeronError(
       'FILE_ACCESS',

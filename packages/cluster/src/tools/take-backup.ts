@@ -30,10 +30,16 @@ import { embeddedDriverOptions, toolLogger } from './embedded-archive.ts';
 import { createProgress, prune, reportUnverified, runPointTask } from './point-commands.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
-/** Maximum number of attempts. A failed attempt that added parts counts as a quarter, because it made progress. */
+/**
+ * Maximum number of attempts. A failed attempt that added parts counts as a quarter of an attempt, because it made
+ * progress.
+ */
 const MAX_ATTEMPTS = 3;
 const PROGRESS_WEIGHT = 0.25;
-/** With `--follow`, the minimum interval between log stores. Each adds a part, so it grows with the part count. */
+/**
+ * With `--follow`, the minimum interval at which the copied log is stored. Each store adds a part to the backup, so the
+ * actual interval grows with the number of parts.
+ */
 const MIN_STORE_INTERVAL_NS = 1e9;
 const STORE_INTERVAL_PER_PART_NS = 10e6;
 const LAST_STORE_LIMIT_NS = 2e9;
@@ -105,7 +111,9 @@ class BackupRun {
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #retryState: RetryState = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
   #hasPoint = false;
-  /** The member endpoint of the last attempt. The next attempt tries it last, because it may be down. */
+  /**
+   * The member endpoint of the last attempt. The next attempt tries this endpoint last, because the member may be down.
+   */
   #lastEndpoint: string | undefined;
 
   constructor(context: ClusterToolContext, dependencies: TakerDependencies) {
@@ -122,7 +130,7 @@ class BackupRun {
         await this.#attempt(count);
         return reportUnverified(context, backup);
       } catch (error) {
-        // No retry once the point exists, because a second point would evict an older one.
+        // Don't retry once the restore point exists, because a second point would cause an older point to be pruned.
         if (this.#hasPoint && !follows && !context.signal.aborted) {
           return fail(context, `the restore point is complete, but pruning failed: ${toError(error).message}`);
         }
@@ -156,7 +164,10 @@ class BackupRun {
     return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !mayWait);
   }
 
-  /** Attempts to take a point. Attempts rotate through the members, so that a faulty one cannot block the backup. */
+  /**
+   * Attempts to take a restore point. Attempts rotate through the members, so that a faulty one cannot block the
+   * backup.
+   */
   async #attempt(count: number): Promise<void> {
     const context = this.#context;
     const { backup, config, follows } = this.#dependencies;

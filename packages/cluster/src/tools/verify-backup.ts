@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `verify-backup`: reads all parts. Then the real services load and replay a scratch copy of a point. */
+/** `verify-backup`: reads all parts. Then the real services load and replay a scratch copy of a restore point. */
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { addDescribedCounter } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';

@@ -40,7 +40,10 @@ import type { Readers } from './readers.ts';
 import type { RelayedClients } from './relayed-clients.ts';
 import type { UnusedStreams } from './unused-streams.ts';
 
-/** The extra reassembly memory for all peers together, because a peer may exceed its limit by one such message. */
+/**
+ * The reassembly limit for all peers together exceeds the limit for one peer by at least this much, because a peer may
+ * exceed its own limit by one message of this size.
+ */
 const MAX_BUFFER_BYTES = 32 * 1024 * 1024;
 const SUBJECT = 'ingress';
 const RETRY_DELAY_NS = 1_000_000_000;

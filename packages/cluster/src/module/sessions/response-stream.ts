@@ -30,7 +30,8 @@ const JOIN_DELAY_NS = 250_000_000;
  *
  * - `client`: a client with a session. `inherited`: a client of an earlier leader, connected at the first poll.
  * - `member`: a member on the consensus channel.
- * - an object: a connecting client, or a backup with a replica key. `isDeferred` connects at the first poll.
+ * - an object: a connecting client, or a backup with a replica key. With `isDeferred`, the stream is connected at the
+ *   first poll.
  */
 type ChannelRequester =
   | 'client'

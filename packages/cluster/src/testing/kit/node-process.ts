@@ -258,7 +258,10 @@ export class NodeProcess {
     }
   }
 
-  /** Whether the process used up its CPU quota. Periods start when it runs, because a step may exceed the quota. */
+  /**
+   * Whether the process used up its CPU quota. A quota period starts only when the process runs, because a step may
+   * exceed the quota.
+   */
   #isThrottled(): boolean {
     const { nowMs } = this.#timeline;
     if (nowMs >= this.#cpuPeriodStartMs + CPU_PERIOD_MS) {

@@ -84,7 +84,10 @@ const MAX_FAULT_FREE_MS = 2500;
 const MAX_SEND_PAUSE_MS = 100;
 const LAST_LOAD_MS = 500;
 
-/** @param concurrently runs during the faults, once the clients are connected. The last checks wait for it. */
+/**
+ * @param concurrently runs during the faults, once the clients are connected. The last checks wait for `concurrently`
+ * to finish.
+ */
 export async function runFaults(
   cluster: FaultedCluster,
   options: FaultOptions,

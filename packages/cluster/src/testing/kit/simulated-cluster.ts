@@ -216,8 +216,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`. It
-   * never rejects, because a fault that the simulation finds in the meantime aborts the whole run.
+   * Advances virtual time by at least this much, for example while a fault lasts. To wait for an outcome, use `until`.
+   * The promise never rejects, because a fault that the simulation finds in the meantime aborts the whole run.
    */
   advance(durationMs: Duration): Promise<void> {
     return rejectOnThrow(() => {
@@ -228,8 +228,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Lets this much virtual time pass, and calls `check` after each step. Use it to show that something does not happen
-   * for a while.
+   * Advances virtual time by this much, and calls `check` after each step. Use it to show that something does not
+   * happen for a while.
    *
    * @throws what `check` throws.
    */
@@ -439,7 +439,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     );
   }
 
-  /** Sets the one-way delay between all machines. `heal` keeps it. */
+  /** Sets the one-way delay between all machines. `heal` does not reset this delay. */
   delay(delayMs: number): void {
     checkArgument('delayMs', delayMs, DELAY_MS);
     this.world.network.setDefaultLink({ delayNs: delayMs * NS_PER_MS });
