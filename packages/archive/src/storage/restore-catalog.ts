@@ -134,7 +134,7 @@ function restoreEntry(
     record.durablePosition > record.descriptor.startPosition &&
     !store.list().has(recordingId)
   ) {
-    return invalidateRecording(catalog, recordingId, entry); // Java Aeron purged and compacted it away
+    return invalidateRecording(catalog, recordingId, entry); // purged and compacted by Java Aeron
   }
   catalog.putProtected(isIntact || entry === undefined ? record : withExternalChanges(store, record, entry), 'always');
   return 'restored a catalog entry that was stale, corrupt, or changed by another implementation';
